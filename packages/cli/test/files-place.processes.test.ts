@@ -9,6 +9,7 @@ import {
   renameSync,
   rmSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { createServer } from 'node:http'
@@ -114,7 +115,7 @@ test('a backup has the files that a restored store serves, although the original
   const { at, store, files, server } = await start()
   await joineryHere(['backup', '--store', store, '--no-files', at('monday.jsonl')])
   await fetch(`${server.url}/v1/docs/plan`, { method: 'DELETE', headers })
-  await expect.poll(() => readFileSync(join(pieceIn(at('disk')), '../record'), 'utf8')).toContain('deletedMs')
+  await expect.poll(() => readFileSync(recordIn(at('disk')), 'utf8')).toContain('deletedMs')
   const restored = `sqlite:${at('restored.sqlite')}`
   await joineryHere(['restore', at('monday.jsonl'), '--store', restored])
   await joineryHere(['copy-files', '--from', files, '--to', restored])
@@ -125,15 +126,39 @@ test('a backup has the files that a restored store serves, although the original
   for (const name of ['stopped.jsonl', 'running.jsonl']) expect(readFileSync(at(name), 'utf8')).toContain('0-6')
 })
 
+async function createAgain(url: string): Promise<void> {
+  const [plan, body] = [`${url}/v1/docs/plan`, JSON.stringify({ type: 'lww', value: hash })]
+  await fetch(plan, { method: 'DELETE', headers })
+  await fetch(plan, { method: 'PUT', headers: { ...headers, 'Content-Type': 'application/json' }, body })
+  await fetch(`${plan}/files/${hash}`, { method: 'PUT', headers, body: 'signed' })
+}
+
+const recordIn = (place: string): string => join(pieceIn(place), '../record')
+
+/** As `cp -r` does, which does not preserve times. */
+function touchRecord(place: string): void {
+  const later = new Date(Date.now() + 60_000)
+  utimesSync(recordIn(place), later, later)
+}
+
+test('a copy whose times were reset gets the record of a file that was added again', async () => {
+  const { at, files, server } = await start()
+  const copying = ['copy-files', '--from', files, '--to', `folder:${at('copy')}`]
+  await joineryHere(copying)
+  await createAgain(server.url)
+  await server.stop()
+  touchRecord(at('copy'))
+  expect(await joineryHere(copying)).toMatchObject({ code: 0 })
+  expect(readFileSync(recordIn(at('copy')), 'utf8')).toBe(readFileSync(recordIn(at('disk')), 'utf8'))
+})
+
 test('an older archive or copy does not end a file that was added again', async () => {
   const { at, store, files, server } = await start()
   await joineryHere(['backup', '--store', store, at('monday.jsonl')])
   await joineryHere(['copy-files', '--from', files, '--to', `folder:${at('monday')}`])
-  const [plan, body] = [`${server.url}/v1/docs/plan`, JSON.stringify({ type: 'lww', value: hash })]
-  await fetch(plan, { method: 'DELETE', headers })
-  await fetch(plan, { method: 'PUT', headers: { ...headers, 'Content-Type': 'application/json' }, body })
-  await fetch(`${plan}/files/${hash}`, { method: 'PUT', headers, body: 'signed' })
+  await createAgain(server.url)
   await server.stop()
+  touchRecord(at('monday'))
   const importing = ['import', at('monday.jsonl'), '--store', store, '--existing', 'skip']
   for (const command of [['copy-files', '--from', `folder:${at('monday')}`, '--to', files], importing]) {
     expect(await joineryHere(command)).toMatchObject({ code: 0 })

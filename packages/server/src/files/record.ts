@@ -15,6 +15,8 @@ export interface FileRecord {
   readonly incarnation?: string | undefined
   /** The version of the document at that time, or 0. Only a later deletion ends the file. Earlier releases omit it. */
   readonly version?: number | undefined
+  /** When `incarnation` and `version` were read, milliseconds since 1970. Unlike a write time, it survives a copy. */
+  readonly boundMs?: number | undefined
   /** When the document was first found not to refer to it, milliseconds since 1970; absent while it does. */
   readonly unusedSinceMs?: number | undefined
   /** The version of the document at that time. */
@@ -37,6 +39,7 @@ const schema = z.looseObject({
   imageType: z.string().optional(),
   incarnation: z.string().optional(),
   version: count.optional(),
+  boundMs: z.number().optional(),
   unusedSinceMs: z.number().optional(),
   unusedVersion: count.optional(),
   deletedMs: z.number().optional(),
@@ -69,8 +72,11 @@ export async function writeRecord(store: FileStore, folder: string, record: File
 }
 
 /** Ties a record to the present state of its document. */
-export function boundTo(head: DocumentHead | undefined): Pick<FileRecord, 'incarnation' | 'version'> {
-  return { incarnation: head?.deleted === false ? head.incarnation : undefined, version: head?.version ?? 0 }
+export function boundTo(
+  head: DocumentHead | undefined,
+  boundMs: number,
+): Pick<FileRecord, 'incarnation' | 'version' | 'boundMs'> {
+  return { incarnation: head?.deleted === false ? head.incarnation : undefined, version: head?.version ?? 0, boundMs }
 }
 
 export function piecesOf({ pieces }: FileRecord): readonly Piece[] {

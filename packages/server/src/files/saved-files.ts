@@ -101,11 +101,17 @@ async function isIntact(store: FileStore, { folder, hash }: Pick<StoredFile, 'fo
   return record !== undefined && record !== DAMAGED && (await examine(store, folder, piecesOf(record)))?.hash === hash
 }
 
-/** Whether the target's file was added again after the source's. The older record would end it. */
-async function isSuperseded(from: FileStore, to: FileStore, file: StoredFile, there?: StoredPiece): Promise<boolean> {
-  if (!there || !file.record || there.writtenMs < file.record.writtenMs) return false
+/**
+ * Whether the target has the source's record, or that of a later upload, which the older record would end. Versions
+ * alone do not order records, because a restore sets them back.
+ */
+async function hasRecord(from: FileStore, to: FileStore, file: StoredFile, there?: StoredPiece): Promise<boolean> {
+  if (!there || !file.record) return false
   const [source, target] = [await readRecord(from, file.folder), await readRecord(to, file.folder)]
-  return typeof source === 'object' && typeof target === 'object' && (target.version ?? 0) > (source.version ?? 0)
+  if (typeof source !== 'object' || typeof target !== 'object') return false
+  if (JSON.stringify(source) === JSON.stringify(target)) return true
+  if (source.boundMs !== undefined && target.boundMs !== undefined) return target.boundMs > source.boundMs
+  return there.writtenMs >= file.record.writtenMs && (target.version ?? 0) > (source.version ?? 0)
 }
 
 /** Whether a piece of an archive is a record that would end a file that the store serves. */
@@ -132,17 +138,10 @@ export async function copyFiles(
   const there = new Map<string, StoredPiece>()
   for await (const piece of to.list('')) there.set(piece.name, piece)
   let [files, copied, present] = [0, 0, 0]
-  const isThere = ({ name, bytes, writtenMs }: StoredPiece): boolean => {
-    const before = there.get(name)
-    return before?.bytes === bytes && before.writtenMs >= writtenMs
-  }
   const wants = async (file: StoredFile): Promise<boolean> => {
-    const { pieces, record } = file
-    const all = record ? [...pieces, record] : pieces
-    const isCurrent = all.every(isThere) || (await isSuperseded(from, to, file, there.get(file.folder + RECORD)))
-    if (!isCurrent || !(await isIntact(to, file))) return true
+    if (!(await hasRecord(from, to, file, there.get(file.folder + RECORD))) || !(await isIntact(to, file))) return true
     files += 1
-    present += all.length
+    present += file.pieces.length + 1
     return false
   }
   for await (const piece of readFiles(from, { wants, onDamaged })) {

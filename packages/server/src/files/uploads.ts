@@ -172,7 +172,7 @@ export class Upload {
     const { files, store, nowMs } = this.#context
     const { tenant, id: document } = this.#key
     await markFiles(files, store)
-    const bound = boundTo(await store.head(this.#key))
+    const bound = boundTo(await store.head(this.#key), nowMs())
     await renew()
     const record = { tenant, document, size, pieces, imageType, ...bound, unusedSinceMs: nowMs() }
     await writeRecord(files, this.#folder, record)

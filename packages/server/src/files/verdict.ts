@@ -58,7 +58,7 @@ export function judgeComplete(
   if (text.includes(file.hash) && !hasEnded(record, referrer)) {
     const isBound = record.version !== undefined && record.incarnation === head?.incarnation
     if (isBound && unusedSinceMs === undefined) return judgeLeftovers(file, record, times)
-    return { action: 'update', record: { ...rest, ...boundTo(head) } }
+    return { action: 'update', record: { ...rest, ...boundTo(head, times.nowMs) } }
   }
   if (precedesDeletion(record, referrer)) {
     if (times.heldMs === 0) return { action: 'remove', reason: 'deleted', listed: file }
@@ -69,7 +69,7 @@ export function judgeComplete(
   }
   if (isExpired(file, unusedSinceMs, times)) return { action: 'remove', reason: 'unused', listed: file }
   if (record.incarnation === undefined && head?.deleted === false) {
-    return { action: 'update', record: { ...record, ...boundTo(head) } }
+    return { action: 'update', record: { ...record, ...boundTo(head, times.nowMs) } }
   }
   return judgeLeftovers(file, record, times)
 }
