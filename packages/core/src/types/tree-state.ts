@@ -228,6 +228,14 @@ export abstract class TreeState extends CausalContainer implements Parent {
     return { id, ...fields, [CHILDREN]: children.map((child) => this.nodeJson(child)) }
   }
 
+  /** The content of all nodes that were not purged. @internal */
+  *records(): Generator<{ readonly record: Container; readonly shows: boolean }> {
+    for (const { id, shows } of this.shape.all()) {
+      const record = this.recordOf(id)
+      if (record !== undefined) yield { record, shows }
+    }
+  }
+
   /** The content of a node, deleted or not. */
   protected recordOf(id: string): Container | undefined {
     return this.#records.get(id, tags.struct)?.child

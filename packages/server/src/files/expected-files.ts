@@ -7,17 +7,16 @@ import {
   blocksOf,
   DamagedRecordError,
   type DocumentKey,
-  documentValue,
   type FileStore,
   ownValuePrefix,
   readConsistently,
   readContent,
   type Store,
 } from '@joinery/sync'
-import { documentAttributes } from '../documents/attributes.ts'
 import { GIVEN_UP } from './marks.ts'
 import { folderOfFile } from './pieces.ts'
 import { RECORD } from './record.ts'
+import { referringText } from './referrer.ts'
 import { type DamagedFile, type FileScope, folderOfScope } from './saved-files.ts'
 
 const PREFIX = `${ownValuePrefix}file-list/`
@@ -55,7 +54,7 @@ async function textOf(store: Store, key: DocumentKey): Promise<string> {
       const blocks = blocksOf(content)
       if (blocks.length === 0) return ''
       const actor = { id: actorId(replicaId('reader'), new Uint8Array(12)), clock: new HybridClock(() => 0) }
-      return JSON.stringify(documentValue(Doc.load(blocks, { actor }), documentAttributes(head).type))
+      return referringText(Doc.load(blocks, { actor }))
     })
     return text ?? ''
   } catch (error) {

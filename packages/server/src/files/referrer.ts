@@ -1,6 +1,7 @@
 /** Reads what a document says about its files, at present and in its history. */
-import { type DocumentHead, type DocumentKey, documentValue, type Store } from '@joinery/sync'
-import { documentAttributes } from '../documents/attributes.ts'
+import type { Doc } from '@joinery/core'
+import { hiddenValues } from '@joinery/core/internal'
+import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
 import type { DocumentLoader } from '../documents/loaded-document.ts'
 import type { Referrer } from './verdict.ts'
 
@@ -17,8 +18,12 @@ export async function readReferrer(
   const loaded = await loader.load(key)
   if (loaded === undefined) return { head: undefined, tombstone: undefined, text: '' }
   const { head, doc } = loaded
-  const text = doc === undefined ? '' : JSON.stringify(documentValue(doc, documentAttributes(head).type))
-  return { head, tombstone, text }
+  return { head, tombstone, text: doc === undefined ? '' : referringText(doc) }
+}
+
+/** Everything in which a document can refer to a file, as JSON. */
+export function referringText(doc: Doc): string {
+  return JSON.stringify([doc.toJSON(), hiddenValues(doc)])
 }
 
 /** Whether a change after a version contains the hash, as far as the history has not been compacted. */

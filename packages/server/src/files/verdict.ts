@@ -12,7 +12,7 @@ import type { StoredFile } from './stored-files.ts'
 /** The document that a file was added to. */
 export interface Referrer extends DocumentState {
   readonly head: DocumentHead | undefined
-  /** Its value as JSON. */
+  /** Its `referringText`. */
   readonly text: string
 }
 
