@@ -58,5 +58,7 @@ export function messageOf(
   { kind, document, version, incarnation, position, time }: DocumentEvent,
 ): { readonly id: string; readonly body: string } {
   const data = { tenant: webhook.tenant, document, version, incarnation }
-  return { id: `${webhook.id}-${position}`, body: JSON.stringify({ type: kind, timestamp: time, data }) }
+  // A store whose files were restored uses positions again, and receivers drop events with an id that they know.
+  const id = `${webhook.id}-${position}-${Date.parse(time)}`
+  return { id, body: JSON.stringify({ type: kind, timestamp: time, data }) }
 }

@@ -1,6 +1,9 @@
 /** Webhooks with a real receiver, which fails, is slow and restarts: every change arrives, in order per document. */
+import { cpSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import type { SyncServerOptions } from '../../src/index.ts'
 import { type PeopleServer, startPeople } from '../live/people.ts'
 import { type Receiver, startReceiver } from './receiver.ts'
@@ -273,4 +276,21 @@ test('a server that keeps no history still has the last event of each document',
   receiver.answer = () => {}
   await at.call('backend', 'POST', `webhooks/replay?id=${receiver.hookId}`)
   await expect.poll(() => latest(receiver)).toEqual({ first: 1, a: 2 })
+})
+
+test('a new event does not have the id of an earlier one after the files of the store were restored', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'joinery-webhooks-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const startIn = (name: string) => start({ store: `sqlite:${join(folder, name, 'store.sqlite')}` })
+  const first = await startIn('original')
+  const receiver = await hook(first)
+  await first.sync.close()
+  cpSync(join(folder, 'original'), join(folder, 'restored'), { recursive: true })
+  for (const name of ['original', 'restored']) {
+    const at = await startIn(name)
+    await put(at, name)
+    await expect.poll(() => latest(receiver), soon).toHaveProperty(name)
+    await at.sync.close()
+  }
+  expect(new Set(receiver.accepted.map(({ id }) => id)).size).toBe(2)
 })
