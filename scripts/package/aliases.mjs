@@ -4,7 +4,7 @@
  */
 import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { nameInJoinery, packages, placeInJoinery, readManifest, root } from './packages.mjs'
+import { nameInJoinery, packages, placeInJoinery, publishedExports, readManifest, root } from './packages.mjs'
 
 /** Its command and its modules are `joinery` itself. */
 const WITHOUT_ALIAS = 'cli'
@@ -14,7 +14,7 @@ const INSTALLED_WITH = { testing: ['fast-check'] }
 
 /** What a package exports, each module by its name. @param {import('./packages.mjs').Package} one @returns {string[]} such as `./types/text` */
 function exportedPaths({ name, manifest }) {
-  return Object.entries(manifest.exports).flatMap(([path, conditions]) => {
+  return publishedExports(manifest).flatMap(([path, conditions]) => {
     if (!path.endsWith('/*')) return [path]
     const modules = readdirSync(join(root, dirname(placeInJoinery(name, conditions.default))))
     return modules.filter((file) => file.endsWith('.js')).map((file) => path.replace('*', file.slice(0, -3)))

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { NODE_ENTRY } from './node-entry.mjs'
-import { nameInJoinery, packages, placeInJoinery, readManifest, root } from './packages.mjs'
+import { nameInJoinery, packages, placeInJoinery, publishedExports, readManifest, root } from './packages.mjs'
 
 /** @typedef {import('./packages.mjs').Versions} Versions */
 
@@ -31,7 +31,7 @@ function asked(kind) {
 
 function exported() {
   const entries = packages().flatMap(({ name, manifest }) =>
-    Object.entries(manifest.exports).map(([path, conditions]) => [
+    publishedExports(manifest).map(([path, conditions]) => [
       nameInJoinery(`@joinery/${name}${path.slice(1)}`).replace('joinery', '.'),
       placeInJoinery(name, conditions.default),
     ]),

@@ -41,6 +41,15 @@ test('the drivers of PostgreSQL and NATS come with it', () => {
   )
 })
 
+test('what the packages export only for each other cannot be imported', () => {
+  const program = `
+    for (const name of ['internal', 'server/internal', 'sync/internal']) {
+      await import('joinery/' + name).catch(({ code }) => console.log(code))
+    }
+    console.log('claimFiles' in (await import('joinery/server')))`
+  expect(node(program)).toBe(`${'ERR_PACKAGE_PATH_NOT_EXPORTED\n'.repeat(3)}false\n`)
+})
+
 test('in Node it exports run beside the library', () => {
   const program = `
     import { run, Text } from 'joinery'

@@ -26,7 +26,13 @@ test.each([
   const foreign = files.flatMap((file) =>
     [...readFileSync(file, 'utf8').matchAll(/(?:from|import\() ?'([^'.][^']*)'/g)].map(([, name]) => name),
   )
-  const allowed = ['@joinery/core', '@joinery/sync', '@joinery/sync/backoff', '@joinery/transport/redirects']
+  const allowed = [
+    '@joinery/core',
+    '@joinery/sync',
+    '@joinery/sync/backoff',
+    '@joinery/sync/internal',
+    '@joinery/transport/redirects',
+  ]
   expect([...new Set(foreign)].filter((name) => !allowed.includes(name as string))).toEqual([])
   const ambient = files.filter((file) =>
     /\b(?:Date\.now|Math\.random|setTimeout|process\.|Buffer)\b/.test(readFileSync(file, 'utf8')),

@@ -1,8 +1,9 @@
 /** What every interface of the server calls. Refusals are thrown as `ServerError`. */
 
 import type { Scope } from '@joinery/storage/archive'
-import type { DamagedRecordError, DocumentKey, StoreError } from '@joinery/sync'
+import type { StoreError } from '@joinery/sync'
 import type { SignOuts } from './access/sign-outs.ts'
+import type { DAMAGE, DamageControl } from './damage/control.ts'
 import type { DocumentFiles } from './files.ts'
 import type { DocumentHistory } from './history.ts'
 import type { People } from './people.ts'
@@ -88,13 +89,7 @@ export interface DocumentService {
   readonly backlog: Backlog
   /** Scope of every version. */
   readonly storeId: string
-  /** Damage to the store. */
-  readonly damage?: {
-    /** Logs and counts a damaged record that a read has met, and repairs its document if possible. */
-    noticed(error: DamagedRecordError): void
-    /** Repairs a document with what is left of it. Resolves to whether it is intact then. */
-    acceptLoss(key: DocumentKey): Promise<boolean>
-  }
+  readonly [DAMAGE]?: DamageControl
   /** Why the store has to be opened again before it accepts writes; undefined while it works. */
   readonly storeLost: StoreError | undefined
   /** Why the store accepts no writes for now; undefined while it has room. */

@@ -37,23 +37,16 @@ export { type ControlOptions, serveControl } from './control/control-socket.ts'
 export { type KeyAdmin, keyAdmin } from './control/key-admin.ts'
 export { type ControlLimits, controlLimits } from './control/limits.ts'
 export { openControl } from './control/open-control.ts'
-export { type LeftOut, leftOutValue, withLeftOut } from './damage/left-out.ts'
-export { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from './damage/verify.ts'
 export type { DocumentService, Folded, FoldOptions } from './document-service.ts'
 export { foldStore } from './documents/fold-all.ts'
 export { type ServiceLimits, serviceLimits } from './documents/limits.ts'
-export { restoredInvitations } from './documents/restored-invitations.ts'
 export { type ServerActorOptions, serverActor } from './documents/server-actor.ts'
 export type { FastifyPlugin } from './embedded/fastify.ts'
 export type { FetchHandler, NodeHandler, UpgradeHandler } from './embedded/handlers.ts'
 export type { SyncServer, SyncServerOptions } from './embedded/options.ts'
 export { createSyncServer } from './embedded/sync-server.ts'
 export { errorTable, ServerError, type ServerErrorCode } from './errors.ts'
-export { type DocumentDeletion, documentDeletions } from './files/deletions.ts'
-export { type ExpectedFile, expectedFiles, giveUpMissingFiles, missingFiles } from './files/expected-files.ts'
 export { type FileLimits, fileLimits } from './files/limits.ts'
-export { claimFiles } from './files/marks.ts'
-export { type FilesOwner, filesOwner, markFiles, standingOf } from './files/ownership.ts'
 export { filesPlace, setFilesPlace, UNKNOWN_FILES_PLACE } from './files/place.ts'
 export {
   type CopiedFiles,
@@ -65,7 +58,6 @@ export {
   hasFiles,
   isEndOfFile,
   readFiles,
-  wouldEndFile,
 } from './files/saved-files.ts'
 export type { Collected, DocumentFiles, FileState, FileUpload, OpenFile } from './files.ts'
 export type { HistoryAnswer, HistoryEntry } from './history.ts'
@@ -128,7 +120,6 @@ export type {
   TenantOperation,
 } from './types.ts'
 export { type WebhookLimits, webhookLimits } from './webhooks/limits.ts'
-export { countWebhooks } from './webhooks/webhook-book.ts'
 export type {
   NewWebhook,
   RefusedDelivery,

@@ -1,9 +1,4 @@
-export {
-  DamagedStoreError,
-  MissingDriverError,
-  StoreError,
-  type StoreErrorCode,
-} from './errors.ts'
+export { DamagedStoreError, MissingDriverError, StoreError, type StoreErrorCode } from './errors.ts'
 export { type ListQuery, type ListValues, type PlainValue, readListQuery } from './lists/list-query.ts'
 export { encodeListUpdate, type ListUpdate } from './lists/list-update.ts'
 export { plainValueOf } from './lists/plain-value.ts'
@@ -26,14 +21,7 @@ export { writeValue } from './ops/write-value.ts'
 export { cursorAfter, idOfCursor } from './ports/cursor.ts'
 export { type DamagedRecord, DamagedRecordError } from './ports/damaged-record.ts'
 export type { FileStore, StoredPiece } from './ports/file-store.ts'
-export {
-  boundValue,
-  missingStepsValue,
-  ownValuePrefix,
-  requireFinished,
-  setBoundValue,
-  unfinishedValue,
-} from './ports/own-values.ts'
+export { boundValue, ownValuePrefix, requireFinished, setBoundValue, unfinishedValue } from './ports/own-values.ts'
 export {
   blocksOf,
   readConsistently,

@@ -4,7 +4,7 @@
  * connection, and the session resumes on the next one.
  */
 import { encodeFrame, type Scheduler } from '@joinery/sync'
-import { parseRetryAfter } from '@joinery/sync/backoff'
+import { parseRetryAfter } from '@joinery/sync/internal'
 import { framedBytes, joinFrames, splitFrames } from './framing.ts'
 import { bodyBytesMax, connectMsMax, receivedFrameBytesMax } from './limits.ts'
 import { fetchWrite } from './redirects.ts'

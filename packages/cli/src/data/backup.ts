@@ -1,5 +1,6 @@
 /** `joinery backup` and `joinery export`: write a store into an archive, directly or through the server that has it open. */
-import { documentShown, withLeftOut } from '@joinery/server'
+import { documentShown } from '@joinery/server'
+import { withLeftOut } from '@joinery/server/internal'
 import { archiveWithFiles, countDocuments, encodeArchive, readStore, type Scope } from '@joinery/storage/archive'
 import { type DamagedRecord, requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'

@@ -1,5 +1,5 @@
 /** `joinery claim-files`: makes a store the only owner of its place for files, also while a server uses it. */
-import { claimFiles, giveUpMissingFiles } from '@joinery/server'
+import { claimFiles, giveUpMissingFiles } from '@joinery/server/internal'
 import { formatFilesUrl } from '@joinery/storage/files'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'

@@ -1,13 +1,7 @@
 /** `joinery copy-files`: copies the files of documents to another place, also while a server uses them. */
 import { existsSync } from 'node:fs'
-import {
-  copyFiles,
-  type DamagedFile,
-  type ExpectedFile,
-  hasFiles,
-  missingFiles,
-  UNKNOWN_FILES_PLACE,
-} from '@joinery/server'
+import { copyFiles, type DamagedFile, hasFiles, UNKNOWN_FILES_PLACE } from '@joinery/server'
+import { type ExpectedFile, missingFiles } from '@joinery/server/internal'
 import { type FilesUrl, formatFilesUrl } from '@joinery/storage/files'
 import type { StoreUrl } from '@joinery/storage/url'
 import type { FileStore } from '@joinery/sync'

@@ -2,21 +2,23 @@
 import {
   copyFiles,
   type DamagedFile,
-  type DocumentDeletion,
   type FilePiece,
   type FileScope,
-  filesOwner,
   filesPlace,
   folderOfScope,
   hasFiles,
   isEndOfFile,
-  markFiles,
-  missingFiles,
   readFiles,
   setFilesPlace,
+} from '@joinery/server'
+import {
+  type DocumentDeletion,
+  filesOwner,
+  markFiles,
+  missingFiles,
   standingOf,
   wouldEndFile,
-} from '@joinery/server'
+} from '@joinery/server/internal'
 import { type FilesUrl, formatFilesUrl } from '@joinery/storage/files'
 import type { StoreUrl } from '@joinery/storage/url'
 import type { FileStore, Store } from '@joinery/sync'

@@ -1,18 +1,15 @@
 /** Finds and opens the place of a store's files. A place that is not there never passes for an empty one. */
 import { existsSync } from 'node:fs'
+import { type FileScope, filesPlace, hasFiles, UNKNOWN_FILES_PLACE } from '@joinery/server'
 import {
   type DocumentDeletion,
   documentDeletions,
   type ExpectedFile,
   expectedFiles,
-  type FileScope,
   type FilesOwner,
   filesOwner,
-  filesPlace,
-  hasFiles,
   standingOf,
-  UNKNOWN_FILES_PLACE,
-} from '@joinery/server'
+} from '@joinery/server/internal'
 import { type FilesUrl, filesBeside, formatFilesUrl, openFileStore, parseFilesUrl } from '@joinery/storage/files'
 import type { StoreUrl } from '@joinery/storage/url'
 import type { FileStore } from '@joinery/sync'

@@ -1,5 +1,5 @@
 /** Tells whoever reads a backup of a damaged store what it lacks. */
-import type { LeftOut } from '@joinery/server'
+import type { LeftOut } from '@joinery/server/internal'
 import type { Output } from '../output.ts'
 import { printable } from '../printable.ts'
 import { describeRecord } from './damage.ts'

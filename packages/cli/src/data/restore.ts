@@ -1,5 +1,5 @@
 /** `joinery restore` and `joinery import`: write the content of an archive into a store. */
-import { type LeftOut, leftOutValue, restoredInvitations } from '@joinery/server'
+import { type LeftOut, leftOutValue, restoredInvitations } from '@joinery/server/internal'
 import { importArchive, restore, type Scope } from '@joinery/storage/archive'
 import { formatStoreUrl, openStore } from '@joinery/storage/url'
 import { requireFinished, type Store } from '@joinery/sync'

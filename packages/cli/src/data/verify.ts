@@ -1,6 +1,6 @@
 /** `joinery verify`: reads a store and its files, directly or through the server that has it open, and reports damage. */
 import { type FileHandle, open } from 'node:fs/promises'
-import { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from '@joinery/server'
+import { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from '@joinery/server/internal'
 import type { Scope } from '@joinery/storage/archive'
 import type { StoreUrl } from '@joinery/storage/url'
 import { DamagedStoreError, requireFinished } from '@joinery/sync'

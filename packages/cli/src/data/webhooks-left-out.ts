@@ -1,5 +1,5 @@
 /** Webhooks stay in their store, so that a copy of a server does not send events. Commands that copy a store say so. */
-import { countWebhooks } from '@joinery/server'
+import { countWebhooks } from '@joinery/server/internal'
 import { printable } from '../printable.ts'
 import type { Opened } from '../running.ts'
 

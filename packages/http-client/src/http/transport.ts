@@ -1,7 +1,7 @@
 /** One request and its answer. Nothing is repeated here. */
 
 import { encodeUtf8, type JsonValue } from '@joinery/core'
-import { parseRetryAfter } from '@joinery/sync/backoff'
+import { parseRetryAfter } from '@joinery/sync/internal'
 import { fetchWrite } from '@joinery/transport/redirects'
 import { ClientError, type Problem } from '../errors.ts'
 import type { Fetch, FetchAnswer, Host } from '../host.ts'

@@ -1,7 +1,7 @@
 /** Reads the public keys of an issuer from a URL or a file, in the formats in which sign-in services publish them. */
 import { createPublicKey } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
-import { parseRetryAfter } from '@joinery/sync/backoff'
+import { parseRetryAfter } from '@joinery/sync/internal'
 import type { JWK } from 'jose'
 
 const FETCH_MS_MAX = 5_000

@@ -10,6 +10,7 @@ import { DataError, encodeArchive, readStore, type Scope } from '@joinery/storag
 import { type DamagedRecord, DamagedRecordError, type Store, StoreError } from '@joinery/sync'
 import type { Logger } from 'pino'
 import { documentShown } from '../api/document-shown.ts'
+import { DAMAGE } from '../damage/control.ts'
 import { withLeftOut } from '../damage/left-out.ts'
 import { missingWrites } from '../damage/missing-writes.ts'
 import { verifyStore } from '../damage/verify.ts'
@@ -36,7 +37,7 @@ import {
 export interface ControlOptions {
   readonly keys: KeyRing
   readonly store: Store
-  readonly service: Pick<DocumentService, 'compact' | 'damage'>
+  readonly service: Pick<DocumentService, 'compact' | typeof DAMAGE>
   /** Absent where the host limits no tenant. */
   readonly tenantLimits?: LimitAdmin | undefined
   readonly logger: Logger
@@ -142,7 +143,7 @@ async function sendArchive(output: Output, request: ReadRequest, context: Contex
   const damaged: DamagedRecord[] = []
   const onDamaged = (error: DamagedRecordError): void => {
     damaged.push(error.record)
-    service.damage?.noticed(error)
+    service[DAMAGE]?.noticed(error)
   }
   const scope = scopeOf(request)
   const nowMs = now()
@@ -176,14 +177,14 @@ async function sendFindings(output: Output, request: VerifyRequest, context: Con
   const verified = await verifyStore(patient(store, now, limits.readTurnMsMax), {
     scope: scopeOf(request),
     extracts: request.extracts,
-    repair: request.repairs ? async (key) => (await service.damage?.acceptLoss(key)) === true : undefined,
+    repair: request.repairs ? async (key) => (await service[DAMAGE]?.acceptLoss(key)) === true : undefined,
     signal: stopping.signal,
     onProgress: (documents) => void (output.writableNeedDrain || send(output, { progress: { documents } })),
     async onFinding(finding) {
       send(output, { progress: { finding } })
       if (output.writableNeedDrain) await taken(output)
       // The server then repairs what it can, and asks devices for the rest.
-      if (!finding.isRepaired) service.damage?.noticed(new DamagedRecordError(finding.record))
+      if (!finding.isRepaired) service[DAMAGE]?.noticed(new DamagedRecordError(finding.record))
     },
   })
   send(output, { answer: verified })

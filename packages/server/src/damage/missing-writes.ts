@@ -1,5 +1,6 @@
 /** Acknowledged writes that a store lacks as a whole, so that no damaged record shows them. */
-import { missingStepsValue, type Store } from '@joinery/sync'
+import type { Store } from '@joinery/sync'
+import { missingStepsValue } from '@joinery/sync/internal'
 import type { Logger } from 'pino'
 import { unlessDamaged } from './watched-store.ts'
 

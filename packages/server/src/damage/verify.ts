@@ -6,9 +6,9 @@ import {
   DamagedStoreError,
   type DocumentKey,
   documentValue,
-  missingStepsValue,
   type Store,
 } from '@joinery/sync'
+import { missingStepsValue } from '@joinery/sync/internal'
 import { documentAttributes } from '../documents/attributes.ts'
 import { REPAIR_NODE } from './damaged-documents.ts'
 import { missingWrites } from './missing-writes.ts'

@@ -1,7 +1,7 @@
 /** Sends one message to a receiver. Only an answer with a status from 200 to 299 counts; redirects are not followed. */
 import http from 'node:http'
 import https from 'node:https'
-import { parseRetryAfter } from '@joinery/sync/backoff'
+import { parseRetryAfter } from '@joinery/sync/internal'
 import { addressIn, isPublicAddress, PrivateAddress, publicLookup } from './public-address.ts'
 
 export interface Outgoing {

@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { Arrivals } from '../../src/documents/arrivals.ts'
 import { checkAuthor } from '../../src/documents/author.ts'
 import { successorOf } from '../../src/documents/successor.ts'
-import { acceptLoss } from '../../src/index.ts'
+import { acceptLoss } from '../../src/internal.ts'
 import { type PeopleServer, startPeople } from './people.ts'
 
 const schema = defineSchema({ note: text(), lost: lww<boolean>() })

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { DamagedStoreError, missingStepsValue, StoreError } from '@joinery/sync'
+import { DamagedStoreError, StoreError } from '@joinery/sync'
+import { missingStepsValue } from '@joinery/sync/internal'
 import { createDirectory, syncDirectory } from '../common/directory.ts'
 import { type DriveCache, driveCacheOf } from '../common/drive-cache.ts'
 import {

@@ -1,6 +1,7 @@
 import { closeSync, existsSync, openSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
-import { DamagedStoreError, missingStepsValue, StoreError, type StoreIdentity } from '@joinery/sync'
+import { DamagedStoreError, StoreError, type StoreIdentity } from '@joinery/sync'
+import { missingStepsValue } from '@joinery/sync/internal'
 import { valueChecksum } from '../common/checksums.ts'
 import { createDirectory, syncDirectory } from '../common/directory.ts'
 import type { Fence } from '../common/fence.ts'

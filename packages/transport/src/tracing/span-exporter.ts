@@ -2,7 +2,8 @@
  * Sends spans to an OpenTelemetry collector: OTLP over HTTP, as JSON. Spans wait in memory, up to a bound, while the
  * collector is unavailable.
  */
-import { backoffMs, equalJitter, parseRetryAfter } from '@joinery/sync/backoff'
+import { backoffMs, equalJitter } from '@joinery/sync/backoff'
+import { parseRetryAfter } from '@joinery/sync/internal'
 import { ExportError, failureIn, unreachable } from './otlp-response.ts'
 
 /** The part of the platform's `fetch` that is used. */

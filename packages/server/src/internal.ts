@@ -1,0 +1,10 @@
+/** What the command needs of the server beyond its public API. It is not published. */
+export { type LeftOut, leftOutValue, withLeftOut } from './damage/left-out.ts'
+export { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from './damage/verify.ts'
+export { restoredInvitations } from './documents/restored-invitations.ts'
+export { type DocumentDeletion, documentDeletions } from './files/deletions.ts'
+export { type ExpectedFile, expectedFiles, giveUpMissingFiles, missingFiles } from './files/expected-files.ts'
+export { claimFiles } from './files/marks.ts'
+export { type FilesOwner, filesOwner, markFiles, standingOf } from './files/ownership.ts'
+export { wouldEndFile } from './files/saved-files.ts'
+export { countWebhooks } from './webhooks/webhook-book.ts'
