@@ -8,6 +8,7 @@ import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Role, Store } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { type AuditedCaller, type AuditLog, audited, auditedRevocation } from './audit/audit.ts'
+import { unlessDamaged } from './damage/watched-store.ts'
 
 /** What a key is limited to. Without any of it, a key opens all documents of its tenant for ever. */
 export interface KeyScope {
@@ -217,7 +218,9 @@ class Ring implements KeyRing {
   }
 
   async revoke(id: string, { isErased = false, by }: RevokeOptions = {}): Promise<KeyRecord | undefined> {
-    const key = this.#keys.get(id)
+    // Another server may have just created or erased the key. A damaged record is replaced from memory.
+    const text = await unlessDamaged(this.#options.store.value(PREFIX + id))
+    const key = text === undefined ? this.#keys.get(id) : (JSON.parse(text) as StoredKey)
     if (key === undefined) return undefined
     const { revokedAt = new Date(this.#options.now()).toISOString() } = key
     const revoked = { ...key, revokedAt, ...(isErased && { name: '', node: undefined }) }

@@ -14,6 +14,7 @@ import { tracesOf } from '../documents/traces.ts'
 import { ServerError } from '../errors.ts'
 import type { Erased, ErasureReceipt } from '../people.ts'
 import { requireNone } from '../permissions/require.ts'
+import type { RuleBook } from '../permissions/rule-book.ts'
 import type { Gate } from '../policy/gate.ts'
 import { granting, ruling } from '../policy/requests.ts'
 import type { Caller } from '../types.ts'
@@ -29,6 +30,7 @@ export interface ErasureOptions extends PersonSearchOptions {
   readonly compactor: Compactor
   readonly invitations: InvitationEditor
   readonly rules: RuleEditor | undefined
+  readonly ruleBook: Pick<RuleBook, 'refresh'> | undefined
   readonly signOuts: SignOuts | undefined
   readonly committer: Committer
 }
@@ -131,6 +133,8 @@ function isOnlyOwner(head: DocumentHead, who: string): boolean {
 
 async function eraseFromTenant(options: ErasureOptions, caller: Caller, who: string, erased: Counts): Promise<void> {
   const { tenant } = caller
+  // Other servers may have just added some.
+  await Promise.all([options.ruleBook?.refresh(), options.keys?.refresh()])
   for (const rule of rulesNaming(options, tenant, who)) {
     if (await options.rules?.removeRule(caller, rule)) erased.rules += 1
   }

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { includesRole, type Principal, type Role, type Store } from '@joinery/sync'
 import { type AuditLog, audited, auditedRevocation, entryBy, type PermissionEvent } from '../audit/audit.ts'
+import { unlessDamaged } from '../damage/watched-store.ts'
 import { grantsOf, suspendedOf } from '../documents/attributes.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
 import { ServerError } from '../errors.ts'
@@ -76,6 +77,8 @@ export class RuleEditor implements TenantAccess {
     const { gate, audit, rules, registry, invitations } = this.#options
     this.#requireAdministrator(caller)
     await gate.require(ruling(caller, rule))
+    // Another server may have just changed this rule. Damage to the rules of other tenants must not prevent a change.
+    await unlessDamaged(rules.refresh())
     const before = rules
       .of(caller.tenant)
       ?.find(({ documents, who }) => documents === rule.documents && who === rule.who)

@@ -9,6 +9,7 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import type { SignOuts } from '../access/sign-outs.ts'
 import { type AuditLog, auditUnavailable } from '../audit/audit.ts'
+import { DAMAGE } from '../damage/control.ts'
 import { DamagedDocuments } from '../damage/damaged-documents.ts'
 import { watchedStore } from '../damage/watched-store.ts'
 import type { DocumentService } from '../document-service.ts'
@@ -105,7 +106,7 @@ type Writes = Pick<Writer, 'put' | 'ops' | 'remove'>
 type Editors = Pick<DocumentService, 'access' | 'invitations' | 'rules' | 'people'>
 
 /** What the service has beside the documents. */
-type Offered = Editors & Pick<DocumentService, 'lists' | 'collections' | 'quotas' | 'webhooks' | 'damage'>
+type Offered = Editors & Pick<DocumentService, 'lists' | 'collections' | 'quotas' | 'webhooks' | typeof DAMAGE>
 
 interface Lists {
   readonly directories: Directories
@@ -203,8 +204,8 @@ function assemble(options: DocumentServiceOptions): Parts {
   const files = options.files && fileService(options.files, { ...context, loader, gate, previews, onWarning })
   const parts = { mutex, registry, compactor, committer, live, reader, writer: writesOf(writer, peers), peers }
   const { directories, collections } = lists
-  const offered = { ...editors, lists: directories, collections, damage, ...forTenants(options, { permissions, gate }) }
-  return { ...parts, offered, history, files, stop }
+  const offered = { ...editors, lists: directories, collections, ...forTenants(options, { permissions, gate }) }
+  return { ...parts, offered: { ...offered, [DAMAGE]: damage }, history, files, stop }
 }
 
 function compactorOf(
@@ -318,7 +319,7 @@ function editorsOf(
   const granting: GrantEditorOptions = { ...shared, read: (...asked) => parts.reader.read(...asked) }
   const invitations = new InvitationEditor({ ...granting, newSecret: newIncarnation })
   const rules = book && new RuleEditor({ ...shared, rules: book, invitations })
-  const about = { ...shared, signOuts, invitations, rules }
+  const about = { ...shared, signOuts, invitations, rules, ruleBook: book }
   const people: People = {
     find: (caller, who, query) => findPerson(about, caller, who, query),
     erase: (caller, who, cursor) => erasePerson(about, caller, who, cursor),
