@@ -46,8 +46,9 @@ test('what the packages export only for each other cannot be imported', () => {
     for (const name of ['internal', 'server/internal', 'sync/internal']) {
       await import('joinery/' + name).catch(({ code }) => console.log(code))
     }
-    console.log('claimFiles' in (await import('joinery/server')))`
-  expect(node(program)).toBe(`${'ERR_PACKAGE_PATH_NOT_EXPORTED\n'.repeat(3)}false\n`)
+    const server = await import('joinery/server')
+    console.log('markFiles' in server, 'claimFiles' in server)`
+  expect(node(program)).toBe(`${'ERR_PACKAGE_PATH_NOT_EXPORTED\n'.repeat(3)}false true\n`)
 })
 
 test('in Node it exports run beside the library', () => {

@@ -11,7 +11,6 @@ import { StoreUrlError } from '@joinery/storage/url'
 import { DamagedRecordError, DamagedStoreError, MissingDriverError, StoreError } from '@joinery/sync'
 import { TransportError } from '@joinery/transport/nodes'
 import { DamagedDataError } from './data/damage.ts'
-import { DamagedFilesError } from './data/damaged-files.ts'
 import type { Failure } from './failure.ts'
 import { HostRefusal } from './host-api.ts'
 
@@ -70,8 +69,7 @@ function storeAdviceFor(error: StoreError): string | undefined {
 /** The message for an error, and the exit status. An unexpected error is shown with its stack. */
 export function describeFailure(error: unknown): Failure {
   if (error instanceof StoreUrlError) return failure(error.message, error.advice, 2)
-  if (error instanceof DamagedFilesError || error instanceof DamagedDataError)
-    return failure(error.message, error.advice, 3)
+  if (error instanceof DamagedDataError) return failure(error.message, error.advice, 3)
   if (error instanceof DamagedRecordError) return withCode(error, 'Run joinery verify, which says what to do.', 3)
   if (error instanceof DataError) return withCode(error, ...dataAdvice[error.code])
   if (error instanceof StoreError) return withCode(error, storeAdviceFor(error))

@@ -47,6 +47,7 @@ export type { SyncServer, SyncServerOptions } from './embedded/options.ts'
 export { createSyncServer } from './embedded/sync-server.ts'
 export { errorTable, ServerError, type ServerErrorCode } from './errors.ts'
 export { type FileLimits, fileLimits } from './files/limits.ts'
+export { claimFiles } from './files/marks.ts'
 export { filesPlace, setFilesPlace, UNKNOWN_FILES_PLACE } from './files/place.ts'
 export {
   type CopiedFiles,

@@ -4,7 +4,6 @@ export { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStor
 export { restoredInvitations } from './documents/restored-invitations.ts'
 export { type DocumentDeletion, documentDeletions } from './files/deletions.ts'
 export { type ExpectedFile, expectedFiles, giveUpMissingFiles, missingFiles } from './files/expected-files.ts'
-export { claimFiles } from './files/marks.ts'
 export { type FilesOwner, filesOwner, markFiles, standingOf } from './files/ownership.ts'
 export { wouldEndFile } from './files/saved-files.ts'
 export { countWebhooks } from './webhooks/webhook-book.ts'

@@ -1,5 +1,6 @@
 /** `joinery claim-files`: makes a store the only owner of its place for files, also while a server uses it. */
-import { claimFiles, giveUpMissingFiles } from '@joinery/server/internal'
+import { claimFiles } from '@joinery/server'
+import { giveUpMissingFiles } from '@joinery/server/internal'
 import { formatFilesUrl } from '@joinery/storage/files'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'

@@ -1,20 +1,11 @@
 import type { DamagedFile } from '@joinery/server'
+import { DamagedDataError } from './damage.ts'
 
 /** So many files of each kind are named in the error. */
 const NAMED_MAX = 5
 
-/** Files were left out because they are gone, or their content has another hash. All other data was written. */
-export class DamagedFilesError extends Error {
-  override readonly name = 'DamagedFilesError'
-  readonly advice: string
-
-  constructor(damaged: readonly DamagedFile[], missing: readonly DamagedFile[]) {
-    super([...named('damaged files were left out', damaged), ...named('files are missing', missing)].join('; '))
-    const advice =
-      'All other data is written. Add the files to their documents again, or restore them from an earlier backup.'
-    this.advice = missing.length === 0 ? advice : `${advice} ${MISSING_ADVICE}`
-  }
-}
+const ADVICE =
+  'All other data is written. Add the files to their documents again, or restore them from an earlier backup.'
 
 export const MISSING_ADVICE =
   'If files are missing, check that the server and this command use the right --files. joinery claim-files gives up those that are lost.'
@@ -27,6 +18,9 @@ function named(what: string, files: readonly DamagedFile[]): string[] {
   return files.length === 0 ? [] : [`${what}: ${names.join(', ')}${more}`]
 }
 
+/** Throws `DamagedDataError` if files were left out because they are gone, or their content has another hash. */
 export function requireIntact(damaged: readonly DamagedFile[], missing: readonly DamagedFile[]): void {
-  if (damaged.length + missing.length > 0) throw new DamagedFilesError(damaged, missing)
+  if (damaged.length + missing.length === 0) return
+  const message = [...named('damaged files were left out', damaged), ...named('files are missing', missing)].join('; ')
+  throw new DamagedDataError(message, missing.length === 0 ? ADVICE : `${ADVICE} ${MISSING_ADVICE}`)
 }

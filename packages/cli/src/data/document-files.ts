@@ -160,7 +160,7 @@ export class DocumentFiles {
     return this.#missing
   }
 
-  /** Throws `DamagedFilesError`. */
+  /** Throws `DamagedDataError`. */
   requireIntact(): void {
     requireIntact(this.#damaged, this.#missing)
   }

@@ -179,7 +179,7 @@ export interface StoreIdentity {
   readonly seat?: string
   /**
    * So many acknowledged transactions are not in the data: an older state was restored, or the medium has lost them. Absent where none is
-   * known to be missing. SQLite and LevelDB report it at every opening, until the value `missingStepsValue` is removed.
+   * known to be missing. SQLite and LevelDB report it at every opening, until `joinery verify --repair` accepts the loss.
    */
   readonly missingSteps?: number
 }
