@@ -67,19 +67,10 @@ function parsePostgres(text: string): StoreUrl {
   return { kind: 'postgres', address, shown, ...(schema !== null && { schema }) }
 }
 
-interface OpenStoreOptions {
-  readonly mayCreate?: boolean
-  /**
-   * Whether an embedded store is refused if a part of its files is damaged. If not, the other parts can be read; those of
-   * LevelDB from a temporary copy. Default true.
-   */
-  readonly checksFiles?: boolean
-}
-
 /** Opens the store. Only its own adapter is loaded: the drivers of the others would cost a tenth of the memory and of the start. */
 export async function openStore(
   url: StoreUrl,
-  { mayCreate = true, checksFiles = true }: OpenStoreOptions = {},
+  { mayCreate = true }: { readonly mayCreate?: boolean } = {},
 ): Promise<Store> {
   switch (url.kind) {
     case 'memory': {
@@ -88,11 +79,11 @@ export async function openStore(
     }
     case 'sqlite': {
       const { sqliteStore } = await import('./sqlite.ts')
-      return await sqliteStore({ path: url.path, limits: checksFiles ? {} : { checkedBytesMax: 0 } })
+      return await sqliteStore({ path: url.path })
     }
     case 'leveldb': {
       const { levelStore } = await import('./leveldb.ts')
-      return await levelStore({ path: url.path, salvage: !checksFiles })
+      return await levelStore({ path: url.path })
     }
     case 'postgres': {
       const { postgresStore } = await import('./postgres.ts')

@@ -1,5 +1,6 @@
 /** What the commands that read a whole store do about its damage. */
-import { openStore, type StoreUrl, storePath } from '@joinery/storage/url'
+import { openDamagedStore } from '@joinery/storage/internal'
+import type { StoreUrl } from '@joinery/storage/url'
 import { type DamagedRecord, DamagedStoreError, type Store } from '@joinery/sync'
 import { openExisting } from '../existing-store.ts'
 
@@ -19,9 +20,9 @@ export async function openDespiteDamage(url: StoreUrl, onDamaged: (error: Damage
   try {
     return await openExisting(url)
   } catch (error) {
-    if (!(error instanceof DamagedStoreError) || storePath(url) === undefined) throw error
+    if (!(error instanceof DamagedStoreError) || !('path' in url)) throw error
     onDamaged(error)
-    return await openStore(url, { mayCreate: false, checksFiles: false })
+    return await openDamagedStore(url)
   }
 }
 

@@ -109,7 +109,7 @@ export class DocumentFiles {
     if (!this.#store) return
     const onDamaged = (file: DamagedFile): void => void this.#damaged.push(file)
     for await (const piece of readFiles(this.#store, { scope, deletions: this.#deletions, onDamaged })) {
-      this.#proceed('writing files')
+      this.#proceed('reading files')
       yield piece
       if (isEndOfFile(piece)) this.#count += 1
     }

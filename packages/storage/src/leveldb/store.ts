@@ -1,0 +1,68 @@
+/** Assembles a store around an opened database: the one in its directory, or a copy of a damaged one. */
+import type { Store } from '@joinery/sync'
+import type { Adapter } from '../common/adapter.ts'
+import { adapterStore } from '../common/adapter-store.ts'
+import { type DiskSpace, fullDisk, withSpaceCheck } from '../common/disk-space.ts'
+import { possibleLoss } from '../common/loss.ts'
+import { platformRandom, type RandomBytes } from '../common/random.ts'
+import { storeFailure } from './failure.ts'
+import { groupOver } from './group.ts'
+import { defaultLevelLimits, type LevelLimits } from './limits.ts'
+import type { OpenedStore, OpenOptions } from './open.ts'
+import { levelReads, type ReadContext, readDueExpiries } from './reads.ts'
+import { scrub } from './scrub.ts'
+import type { LevelTransaction } from './transaction.ts'
+
+export interface LevelStoreOptions {
+  /** The directory; it is created when missing, and must be empty or a store. */
+  readonly path: string
+  readonly limits?: Partial<LevelLimits>
+  /** Where store id and fencing token come from. Default: the platform. */
+  readonly random?: RandomBytes
+  /** Room on the disk of a directory. Default: asks the file system. */
+  readonly space?: (directory: string) => DiskSpace
+  /** Puts off a flush until the input of this turn was handled. Default: `setImmediate`. */
+  readonly schedule?: (run: () => void) => void
+}
+
+export async function storeOver(
+  open: (options: OpenOptions) => Promise<OpenedStore>,
+  options: LevelStoreOptions,
+): Promise<Store> {
+  const { path, random = platformRandom, schedule = setImmediate, space } = options
+  const limits = { ...defaultLevelLimits, ...options.limits }
+  try {
+    const opened = await open({ path, random, limits })
+    const source = { database: opened.database, limits }
+    const full = fullDisk(path, limits.freeBytesMin, space)
+    const { lost, lose } = possibleLoss()
+    const adapter: Adapter<ReadContext, LevelTransaction> = {
+      identity: opened.established.identity,
+      lost,
+      full,
+      reads: levelReads,
+      source,
+      flush: withSpaceCheck(full, groupOver({ ...opened, lose })),
+      async purge(nowMs, limit, submit) {
+        const expiries = await readDueExpiries(source, nowMs, limit)
+        return submit({ isSmall: true, run: (transaction) => transaction.purgeReceipts(expiries) })
+      },
+      scrub: () => scrub(opened.database),
+      failure: storeFailure,
+      release: () => release(opened),
+    }
+    return adapterStore(adapter, { limits, schedule })
+  } catch (error) {
+    throw storeFailure(error, `cannot open ${path}`)
+  }
+}
+
+async function release({ database, established, driveCache, remove }: OpenedStore): Promise<void> {
+  try {
+    await database.close()
+  } finally {
+    established.fence.close()
+    await driveCache?.close()
+    await remove?.()
+  }
+}
