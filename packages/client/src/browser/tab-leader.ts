@@ -44,6 +44,8 @@ export class TabLeader<S extends FieldSpecs> {
   readonly #peers = new Map<string, Peers['peers'][number]>()
   /** Presence by tab, the latest last. All tabs of a device are one client for others. */
   readonly #presence = new Map<string, Uint8Array>()
+  /** Tabs whose changes depend on updates that they got from the document leader before, and this one did not. */
+  readonly #ahead = new Set<string>()
   #states = 1
   /** Pending edits of the state before: they went along, or were parked. */
   #gone: ReadonlySet<string> = new Set()
@@ -91,7 +93,16 @@ export class TabLeader<S extends FieldSpecs> {
     this.#cancelStatus ??= this.#options.host.setTimer(STATUS_MS, () => {
       this.#cancelStatus = undefined
       this.#post(this.#status())
+      if (this.#awaitsServer) return
+      // Each answers with its pending changes.
+      for (const tab of this.#ahead) this.#sendRest(tab, [])
+      this.#ahead.clear()
     })
+  }
+
+  get #awaitsServer(): boolean {
+    const { isLive, refusal } = this.#options.replica
+    return !isLive && refusal === undefined
   }
 
   peers(peers: Peers['peers']): void {
@@ -223,10 +234,8 @@ export class TabLeader<S extends FieldSpecs> {
       // Changes of a tab's earlier actor are here already: the tab only asks what became of them.
       if (writer === undefined || (writer !== actor && !isKnown && !isSeed)) continue
       if (!isKnown) {
-        if (this.#follows(bytes)) continue
-        // The tab gets the whole state, and begins again from that.
-        this.#state(from, true)
-        return
+        if (this.#takes(bytes, from)) continue
+        break
       }
       const waiting = copy.state.pending.find((own) => nameOf(own) === name)
       if (waiting === undefined) stored.push(name)
@@ -238,14 +247,20 @@ export class TabLeader<S extends FieldSpecs> {
     this.touch()
   }
 
-  /** Takes a change; answers whether it could be. */
-  #follows(bytes: Uint8Array): boolean {
+  /** Takes a change of a tab, and returns whether it could. */
+  #takes(bytes: Uint8Array, from: string): boolean {
     try {
-      return this.#options.copy.take(bytes)
+      if (this.#options.copy.take(bytes)) return true
+      if (this.#awaitsServer) {
+        this.#ahead.add(from)
+        return false
+      }
     } catch (error) {
-      if (error instanceof CoreError) return false
-      throw error
+      if (!(error instanceof CoreError)) throw error
     }
+    // The tab has another past. It gets the whole state, and begins again from that.
+    this.#state(from, true)
+    return false
   }
 
   /** Sends the rest of the state to a tab that has a part of it. */
@@ -255,11 +270,13 @@ export class TabLeader<S extends FieldSpecs> {
     const { doc } = this.#options.copy.state
     const lacking = incarnation === doc.incarnation ? doc.changesSince(new VersionVector(known)) : undefined
     if (lacking === undefined) this.#state(from, true)
-    else {
-      const base = [this.#writtenOf(lacking)]
-      this.#send(from, { is: 'state', life: this.#name, incarnation, base, unstored: [], anew: false })
-    }
+    else this.#sendRest(from, [this.#writtenOf(lacking)])
     this.touch()
+  }
+
+  #sendRest(tab: string, base: readonly Uint8Array[]): void {
+    const { incarnation } = this.#options.copy.state.doc
+    this.#send(tab, { is: 'state', life: this.#name, incarnation, base, unstored: [], anew: false })
   }
 
   #writtenOf(bundle: Uint8Array): Uint8Array {

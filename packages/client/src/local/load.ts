@@ -56,8 +56,8 @@ export async function loadReplica({ store, epoch }: OpenStorage, options: LoadOp
   const leftBehind = (await context.writeAhead?.leftBehind(scope, id)) ?? []
   const text = await store.value(recordName(scope, id))
   const found = text === undefined ? undefined : readRecord(text)
-  const mayGoOn = found === undefined || options.isTakingOver || ((await claim?.(found.actor)) ?? true)
-  const isOther = options.isTakingOver || !mayGoOn
+  const wanted = found && (mayBeUnfinished(found.actor, leftBehind) ? drawn : found.actor)
+  const isOther = options.isTakingOver || (wanted && (await claim?.(wanted))) === false || wanted === drawn
   const timed = found === undefined ? context.clock.isKnown : found.timed === true
   const record = { ...continued(found, epoch, drawn, isOther), timed, openedAtMs: host.nowMs() }
   const keyOf = (generation: number): DocumentKey => documentKey(scope, id, generation)
@@ -83,6 +83,12 @@ export async function loadReplica({ store, epoch }: OpenStorage, options: LoadOp
     parked: parked.flatMap(({ value }) => readParked(value)),
     leftBehind,
   }
+}
+
+/** Whether changes that an actor left behind may have to wait for others. Its next dot is unknown until they are taken. */
+function mayBeUnfinished(actor: ActorId, leftBehind: readonly Uint8Array[]): boolean {
+  const headers = leftBehind.map((bytes) => openChange(bytes).header)
+  return headers.some((header) => header.actor === actor) && headers.some(({ deps }) => deps.length > 0)
 }
 
 /** Writes down that a document was opened, and by which actor, before that actor is used: no later epoch of the storage may use it. */

@@ -6,6 +6,7 @@ import {
   type Actor,
   CoreError,
   type FieldSpecs,
+  openChange,
   type Schema,
   SchemaDoc,
   type Seed,
@@ -63,6 +64,10 @@ export class LocalCopy<S extends FieldSpecs> {
   #found: string | undefined
   /** The state before, until the present one is written. */
   #before: ReplicaState<S> | undefined
+  /** Changes that pages left behind, and that depend on changes of another tab or of the server that are not here yet. */
+  #left: readonly Uint8Array[] = []
+  /** Whether the change that is being applied was made in another tab. */
+  #isTaking = false
   #made = 0
   delegate: PersistenceDelegate | undefined
   observer: CopyObserver<S> | undefined
@@ -156,6 +161,8 @@ export class LocalCopy<S extends FieldSpecs> {
     this.enter(state)
     this.#open(loaded)
     for (const change of late) this.#write(change)
+    this.#left = []
+    this.takeLeftBehind(leftBehind)
     const { id, context } = this.#options
     for (const change of lackingIn(undefined, leftBehind)) {
       if (!lacking.some(({ bytes }) => bytes === change.bytes)) context.writeAhead?.drop(this.#scope, id, change)
@@ -211,7 +218,10 @@ export class LocalCopy<S extends FieldSpecs> {
         const [change] = baseOf(state) ?? []
         return change && { change, attributes: writePosition((state.remote ?? state).position) }
       },
-      written: (changes) => this.#written(state, changes),
+      written: (changes) => {
+        this.#written(state, changes)
+        this.takeLeftBehind()
+      },
     }
   }
 
@@ -231,7 +241,9 @@ export class LocalCopy<S extends FieldSpecs> {
       remote: undefined,
       refusal: undefined,
       unsubscribe: doc.subscribe(({ origin, header, bytes, patches }) => {
-        if (origin === 'local' && bytes !== undefined) this.#add(state, bytes)
+        // Before listeners are called: what they change depends on it.
+        if ((origin === 'local' || this.#isTaking) && bytes !== undefined) this.#add(state, bytes)
+        this.#isTaking = false
         // Whoever has changed it has sent the seed, or will.
         state.seed = undefined
         this.#options.onChange({ origin, patches, ...(header && { change: this.authors.describe(header) }) })
@@ -304,27 +316,38 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /**
-   * Takes a change that was made in another tab as if it had been made here. Answers false where it does not follow what is here.
-   * Throws `CoreError`.
+   * Takes a change that was made in another tab as if it had been made here. Returns false, with nothing changed, if it
+   * depends on a change that is not here. Throws `CoreError`.
    */
   take(bytes: Uint8Array): boolean {
     const { doc } = this.#state
-    const { actor, last } = localChange(bytes, 0, 'made')
-    doc.apply(bytes)
-    if (doc.known(actor) < last) return false
-    this.#add(this.#state, bytes)
-    return true
+    const { actor, first, length, deps } = openChange(bytes).header
+    const isKnown = (): boolean => doc.known(actor) >= first + length - 1
+    if (isKnown()) return true
+    // The document would buffer it and apply it later by itself. It would never be pending, so never be sent.
+    if (doc.known(actor) < first - 1 || deps.some((dep) => doc.known(dep.actor) < dep.counter)) return false
+    this.#isTaking = true
+    try {
+      doc.apply(bytes)
+    } finally {
+      this.#isTaking = false
+    }
+    return isKnown()
   }
 
-  /** Takes what pages left behind when they ended, as far as it follows what is here. */
-  takeLeftBehind(left: readonly Uint8Array[]): void {
-    for (const { bytes } of this.isEntering ? [] : lackingIn(this.#state.doc, left)) {
+  /** Takes what pages left behind when they ended. Changes whose dependencies are missing are tried after each write. */
+  takeLeftBehind(left: readonly Uint8Array[] = []): void {
+    const all = [...this.#left, ...left]
+    this.#left = all.filter((bytes) => {
       try {
-        this.take(bytes)
+        return this.isEntering || !this.take(bytes)
       } catch (error) {
-        if (!(error instanceof CoreError)) throw error
+        // It belongs to a state that is gone.
+        if (error instanceof CoreError) return false
+        throw error
       }
-    }
+    })
+    if (this.#left.length < all.length) this.takeLeftBehind()
   }
 
   /** Throws `CLIENT_READ_ONLY`, `CLIENT_QUEUE_FULL`. */

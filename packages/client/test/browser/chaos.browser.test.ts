@@ -8,12 +8,12 @@ import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { memoryStore } from '@joinery/storage/memory'
 import type { BrowserContext } from 'playwright-core'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../../scripts/browser/chromium.ts'
 import { type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
 import { patienceMs } from '../../../../scripts/vitest/patience.ts'
 import { anyEdit, countedEdit, schema, seeded } from '../live/edits.mjs'
-import { open, until } from '../live/support.ts'
+import { client, until } from '../live/support.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
 import { temporaryDirectory } from '../support/temporary-directory.ts'
@@ -88,20 +88,34 @@ it.each(Array.from({ length: seeds }, (_, i) => first + i))(
   async (seed) => {
     const random = seeded(seed)
     const path = join(directory, `server-${seed}.sqlite`)
-    const start = (): Promise<ServerProcess> =>
-      startServer(`sqlite:${path}`, undefined, ['--allow-origin', pages.url.replace(/\/$/, '')])
+    // A test that has timed out goes on running, and must not start another server.
+    const servers: Promise<ServerProcess>[] = []
+    let hasEnded = false
+    onTestFinished(async () => {
+      hasEnded = true
+      for (const started of await Promise.allSettled(servers))
+        if (started.status === 'fulfilled') await started.value.kill()
+    })
+    const start = (): Promise<ServerProcess> => {
+      if (hasEnded) throw new Error('the test has ended')
+      const starting = startServer(`sqlite:${path}`, undefined, ['--allow-origin', pages.url.replace(/\/$/, '')])
+      servers.push(starting)
+      return starting
+    }
     let server = await start()
     const lines = await Promise.all([0, 1, 2].map(() => startProxy(server.port)))
+    for (const line of lines) onTestFinished(() => line.close())
     const restart = async (): Promise<void> => {
       await server.kill()
       server = await start()
       for (const line of lines) line.redirect(server.port)
     }
     const contexts = [await browser.browser.newContext(), await browser.browser.newContext()]
+    for (const context of contexts) onTestFinished(() => context.close())
     const devices = contexts.map((context, i) => {
       return new Device({ context, line: lines[i] as CuttableLine, name: `device-${i}`, seed })
     })
-    const node = open((lines[2] as CuttableLine).url, 'carl', { storage: memoryStore() })
+    const node = client((lines[2] as CuttableLine).url, 'carl', { storage: memoryStore() })
     const doc = node.open('shared', schema)
     await doc.ready
     for (const device of devices) for (let i = 0; i < 2; i += 1) await device.openTab()
@@ -139,8 +153,7 @@ it.each(Array.from({ length: seeds }, (_, i) => first + i))(
     for (const tab of tabs) expect(await tab.saved(), JSON.stringify((await tab.state()).refused)).toBeUndefined()
     await doc.saved()
     await restart()
-    const readerClient = open(server.url, 'reader')
-    const reader = readerClient.open('shared', schema)
+    const reader = client(server.url, 'reader').open('shared', schema)
     await until(() => reader.status.connection === 'live', 'the reader')
     const hashOf = (snapshot: Uint8Array): string => createHash('sha256').update(snapshot).digest('hex')
     const end = Date.now() + patienceMs
@@ -162,11 +175,6 @@ it.each(Array.from({ length: seeds }, (_, i) => first + i))(
     expect(Number(reader.root.visits.value)).toBe(items.length)
     expect([...failed, ...devices.flatMap((device) => device.failed)]).toEqual([])
     for (const tab of tabs) expect((await tab.state()).refused).toEqual([])
-    for (const context of contexts) await context.close()
-    await readerClient.close()
-    await node.close()
-    await server.stop()
-    for (const line of lines) await line.close()
   },
   300_000,
 )

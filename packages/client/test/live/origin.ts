@@ -3,6 +3,7 @@ import { BroadcastChannel } from 'node:worker_threads'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { Bus, type TabsPlatform } from '../../src/browser/bus.ts'
+import { localWriteAhead } from '../../src/browser/local-write-ahead.ts'
 import { sharedStorage } from '../../src/browser/shared-storage.ts'
 import { randomName } from '../../src/host.ts'
 import type { Client, ClientOptions } from '../../src/index.ts'
@@ -12,6 +13,10 @@ import { open } from './support.ts'
 export interface TabOptions extends Partial<ClientOptions> {
   /** Opens the storage for this tab. */
   readonly openStore?: () => Promise<Store>
+  /** Keeps edits in `localStorage` until they are written, as pages do. The test has to provide that global. */
+  readonly writesAhead?: boolean
+  /** Whether a message of another tab is lost. */
+  readonly misses?: (body: { readonly is?: string }) => boolean
 }
 
 export interface Origin {
@@ -20,15 +25,35 @@ export interface Origin {
   close(): Promise<void>
 }
 
+function channelThat(misses: TabOptions['misses']): typeof BroadcastChannel {
+  return class extends BroadcastChannel {
+    constructor(name: string) {
+      super(name)
+      this.addEventListener('message', (event) => {
+        if (misses?.((event as MessageEvent).data.body)) event.stopImmediatePropagation()
+      })
+    }
+  }
+}
+
 export function newOrigin(url = 'http://127.0.0.1:9'): Origin {
   const name = randomName()
-  const platform = { locks: webLocks(), BroadcastChannel } as unknown as TabsPlatform
+  const locks = webLocks()
   const medium = memoryMedium()
   const tabs: Client[] = []
   return {
     medium,
-    openTab({ openStore = async () => memoryStore({ medium }), ...options } = {}) {
-      const storage = sharedStorage(new Bus(name, platform), openStore)
+    openTab({ openStore = async () => memoryStore({ medium }), writesAhead, misses, ...options } = {}) {
+      const bus = new Bus(name, { locks, BroadcastChannel: channelThat(misses) } as unknown as TabsPlatform)
+      const isGone = async (actor: string): Promise<boolean> => {
+        const release = await bus.hold(`actor/${actor}`, { ifAvailable: true })
+        release?.()
+        return release !== undefined
+      }
+      const storage = {
+        ...sharedStorage(bus, openStore),
+        writeAhead: writesAhead ? localWriteAhead(name, isGone) : undefined,
+      }
       const limits = { storageRetryMsMin: 10, storageRetryMsMax: 40, ...options.limits }
       const tab = open(url, 'anna', { storage, ...options, limits })
       tabs.push(tab)

@@ -1,0 +1,171 @@
+/** Edits of one tab that reach the document leader before the changes that they depend on. All must reach the server. */
+import { defineSchema, defineSeed, orSet } from '@joinery/core'
+import { memoryStore } from '@joinery/storage/memory'
+import type { Store } from '@joinery/sync'
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { startServer } from '../../../server/test/live/harness.ts'
+import type { Client, OpenDoc } from '../../src/index.ts'
+import { type CuttableLine, startProxy } from '../support/proxy.ts'
+import { newOrigin, type Origin, type TabOptions } from './origin.ts'
+import { client, until } from './support.ts'
+
+const schema = defineSchema({ tags: orSet<string>() })
+const seed = defineSeed(schema, ({ tags }) => tags.add('seed'))
+
+interface Tab {
+  readonly tab: Client
+  readonly doc: OpenDoc<typeof schema.fields>
+}
+
+let origin: Origin
+let line: CuttableLine
+/** Another device. */
+let ben: Tab
+
+/** As in browsers, its items are its own properties. */
+class LocalStorage {
+  getItem(key: string): string | null {
+    return Reflect.get(this, key) ?? null
+  }
+  setItem(key: string, text: string): void {
+    Reflect.set(this, key, text)
+  }
+  removeItem(key: string): void {
+    Reflect.deleteProperty(this, key)
+  }
+}
+
+beforeEach(async () => {
+  vi.stubGlobal('localStorage', new LocalStorage())
+  const { server } = await startServer()
+  line = await startProxy(server.port)
+  origin = newOrigin(line.url)
+  const tab = client(server.url, 'ben')
+  ben = { tab, doc: tab.open('doc', schema) }
+  await ben.doc.loaded
+})
+
+afterEach(async () => {
+  await origin.close()
+  await line.close()
+  vi.unstubAllGlobals()
+})
+
+async function openTab(options: TabOptions = {}, isSeeded = false): Promise<Tab> {
+  const tab = origin.openTab({ writesAhead: true, ...options })
+  const doc = tab.open('doc', schema, isSeeded ? { seed } : {})
+  await doc.ready
+  return { tab, doc }
+}
+
+/** A tab whose writes can be stopped: when it closes then, it leaves its edits behind like a page that crashes. */
+async function openEndingTab(isSeeded = false): Promise<Tab & { stopWrites(): void }> {
+  let isStopped = false
+  const openStore = async (): Promise<Store> => {
+    const store = memoryStore(origin)
+    const { commit } = store
+    const stoppable: Store['commit'] = (...args) =>
+      isStopped ? Promise.reject(new Error('stopped')) : commit.apply(store, args)
+    return Object.assign(store, { commit: stoppable })
+  }
+  const stopWrites = (): void => {
+    isStopped = true
+  }
+  return { ...(await openTab({ openStore }, isSeeded)), stopWrites }
+}
+
+const add = ({ doc }: Tab, tag: string): unknown => doc.change(({ tags }) => tags.add(tag))
+const shows = ({ doc }: Tab, tag: string): Promise<unknown> => until(() => doc.root.tags.has(tag), tag)
+
+async function expectEverywhere(tabs: readonly Tab[], expected: readonly string[]): Promise<void> {
+  for (const { doc } of [ben, ...tabs]) {
+    await expect.poll(() => doc.toJSON().tags?.toSorted()).toEqual(expected.toSorted())
+    await doc.saved()
+    expect(doc.refused.list).toEqual([])
+  }
+  expect(Object.keys(localStorage)).toEqual([])
+}
+
+it('sends an edit of a closed tab that depends on an unwritten edit of an open tab', async () => {
+  const [one, two, three] = [await openEndingTab(), await openTab(), await openTab()]
+  add(one, 'first')
+  await one.doc.saved()
+  await shows(three, 'first')
+  one.stopWrites()
+  add(three, 'open')
+  await shows(one, 'open')
+  add(one, 'closed')
+  await one.tab.close()
+  await expectEverywhere([two, three], ['first', 'open', 'closed'])
+})
+
+it('sends an edit of a closed tab that depends on an unwritten update, and does not use its dots again', async () => {
+  const before = await openEndingTab()
+  add(before, 'first')
+  await before.doc.saved()
+  await before.doc.durable()
+  before.stopWrites()
+  await shows(ben, 'first')
+  add(ben, 'update')
+  await shows(before, 'update')
+  add(before, 'closed')
+  await before.tab.close()
+  line.cut()
+  const after = await openTab()
+  add(after, 'offline')
+  await after.doc.durable()
+  line.restore()
+  await expectEverywhere([after], ['first', 'update', 'closed', 'offline'])
+})
+
+it('sends the seed with the first edit, which a closed tab left behind', async () => {
+  line.cut()
+  const [one, two] = [await openEndingTab(true), await openTab({}, true)]
+  one.stopWrites()
+  add(one, 'closed')
+  await one.tab.close()
+  await shows(two, 'closed')
+  expect(two.doc.status.pending).toBe(1)
+  line.restore()
+  await expectEverywhere([two], ['seed', 'closed'])
+})
+
+it('sends an edit that depends on an update which the next document leader has missed', async () => {
+  let isMissing = false
+  let handovers = 0
+  const misses: TabOptions['misses'] = ({ is }) => {
+    if (is === 'changes') handovers += 1
+    return isMissing && is === 'changes'
+  }
+  const [one, two, three] = [await openEndingTab(), await openTab({ misses }), await openTab()]
+  add(one, 'first')
+  await Promise.all([ben, two, three].map((tab) => shows(tab, 'first')))
+  one.stopWrites()
+  isMissing = true
+  handovers = 0
+  add(ben, 'update')
+  await shows(three, 'update')
+  await until(() => handovers > 0, 'the update is missed')
+  line.cut()
+  await one.tab.close()
+  isMissing = false
+  handovers = 0
+  add(three, 'ahead')
+  // Once this is back in the third tab, the new leader has answered what that tab handed over.
+  add(two, 'leader')
+  await shows(three, 'leader')
+  await until(() => handovers > 0, 'the edit is handed over')
+  line.restore()
+  await expectEverywhere([two, three], ['first', 'update', 'ahead', 'leader'])
+})
+
+it('sends the edit of another tab before what a listener changes in response', async () => {
+  const [one, two] = [await openTab(), await openTab()]
+  add(one, 'first')
+  await shows(two, 'first')
+  one.doc.subscribe(() => {
+    if (one.doc.root.tags.has('question') && !one.doc.root.tags.has('answer')) add(one, 'answer')
+  })
+  add(two, 'question')
+  await expectEverywhere([one, two], ['first', 'question', 'answer'])
+})
