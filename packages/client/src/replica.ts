@@ -335,6 +335,12 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (state !== this.#copy.state || this.#closed || remote?.refusal !== refusal) return
     const isEvicted = refusal.code === 'permission_denied' && !remote.followable
     if (isEvicted) this.#copy.permit({ role: 'none', fields: [], reason: refusal.message })
+    if (refusal.code === 'missing_dependencies' && this.#subscription.recovery.lacksSnapshot) {
+      // Another device may bring back what this one cannot.
+      this.#tryLater(state, remote)
+      this.#ask(state, new SessionRefusal(refusal.code, 'the server lost changes that this device cannot restore'))
+      return
+    }
     switch (actionFor(state, refusal.code, this.#attempts)) {
       case 'wait':
         this.#tryLater(state, remote)

@@ -1,15 +1,17 @@
 /** Brings back what the server had stored of a document and has lost, as after it was restored from a backup. */
-import type { FieldSpecs, VersionVector } from '@joinery/core'
-import type { StoredThere } from '@joinery/sync'
+import { CoreError, type FieldSpecs, type VersionVector } from '@joinery/core'
+import { protocolVersions, type StoredThere, type SyncSession } from '@joinery/sync'
 import { baseOf, type ReplicaState, storedVersion } from '../local/replica-state.ts'
 
 export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   readonly #copy: { readonly state: ReplicaState<S> }
-  readonly #session: { readonly storeId: string }
+  readonly #session: Pick<SyncSession, 'storeId' | 'welcome'>
   /** The store that does not take it from this client. */
   #refusedBy: string | undefined
+  /** Whether this device had no snapshot when the server asked for one, and the server has stored no edit since. */
+  lacksSnapshot = false
 
-  constructor(copy: { readonly state: ReplicaState<S> }, session: { readonly storeId: string }) {
+  constructor(copy: { readonly state: ReplicaState<S> }, session: Pick<SyncSession, 'storeId' | 'welcome'>) {
     this.#copy = copy
     this.#session = session
   }
@@ -20,6 +22,21 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
 
   snapshot(): Uint8Array | undefined {
     return this.#refusedBy === this.#session.storeId ? undefined : baseOf(this.#copy.state)?.[0]
+  }
+
+  history(): readonly Uint8Array[] | undefined {
+    const { storeId, welcome } = this.#session
+    if (this.#refusedBy === storeId) return undefined
+    this.lacksSnapshot = true
+    try {
+      return (welcome?.version ?? 0) < protocolVersions.histories
+        ? undefined
+        : this.#copy.state.doc.partsAt(this.version())
+    } catch (error) {
+      // The log does not reach back that far. `lacksSnapshot` makes the next refusal say so.
+      if (error instanceof CoreError) return undefined
+      throw error
+    }
   }
 
   /** The server refused it: it is not offered to that store again. */

@@ -250,9 +250,17 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     const schema = this.#schema
     const options = { actor, incarnation: this.incarnation, types: this.#site.types ?? typesIn(schema) }
     const past = new SchemaDoc<S, J>(schema === undefined ? options : { ...options, schema })
-    const { history } = this.#replica
-    replay(past, [...history.base, ...history.changesUpTo(version)])
+    replay(past, this.partsAt(version))
     return past
+  }
+
+  /**
+   * The document at a version, as parts for `load`. Unlike a snapshot, they may contain types that this build does not know.
+   * Do not modify them. Throws `CORE_PRECONDITION_FAILED` for a version that is older than the log, or unknown here.
+   */
+  partsAt(version: VersionVector): readonly Uint8Array[] {
+    const { history } = this.#replica
+    return [...history.base, ...history.changesUpTo(version)]
   }
 
   /**

@@ -8,6 +8,7 @@ import type { Budget } from './budget.ts'
 import type { Channel } from './channel.ts'
 import { type Packer, unpackedLength } from './compression.ts'
 import type { Changes, Frame, Upload } from './frames.ts'
+import { isHistory, snapshotOfHistory } from './history-payload.ts'
 import { IncomingBatch } from './incoming-batch.ts'
 import type { SessionLimits } from './limits.ts'
 import type { Scheduler } from './link.ts'
@@ -255,10 +256,18 @@ export class Batches {
     this.#decide(sent, { accepted: 0, version: 0, refusal })
   }
 
-  #submit(sent: SentBatch, payload: Uint8Array): void {
+  #submit(sent: SentBatch, received: Uint8Array): void {
     const { series, batch, tellReceived, principal, release } = sent
     const { channel, type } = series
     const { handle } = channel
+    const payload = channel.mayRecover && isHistory(received) ? snapshotOfHistory(received) : received
+    if (payload instanceof SessionRefusal) {
+      // Replaying is expensive, so there is one attempt.
+      channel.mayRecover = false
+      release()
+      this.#refuse(sent, payload)
+      return
+    }
     series.open.push(sent)
     if (tellReceived) this.#owner.send({ kind: 'ack', handle, batch, level: 'received', version: 0 })
     channel.document.submit({ principal, mayRecover: channel.mayRecover, source: channel, type, payload }).then(

@@ -11,7 +11,7 @@ import type { Role } from './roles.ts'
  * 2: payloads of `update`, `chunk`, `changes` and `upload` may be deflated.
  * 3: `subscribed` says where the server has lost something, and the client brings it back; `subscribe` says whether payloads may be deflated.
  * 4: payloads of `update` and `changes` may be short bundles; `subscribe` says whether the client takes them. `auth` carries long credentials, and renews them. `access` says what the client may do, `list` asks which documents it may open, and `authors` says who made changes. `subscribe` may ask for a list of documents with some of their fields.
- * 5: the credential in `auth` may have 16 KiB instead of 8.
+ * 5: the credential in `auth` may have 16 KiB instead of 8. A client may bring back what was lost as a history instead of a snapshot.
  */
 export const protocolVersions = {
   oldest: 1,
@@ -20,6 +20,7 @@ export const protocolVersions = {
   shortening: 4,
   permitting: 4,
   longCredentials: 5,
+  histories: 5,
 } as const
 
 /** Required features: a bit that one side sets and the other does not know ends the connection. */

@@ -15,6 +15,7 @@ import type {
   Subscribed,
   Update,
 } from './frames.ts'
+import { encodeHistory } from './history-payload.ts'
 import { recoveryBytesMax, vectorEntriesMax } from './limits.ts'
 import { LogPosition } from './log-position.ts'
 import { compareHistory } from './own-history.ts'
@@ -203,7 +204,8 @@ export class RemoteDocument {
 
   /** Brings back what the server has lost. Answers whether there is anything. */
   #recover(): boolean {
-    const snapshot = this.options.stored?.snapshot()
+    const { stored } = this.options
+    const snapshot = stored?.snapshot() ?? encodeHistory(stored?.history?.())
     if (snapshot === undefined || snapshot.length > recoveryBytesMax) return false
     this.#sender.recover(snapshot)
     return true

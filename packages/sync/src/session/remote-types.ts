@@ -68,6 +68,8 @@ export interface StoredThere {
   version(): VersionVector
   /** All of it; undefined where there is none to be had, or the server does not take it. */
   snapshot(): Uint8Array | undefined
+  /** The same as parts to load, if there is no snapshot because the document has unknown types. Protocol version 5. */
+  history?(): readonly Uint8Array[] | undefined
 }
 
 export interface FollowedEvents {
