@@ -335,12 +335,6 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (state !== this.#copy.state || this.#closed || remote?.refusal !== refusal) return
     const isEvicted = refusal.code === 'permission_denied' && !remote.followable
     if (isEvicted) this.#copy.permit({ role: 'none', fields: [], reason: refusal.message })
-    if (refusal.code === 'missing_dependencies' && this.#subscription.recovery.lacksSnapshot) {
-      // Another device may bring back what this one cannot.
-      this.#tryLater(state, remote)
-      this.#ask(state, new SessionRefusal(refusal.code, 'the server lost changes that this device cannot restore'))
-      return
-    }
     switch (actionFor(state, refusal.code, this.#attempts)) {
       case 'wait':
         this.#tryLater(state, remote)
@@ -371,6 +365,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       case 'ask-and-wait':
         this.#tryLater(state, remote)
         this.#ask(state, refusal)
+        break
+      case 'cannot-restore':
+        this.#tryLater(state, remote)
+        this.#ask(state, new SessionRefusal(refusal.code, 'the server lost changes that this device cannot restore'))
         break
       case 'ask':
         this.#ask(state, refusal)

@@ -23,7 +23,7 @@ export class Subscription<S extends FieldSpecs> {
   readonly #options: ReplicaOptions<S>
   readonly #copy: LocalCopy<S>
   readonly #events: SubscriptionEvents
-  readonly recovery: ServerRecovery<S>
+  readonly #recovery: ServerRecovery<S>
   #session: SyncSession
   /** The connection to use from the next time on. */
   #next: SyncSession
@@ -37,7 +37,7 @@ export class Subscription<S extends FieldSpecs> {
     this.#events = events
     this.#session = options.context.session
     this.#next = this.#session
-    this.recovery = new ServerRecovery(copy, this.#session)
+    this.#recovery = new ServerRecovery(copy, this.#session)
   }
 
   /** Whether the other incarnation that the server has is known to follow a deletion of the one here. */
@@ -98,7 +98,7 @@ export class Subscription<S extends FieldSpecs> {
         actor,
         make: (parts) => this.#make(state, parts),
         pending: () => this.#copy.state.pending,
-        stored: this.recovery,
+        stored: this.#recovery,
         ...(!isBlank && { doc }),
         ...(position && { position }),
       },
@@ -110,7 +110,6 @@ export class Subscription<S extends FieldSpecs> {
         onKnown: (last) => this.#copy.known(last),
         onStored: (changes) => {
           this.#foundIn(this.#session.storeId)
-          this.recovery.lacksSnapshot = false
           this.#events.onStored()
           this.#copy.stored(new Set(changes.map(nameOf)))
           context.edits?.stored(
@@ -125,7 +124,7 @@ export class Subscription<S extends FieldSpecs> {
           context.edits?.received(id, payload)
         },
         onServerTime: (micros) => context.clock.observe(micros),
-        onUnwelcome: () => this.recovery.refused(),
+        onUnwelcome: () => this.#recovery.refused(),
       },
     )
     this.#session.add(state.remote)

@@ -1,7 +1,7 @@
 /** Decides what is done about a refusal without asking the application. */
 import type { FieldSpecs } from '@joinery/core'
 import type { RefusalCode } from '@joinery/sync'
-import type { ReplicaState } from '../local/replica-state.ts'
+import { baseOf, type ReplicaState } from '../local/replica-state.ts'
 
 export type RefusalAction =
   /** It passes: subscribe again later. */
@@ -20,6 +20,8 @@ export type RefusalAction =
   | 'ask'
   /** The application may decide; meanwhile it is tried again, since other clients may help. */
   | 'ask-and-wait'
+  /** The same, because this device has no snapshot for the server, and its history did not help. */
+  | 'cannot-restore'
 
 /** So often other clients are given time to send what the edits made here follow, before the application is asked. */
 const OTHERS_ATTEMPTS = 10
@@ -51,6 +53,7 @@ export function actionFor<S extends FieldSpecs>(
     case 'missing_dependencies':
       // A server that was restored from a backup lacks what other clients had written, and only they can send it again.
       if (attempts === 0) return 'resubscribe'
+      if (baseOf(state) === undefined) return 'cannot-restore'
       return attempts < OTHERS_ATTEMPTS ? 'wait' : 'ask-and-wait'
     default:
       return 'ask'

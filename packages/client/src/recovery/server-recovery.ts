@@ -8,8 +8,6 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   readonly #session: Pick<SyncSession, 'storeId' | 'welcome'>
   /** The store that does not take it from this client. */
   #refusedBy: string | undefined
-  /** Whether this device had no snapshot when the server asked for one, and the server has stored no edit since. */
-  lacksSnapshot = false
 
   constructor(copy: { readonly state: ReplicaState<S> }, session: Pick<SyncSession, 'storeId' | 'welcome'>) {
     this.#copy = copy
@@ -26,14 +24,11 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
 
   history(): readonly Uint8Array[] | undefined {
     const { storeId, welcome } = this.#session
-    if (this.#refusedBy === storeId) return undefined
-    this.lacksSnapshot = true
+    if (this.#refusedBy === storeId || (welcome?.version ?? 0) < protocolVersions.histories) return undefined
     try {
-      return (welcome?.version ?? 0) < protocolVersions.histories
-        ? undefined
-        : this.#copy.state.doc.partsAt(this.version())
+      return this.#copy.state.doc.partsAt(this.version())
     } catch (error) {
-      // The log does not reach back that far. `lacksSnapshot` makes the next refusal say so.
+      // The log does not reach back that far. The application is told when an edit is refused because of it.
       if (error instanceof CoreError) return undefined
       throw error
     }

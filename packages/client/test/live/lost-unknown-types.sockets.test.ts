@@ -69,7 +69,7 @@ it('brings it back after a restart, though nothing is pending', async () => {
   await expectAtServer(['anna', 'ben', 'later'])
 })
 
-it('says so at once if the server does not take it, and sends the edit when another device has brought it back', async () => {
+it('says so if the server does not take it, and sends the edit when another device has brought it back', async () => {
   const policy: Policy = ({ action, principal }) => action !== 'recover' || principal.node === 'ben' || 'not from you'
   const { doc, line, benLine, expectAtServer } = await afterLoss(true, policy)
   doc.change(({ items }) => items.push('offline'))

@@ -4,6 +4,7 @@ import { newActor } from '@joinery/core/system'
 import { memoryStore } from '@joinery/storage/memory'
 import type { ClientFrame } from '@joinery/sync'
 import { describe, expect, test } from 'vitest'
+import { encodeHistory } from '../../../sync/src/session/history-payload.ts'
 import type { PolicyRequest } from '../../src/policy/policy.ts'
 import { startServer, type TestServer } from './harness.ts'
 import { hello, openRaw, type RawClient, subscribe } from './raw-client.ts'
@@ -162,6 +163,26 @@ describe('a server refuses', () => {
     damaged[damaged.length - 1] = (damaged.at(-1) as number) ^ 1
     expect(await refusal(await startServer(), doc, damaged)).toEqual(['malformed', 0])
     expect(await refusal(await startServer(), doc, encodeBundle([bytes]))).toEqual(['malformed', 0])
+  })
+
+  test('a history that is cut short, has a gap, or leads to a snapshot that it would refuse', async () => {
+    const doc = written()
+    const base = doc.snapshot()
+    const [first, second] = [2, 3].map((i) => doc.change((root) => add(root, i))) as [Uint8Array, Uint8Array]
+    const history = (...parts: Uint8Array[]): Uint8Array => encodeHistory(parts) as Uint8Array
+    for (const payload of [history(base, first).subarray(0, -1), history(base, second), history()]) {
+      expect(await refusal(await startServer(), doc, payload)).toEqual(['malformed', 0])
+    }
+    const ahead = doc.change((root) => add(root, 4), { timeMicros: (Date.now() + 120_000) * 1000 }) as Uint8Array
+    expect(await refusal(await startServer(), doc, history(base, first, second, ahead))).toEqual(['clock_skew', 0])
+  })
+
+  test('a history that it did not ask for', async () => {
+    const raw = await connected(await startServer())
+    raw.send({ ...subscribe('plan'), deflates: false } as ClientFrame)
+    const { handle } = await raw.next('subscribed')
+    raw.send(bringing(handle, encodeHistory([written().snapshot()]) as Uint8Array))
+    expect(await raw.next('refused')).toMatchObject({ code: 'malformed' })
   })
 
   test('whoever is not believed about others', async () => {
