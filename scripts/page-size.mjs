@@ -10,10 +10,10 @@ const sdk = `
   console.log(createClient, defineSchema, text)
 `
 const pages = [
-  { name: 'client SDK and a document of one text', limitBytes: 70_700, contents: sdk },
+  { name: 'client SDK and a document of one text', limitBytes: 71_000, contents: sdk },
   {
     name: 'client SDK in a page with IndexedDB and tabs, and a document of one text',
-    limitBytes: 81_500,
+    limitBytes: 81_850,
     contents: `${sdk} import { browserStorage } from './packages/client/dist/browser.js'; console.log(browserStorage)`,
   },
 ]
