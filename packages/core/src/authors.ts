@@ -2,6 +2,7 @@
 import { type ActorId, replicaOf } from './causality/actor.ts'
 import { dotActor, dotCounter, packDot } from './causality/dot.ts'
 import { isReservedActor } from './causality/reserved-actors.ts'
+import * as $ from './kernel/members.ts'
 import { marksIn } from './kernel/restored.ts'
 import type { RichText } from './rich/rich-text.ts'
 import { firstWhere } from './search.ts'
@@ -25,8 +26,9 @@ export interface WrittenStretch {
  * `joinery/client/authors` also knows the person and the time. Throws `CORE_POSITION_INVALID`.
  */
 export function authors(text: Text | RichText, from = 0, to: number = text.length): readonly WrittenStretch[] {
-  const stored = 'parts' in text ? text.parts.text : text
-  const { place, units } = stored
+  const stored = $.parts in text ? text[$.parts].text : text
+  const place = stored[$.place]
+  const units = stored[$.units]
   const { sequence } = units
   const copies = copiesIn(sequence)
   const stretches: Omit<WrittenStretch, 'text'>[] = []

@@ -15,6 +15,7 @@ import { encodeSnapshot, readSnapshot } from './document/snapshot.ts'
 import { refuse } from './errors.ts'
 import { Decoder } from './kernel/codec.ts'
 import type { State } from './kernel/contract.ts'
+import * as $ from './kernel/members.ts'
 import { Site } from './kernel/site.ts'
 import { copyBody } from './renaming/bodies.ts'
 
@@ -50,9 +51,9 @@ export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[]
   const named = new Set([...actors, ...[...renamed.values()].map(({ index }) => index)])
   const input = new Decoder(reader, site, { actors, context, claim: context, ownLast: 0 })
   const state: State = {
-    place: { site },
-    refersTo: (actor) => named.has(actor),
-    writeState(out) {
+    [$.place]: { site },
+    [$.refersTo]: (actor) => named.has(actor),
+    [$.writeState](out) {
       copyBody({ input, out, rename })
       reader.finish()
     },

@@ -2,6 +2,7 @@
 import type { JsonValue } from './codec/json.ts'
 import type { Doc } from './document/full-doc.ts'
 import type { Container } from './kernel/container.ts'
+import * as $ from './kernel/members.ts'
 import { tags } from './types/tags.ts'
 import { TreeState } from './types/tree-state.ts'
 
@@ -19,15 +20,15 @@ export function hiddenValues(doc: Pick<Doc, 'find'>): JsonValue[] {
   const visit = (container: Container | undefined, json: JsonValue): void => {
     if (container === undefined || !isObject(json)) return
     if (container instanceof TreeState) {
-      for (const { record, shows } of container.records()) {
+      for (const { record, shows } of container[$.records]()) {
         if (shows) visit(record, record.toJSON())
         else visitHidden(record)
       }
       return
     }
     for (const [step, value] of Object.entries(json)) {
-      if (isObject(value)) visit(container.find?.(step), value)
-      if (container.tag === tags.struct) for (const field of shadowedFields(container, step)) visitHidden(field)
+      if (isObject(value)) visit(container[$.find]?.(step), value)
+      if (container[$.tag] === tags.struct) for (const field of shadowedFields(container, step)) visitHidden(field)
     }
   }
   const root = doc.find([])
@@ -40,6 +41,6 @@ const isObject = (json: JsonValue): json is JsonValue & object => typeof json ==
 const ALL_TAGS = Object.values(tags)
 
 function shadowedFields(struct: Container, name: string): Container[] {
-  const shown = struct.find?.(name)
-  return ALL_TAGS.flatMap((tag) => (tag === shown?.tag ? [] : (struct.find?.(name, tag) ?? [])))
+  const shown = struct[$.find]?.(name)
+  return ALL_TAGS.flatMap((tag) => (tag === shown?.[$.tag] ? [] : (struct[$.find]?.(name, tag) ?? [])))
 }

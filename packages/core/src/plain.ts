@@ -10,6 +10,7 @@ import type { Change } from './document/change.ts'
 import { PAST_ACTOR } from './document/history.ts'
 import { Decoder } from './kernel/codec.ts'
 import { Interval } from './kernel/dots.ts'
+import * as $ from './kernel/members.ts'
 import { ListOrder, readPart } from './kernel/parts.ts'
 import { Site } from './kernel/site.ts'
 import type { Write } from './kernel/writes.ts'
@@ -57,7 +58,7 @@ function readFields(input: Decoder): PlainEffect[] {
     const tag = reader.byte()
     order.pass(field, tag)
     if (tag !== tags.ormap) reader.invalid('another type')
-    for (const effect of readPart(input, { read: () => readMap(input, field) })) effects.push(effect)
+    for (const effect of readPart(input, { [$.read]: () => readMap(input, field) })) effects.push(effect)
   }
   return effects
 }

@@ -7,6 +7,7 @@ import type { JsonValue } from './codec/json.ts'
 import type { SchemaDoc } from './document/doc.ts'
 import type { ChangeOptions } from './document/doc-types.ts'
 import type { Container } from './kernel/container.ts'
+import * as $ from './kernel/members.ts'
 import type { Patch } from './kernel/patch.ts'
 import { type Spec, specIn } from './kernel/spec.ts'
 import { repeatNodes } from './types/repeat-nodes.ts'
@@ -16,8 +17,8 @@ import type { Tree } from './types/tree.ts'
 /** The members of all types that are used here. Their classes are not imported, so that a bundle only holds the types that it uses. */
 interface Target extends Container {
   readonly length: number
-  find(step: string | number, tag?: number): Target | undefined
-  childAt(name: string, tag: number): Target | undefined
+  [$.find](step: string | number, tag?: number): Target | undefined
+  [$.childAt](name: string, tag: number): Target | undefined
   get(index: number): JsonValue
   keys(): string[]
   ids(): string[]
@@ -64,7 +65,7 @@ export function stepsIn(after: AnyDoc, patches: readonly Patch[]): ReadonlySet<s
       else {
         const list = after.find(path.slice(0, i)) as Target | undefined
         // Trees name their nodes otherwise.
-        if (list?.tag !== tags.rga || step >= list.length) return undefined
+        if (list?.[$.tag] !== tags.rga || step >= list.length) return undefined
         lists.add(JSON.stringify(path.slice(0, i)))
         steps.add(list.idAt(step))
       }
@@ -95,22 +96,22 @@ export class RepeatedEdits {
 
   #field(was: Target | undefined, is: Target, to: Target, name: string): void {
     // A field that is empty now may have had something.
-    const { tag } = is.find(name) ?? was?.find(name) ?? {}
-    const field = tag && is.childAt(name, tag)
-    if (field) this.#repeat(was?.find(name, field.tag), field, to.childAt(name, field.tag))
+    const tag = (is[$.find](name) ?? was?.[$.find](name))?.[$.tag]
+    const field = tag && is[$.childAt](name, tag)
+    if (field) this.#repeat(was?.[$.find](name, field[$.tag]), field, to[$.childAt](name, field[$.tag]))
   }
 
   #repeat(was: Target | undefined, is: Target, to: Target | undefined): void {
-    if (to !== undefined && is.tag === tags.tree) this.#nodes(was, is, to)
-    else if (to !== undefined && is.tag === tags.ormap) this.#keys(was, is, to)
-    else if (to !== undefined && (is.tag === tags.rga || is.tag === tags.text)) this.#elements(was, is, to)
+    if (to !== undefined && is[$.tag] === tags.tree) this.#nodes(was, is, to)
+    else if (to !== undefined && is[$.tag] === tags.ormap) this.#keys(was, is, to)
+    else if (to !== undefined && (is[$.tag] === tags.rga || is[$.tag] === tags.text)) this.#elements(was, is, to)
     else if (JSON.stringify(was?.toJSON()) === JSON.stringify(is.toJSON())) return
     else if (to === undefined) this.isComplete = false
     else this.#write(was?.toJSON(), is.toJSON(), was, is, to)
   }
 
   #write(before: JsonValue | undefined, now: JsonValue, was: Target | undefined, is: Target, to: Target): void {
-    switch (is.tag) {
+    switch (is[$.tag]) {
       case tags.struct:
         for (const name of Object.keys({ ...(before as object), ...(now as object) })) this.#field(was, is, to, name)
         break
@@ -127,17 +128,17 @@ export class RepeatedEdits {
         to.set((now as JsonValue[])[0] ?? null)
         break
       default:
-        if (is.tag <= tags.bcounter) this.#count(to, Number(now), Number(before ?? 0))
+        if (is[$.tag] <= tags.bcounter) this.#count(to, Number(now), Number(before ?? 0))
         else this.#members((before ?? []) as JsonValue[], now as JsonValue[], to)
     }
   }
 
   #count(to: Target, now: number, before: number): void {
     if (now > before) to.increment(now - before)
-    else if (now < before && to.tag !== tags.gcounter) to.decrement(before - now)
+    else if (now < before && to[$.tag] !== tags.gcounter) to.decrement(before - now)
     else if (now < before) {
       // Its key was removed and is there again.
-      to.reset()
+      to[$.reset]()
       if (now > 0) to.increment(now)
     }
   }
@@ -162,16 +163,16 @@ export class RepeatedEdits {
     for (const key of was?.keys() ?? []) if (!keys.has(key)) to.remove(key)
     for (const key of keys) {
       if (was !== undefined && this.#steps?.has(key) === false) continue
-      const value = is.find(key) as Target
-      const former = was?.find(key, value.tag)
+      const value = is[$.find](key) as Target
+      const former = was?.[$.find](key, value[$.tag])
       // One key may have values of several types, of which the one that was written last shows.
-      const hasShown = former !== undefined && was?.find(key)?.tag === value.tag
+      const hasShown = former !== undefined && was?.[$.find](key)?.[$.tag] === value[$.tag]
       if (hasShown && JSON.stringify(former.toJSON()) === JSON.stringify(value.toJSON())) continue
-      if (value.tag === tags.lww) to.setLww(key, value.toJSON())
+      if (value[$.tag] === tags.lww) to.setLww(key, value.toJSON())
       else {
-        const made = to.open(key, specIn(to.place.site.types, value.tag) as Spec<Target>)
+        const made = to.open(key, specIn(to[$.place].site.types, value[$.tag]) as Spec<Target>)
         // So that the key is there even if the value has no content.
-        if (!hasShown) made.touch()
+        if (!hasShown) made[$.touch]()
         this.#repeat(former, value, made)
       }
     }
@@ -186,7 +187,7 @@ export class RepeatedEdits {
     const [before, now] = [was?.ids() ?? [], is.ids()]
     if (this.#steps !== undefined && before.length === now.length && before.every((id, i) => id === now[i])) {
       // Most edits of long lists change one element.
-      if (is.tag === tags.rga) for (const id of this.#steps) this.#element(was, is, to, id)
+      if (is[$.tag] === tags.rga) for (const id of this.#steps) this.#element(was, is, to, id)
       return
     }
     const [old, all, there] = [new Set(before), new Set(now), new Set(to.ids())]
@@ -201,9 +202,9 @@ export class RepeatedEdits {
       if (isMissing(id)) {
         const from = at
         // Only texts are long enough for steps of several elements to matter.
-        while (is.tag === tags.text && isMissing(now[at + 1])) at += 1
+        while (is[$.tag] === tags.text && isMissing(now[at + 1])) at += 1
         this.#insert(is, to, last, now.slice(from, at + 1), from)
-      } else if (is.tag === tags.rga && this.#steps?.has(id) !== false) this.#element(was, is, to, id)
+      } else if (is[$.tag] === tags.rga && this.#steps?.has(id) !== false) this.#element(was, is, to, id)
       if (old.has(id) && !there.has(this.#idOf(id))) continue
       last = this.#idOf(now[at] as string)
     }
@@ -211,23 +212,23 @@ export class RepeatedEdits {
 
   /** Inserts elements that are missing after the one before them. */
   #insert(is: Target, to: Target, last: string | undefined, ids: readonly string[], from: number): void {
-    const child = is.tag === tags.rga ? is.find(from) : undefined
+    const child = is[$.tag] === tags.rga ? is[$.find](from) : undefined
     if (child === undefined) {
-      const content = is.tag === tags.text ? `${is.toJSON()}`.slice(from, from + ids.length) : is.get(from)
+      const content = is[$.tag] === tags.text ? `${is.toJSON()}`.slice(from, from + ids.length) : is.get(from)
       for (const [i, made] of to.insertAfter(last, content).entries()) this.#ids.set(ids[i] as string, made)
       return
     }
     const index = last === undefined ? 0 : (to.indexOf(last) as number) + 1
-    const made = to.create(index, specIn(to.place.site.types, child.tag) as Spec<Target>)
+    const made = to.create(index, specIn(to[$.place].site.types, child[$.tag]) as Spec<Target>)
     this.#ids.set(ids[0] as string, to.idAt(index))
     this.#repeat(undefined, child, made)
   }
 
   /** What is in an element that was there before. */
   #element(was: Target | undefined, is: Target, to: Target, id: string): void {
-    const child = is.find(is.indexOf(id) ?? -1)
+    const child = is[$.find](is.indexOf(id) ?? -1)
     if (child !== undefined)
-      this.#repeat(was?.find(was.indexOf(id) ?? -1), child, to.find(to.indexOf(this.#idOf(id)) ?? -1))
+      this.#repeat(was?.[$.find](was.indexOf(id) ?? -1), child, to[$.find](to.indexOf(this.#idOf(id)) ?? -1))
   }
 
   /** Moves elements, most often one, to where they were moved. */

@@ -1,5 +1,6 @@
 /** Addresses of containers, which can be stored, and which also find the copy that replaces a deleted container. */
 import type { Container, Effect, Inverse } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import { addressOf } from '../kernel/shared-edit-marks.ts'
 import type { Address } from '../kernel/shared-edits.ts'
@@ -17,9 +18,9 @@ export function addressed([container, inverse]: Effect): AddressedEffect {
 /** What some containers can do with an inverse besides applying it. */
 interface Judging {
   /** The same inverse, with the edits that others have made since to what it restores. */
-  renew?(inverse: Inverse): Inverse
+  [$.renew]?(inverse: Inverse): Inverse
   /** Names of what the inverse would delete, but keeps because others have edited it. */
-  spared?(inverse: Inverse): readonly string[]
+  [$.spared]?(inverse: Inverse): readonly string[]
 }
 
 function judging(root: Container, address: Address): Judging | undefined {
@@ -30,24 +31,24 @@ function follow(root: Container, address: Address): Container | undefined {
   let container: Container | undefined = root
   for (let i = 0; i < address.length && container !== undefined; i += 2) {
     const [step, tag] = [`${address[i]}`, Number(address[i + 1])]
-    container = container.childAt === undefined ? container.find?.(step, tag) : container.childAt(step, tag)
+    container = container[$.childAt] === undefined ? container[$.find]?.(step, tag) : container[$.childAt](step, tag)
   }
   return container
 }
 
 /** The same effect, with the edits that others have made since to what its inverse restores. */
 export function renewed(root: Container, { address, inverse }: AddressedEffect): AddressedEffect {
-  return { address, inverse: judging(root, address)?.renew?.(inverse) ?? inverse }
+  return { address, inverse: judging(root, address)?.[$.renew]?.(inverse) ?? inverse }
 }
 
 /** The addresses of what `revert` keeps because others have edited it. */
 export function sparedBy(root: Container, { address, inverse }: AddressedEffect): readonly Address[] {
-  return (judging(root, address)?.spared?.(inverse) ?? []).map((name) => [...address, name])
+  return (judging(root, address)?.[$.spared]?.(inverse) ?? []).map((name) => [...address, name])
 }
 
 /** Undoes an effect on the container at its address, or on the copy that replaces it, if there is one. */
 export function revert(root: Container, { address, inverse }: AddressedEffect): void {
-  follow(root, address)?.revert?.(inverse)
+  follow(root, address)?.[$.revert]?.(inverse)
 }
 
 /** The part of a document that `counterpart` needs. */

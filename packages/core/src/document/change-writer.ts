@@ -5,6 +5,7 @@ import { refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { Encoder } from '../kernel/codec.ts'
 import type { ContainerSite } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import { ChangeEncoder, type ChangeNote, openChange } from './change.ts'
@@ -44,7 +45,7 @@ export class ChangeWriter {
     const isNext = FAST_PATHS && note === NO_NOTE && past.isLinear(SELF)
     if (isNext) this.#encoder.writeNext(writer, first, last - first + 1, previous ?? 0, site.time())
     const payloadAt = writer.length
-    root.writePending(out)
+    root[$.writePending](out)
     if (!isNext || out.table.length > 1) this.#putBefore(payloadAt, note)
     if (writer.length - from > limits.changeBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.changeBytesMax')
     // What the application gave is checked, so that no change is sent that others refuse: notes each time, the actor once.
@@ -89,7 +90,7 @@ export class ChangeWriter {
     const { log } = history
     log.begin()
     this.#out.restart()
-    root.writePending(this.#out)
+    root[$.writePending](this.#out)
     log.abandon()
   }
 }

@@ -2,6 +2,8 @@
  * The edges of a graph by their ends, and which of them show. All of it follows from the maps that hold nodes and edges: the id of an edge begins with its
  * ends.
  */
+
+import * as $ from '../kernel/members.ts'
 import { compareWrites } from '../kernel/writes.ts'
 import type { KeyObserver } from '../types/keyed-values.ts'
 import type { OrMap } from '../types/or-map.ts'
@@ -64,15 +66,15 @@ export class EdgeIndex {
       cleared,
       changed: (id, isPresence) => this.#edgeChanged(id, isPresence),
     }
-    edges.observer = observer
+    edges[$.observer] = observer
     if (acyclic) {
-      nodes.observer = { cleared, changed: (id, isPresence) => void (isPresence && this.#changedNodes.add(id)) }
+      nodes[$.observer] = { cleared, changed: (id, isPresence) => void (isPresence && this.#changedNodes.add(id)) }
     }
   }
 
   /** The index of two maps, which all handles share. */
   static of(nodes: OrMap, edges: OrMap, acyclic: boolean): EdgeIndex {
-    const known = (edges.observer as EdgeObserver | undefined)?.index
+    const known = (edges[$.observer] as EdgeObserver | undefined)?.index
     return known !== undefined && known.#acyclic === acyclic ? known : new EdgeIndex(nodes, edges, acyclic)
   }
 
@@ -168,7 +170,7 @@ export class EdgeIndex {
   /** The edges of nodes that have come back. */
   #ofChangedNodes(): string[] {
     const nodes = [...this.#changedNodes].filter((node) => this.#nodes.has(node))
-    const waiting = this.#nodes.place.site.open ? [...this.#changedNodes].filter((node) => this.#isRest(node)) : []
+    const waiting = this.#nodes[$.place].site.open ? [...this.#changedNodes].filter((node) => this.#isRest(node)) : []
     this.#changedNodes.clear()
     for (const node of waiting) this.#changedNodes.add(node)
     return nodes.flatMap((node) => [...(this.#from.get(node) ?? []), ...(this.#to.get(node) ?? [])])
@@ -176,7 +178,7 @@ export class EdgeIndex {
 
   /** Whether a node lacks a required value. The change in progress may still write that, of which the map does not hear again. */
   #isRest(node: string): boolean {
-    return this.#nodes.presence(node) !== undefined && !this.#nodes.has(node)
+    return this.#nodes[$.presence](node) !== undefined && !this.#nodes.has(node)
   }
 
   /** @param fresh edges that did not show before. Only with them, or where there were circles before, is there anything to do. */
@@ -195,8 +197,8 @@ export class EdgeIndex {
 
   /** The edge that was drawn or changed last is the first. Edges of one change are sorted by their ids. */
   #compareAge(a: string, b: string): number {
-    const [writeA, writeB] = [this.#edges.presence(a), this.#edges.presence(b)]
-    const order = writeA && writeB ? compareWrites(this.#edges.place.site, writeB, writeA) : 0
+    const [writeA, writeB] = [this.#edges[$.presence](a), this.#edges[$.presence](b)]
+    const order = writeA && writeB ? compareWrites(this.#edges[$.place].site, writeB, writeA) : 0
     return order || (a < b ? -1 : 1)
   }
 }

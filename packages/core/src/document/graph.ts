@@ -2,6 +2,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import { requireResettable, type Spec } from '../kernel/spec.ts'
 import { fill } from '../types/fill.ts'
 import type { ElementJson, InitialValues } from '../types/json-of.ts'
@@ -108,7 +109,7 @@ export class Graph<N, E> {
   #make(map: OrMap, spec: Spec, id: string, values: JsonValue | undefined): unknown {
     const made = map.open(id, bare(spec))
     // So that it is there without content, too.
-    made.touch()
+    made[$.touch]()
     try {
       if (values !== undefined) fill(made, spec, values)
     } catch (error) {
@@ -134,7 +135,7 @@ export class Graph<N, E> {
     checkKey(id)
     const value = this.#make(edges, edge, id, values as JsonValue | undefined) as E
     // Whoever deletes a node at the same time has not seen this, so the node stays.
-    if (options.edges !== 'follow') for (const end of [from, to]) nodes.open(end, bare(node)).touch()
+    if (options.edges !== 'follow') for (const end of [from, to]) nodes.open(end, bare(node))[$.touch]()
     return { id, from, to, value }
   }
 

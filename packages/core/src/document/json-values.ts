@@ -6,6 +6,7 @@ import { difference, isSameJson, textDifference } from '../codec/difference.ts'
 import { isPlain, type JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import type { FillingSpec, Spec } from '../kernel/spec.ts'
 import type { OrMap } from '../types/or-map.ts'
@@ -78,7 +79,7 @@ export class Json<T extends object = JsonObject> {
     const parent =
       last === undefined ? undefined : path.slice(0, -1).reduce<Found>((at, step) => below(at, step), this.#root)
     if (last === undefined || !isContainer(parent) || below(parent, last) === undefined) return false
-    if (parent.tag === tags.ormap) (parent as OrMap).remove(`${last}`)
+    if (parent[$.tag] === tags.ormap) (parent as OrMap).remove(`${last}`)
     else (parent as Rga).delete(last as number)
     return true
   }
@@ -106,8 +107,8 @@ export class Json<T extends object = JsonObject> {
     const key = path.at(-1)
     const parent = this.#open(path.slice(0, -1))
     const found = key === undefined ? parent : below(parent, key)
-    if (isContainer(found) && found.tag === tags.text) return found as Text
-    if (parent.tag !== tags.ormap || (found !== undefined && typeof found !== 'string')) {
+    if (isContainer(found) && found[$.tag] === tags.text) return found as Text
+    if (parent[$.tag] !== tags.ormap || (found !== undefined && typeof found !== 'string')) {
       refuse('CORE_POSITION_INVALID', 'a text is the value of a key')
     }
     const made = replace(parent as OrMap, `${key}`, TEXT)
@@ -118,7 +119,7 @@ export class Json<T extends object = JsonObject> {
   /** Values that others have written under the same key at the same time, and that do not show. */
   conflicts(path: Path): JsonValue[] {
     const parent = path.slice(0, -1).reduce<Found>((at, step) => below(at, step), this.#root)
-    if (!isContainer(parent) || parent.tag !== tags.ormap) return []
+    if (!isContainer(parent) || parent[$.tag] !== tags.ormap) return []
     const key = `${path.at(-1)}`
     const others = (parent as OrMap).writes(key).slice(1)
     return [...others.map(({ value }) => value), ...(parent as OrMap).conflicts(key)]
@@ -128,7 +129,7 @@ export class Json<T extends object = JsonObject> {
     const found = path.reduce<Found>((at, step) => below(at, step), this.#root)
     if (found === undefined) this.set(path, [])
     const made = path.reduce<Found>((at, step) => below(at, step), this.#root)
-    return isContainer(made) && made.tag === tags.rga
+    return isContainer(made) && made[$.tag] === tags.rga
       ? (made as Rga)
       : refuse('CORE_POSITION_INVALID', 'no array there')
   }
@@ -140,7 +141,7 @@ export class Json<T extends object = JsonObject> {
       const found = below(at, step)
       // An object that was written as one value becomes one that merges. Two people who do so at the same time end with the same keys.
       const isWhole = found === undefined || (!isContainer(found) && isObject(found))
-      if (isWhole && at.tag === tags.ormap) writeAt(at, step, (found as JsonValue | undefined) ?? {})
+      if (isWhole && at[$.tag] === tags.ormap) writeAt(at, step, (found as JsonValue | undefined) ?? {})
       const next = below(at, step)
       if (!isContainer(next)) refuse('CORE_POSITION_INVALID', `nothing can be below ${JSON.stringify(step)}`)
       at = next
@@ -153,7 +154,7 @@ export class Json<T extends object = JsonObject> {
 type Found = Container | JsonValue | undefined
 
 const isContainer = (found: Found): found is Container =>
-  typeof (found as Container | undefined)?.writeState === 'function'
+  typeof (found as Container | undefined)?.[$.writeState] === 'function'
 /** Other objects, such as a `Date`, are refused as values. */
 const isObject = (value: JsonValue): value is JsonObject =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && isPlain(value)
@@ -163,10 +164,10 @@ function below(at: Found, step: string | number): Found {
   if (!isContainer(at)) {
     return typeof at === 'object' && at !== null && Object.hasOwn(at, step) ? (at as JsonObject)[step] : undefined
   }
-  if (at.tag === tags.rga) return typeof step === 'number' ? ((at as Rga).get(step) as Found) : undefined
-  if (at.tag !== tags.ormap) return undefined
-  const found = (at as OrMap).find(step)
-  return found?.tag === tags.lww ? (at as OrMap).getLww(`${step}`) : found
+  if (at[$.tag] === tags.rga) return typeof step === 'number' ? ((at as Rga).get(step) as Found) : undefined
+  if (at[$.tag] !== tags.ormap) return undefined
+  const found = (at as OrMap)[$.find](step)
+  return found?.[$.tag] === tags.lww ? (at as OrMap).getLww(`${step}`) : found
 }
 
 /** The type that a value is stored as; undefined for a plain one. */
@@ -180,7 +181,7 @@ function replace<C extends Container>(map: OrMap, key: string, spec: Spec<C>): C
   map.remove(key)
   const made = map.open(key, spec)
   // So that an empty one is there, too.
-  made.touch()
+  made[$.touch]()
   return made
 }
 
@@ -189,10 +190,10 @@ function writeAt(parent: Container, step: string | number, value: JsonValue): vo
   const spec = specFor(value)
   if (
     isContainer(found) &&
-    (spec === undefined ? found.tag === tags.text && typeof value === 'string' : found.tag === spec.tag)
+    (spec === undefined ? found[$.tag] === tags.text && typeof value === 'string' : found[$.tag] === spec.tag)
   ) {
     writeInto(found, value)
-  } else if (parent.tag === tags.ormap) {
+  } else if (parent[$.tag] === tags.ormap) {
     // An array that was written as one value stays one: if two people made a list of it, they would have its elements twice.
     if (Array.isArray(found) && Array.isArray(value)) {
       if (!isSameJson(found, value)) (parent as OrMap).setLww(`${step}`, value)
@@ -201,7 +202,7 @@ function writeAt(parent: Container, step: string | number, value: JsonValue): vo
       if (isContainer(found)) (parent as OrMap).remove(`${step}`)
       ;(parent as OrMap).setLww(`${step}`, value)
     }
-  } else if (parent.tag === tags.rga && typeof step === 'number') {
+  } else if (parent[$.tag] === tags.rga && typeof step === 'number') {
     if (!isContainer(found) && found !== undefined && isSameJson(found, value)) return
     if (found !== undefined) (parent as Rga).delete(step)
     insertAt(parent as Rga, step, value)
@@ -209,8 +210,8 @@ function writeAt(parent: Container, step: string | number, value: JsonValue): vo
 }
 
 function writeInto(container: Container, value: JsonValue): void {
-  if (container.tag === tags.ormap) writeMembers(container as OrMap, value as JsonObject)
-  else if (container.tag === tags.rga) writeItems(container as Rga, value as JsonArray)
+  if (container[$.tag] === tags.ormap) writeMembers(container as OrMap, value as JsonObject)
+  else if (container[$.tag] === tags.rga) writeItems(container as Rga, value as JsonArray)
   else writeText(container as Text, value as string)
 }
 

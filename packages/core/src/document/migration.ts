@@ -7,7 +7,8 @@ import { replicaOf } from '../causality/actor.ts'
 import { isMigrationActor, migrationReplica } from '../causality/reserved-actors.ts'
 import type { VersionVector } from '../causality/version-vector.ts'
 import type { JsonValue } from '../codec/json.ts'
-import type { Container, TypeTable } from '../kernel/container.ts'
+import type { Place, TypeTable } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import type { Spec } from '../kernel/spec.ts'
 import type { Stamp } from '../kernel/writes.ts'
 import { LwwRegister } from '../types/lww-register.ts'
@@ -71,7 +72,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
       SchemaDoc.load<S>(snapshot, { schema, actor: unnamedActor(replica), types: table })
     const before = load(from, known).root as RootFields<From>
     const doc = load(to, (tag, place) => {
-      return tag === tags.lww && typeIn(from, { tag, place }) === undefined ? new NewValue(place) : known(tag, place)
+      return tag === tags.lww && typeIn(from, tag, place) === undefined ? new NewValue(place) : known(tag, place)
     })
     // Also where there was nothing to do, so that nobody looks again.
     const options = { timeMicros: CONTENT_MICROS, evenIfEmpty: true }
@@ -95,9 +96,9 @@ class NewValue extends LwwRegister {
 }
 
 /** The type that a schema has for a container. */
-function typeIn(schema: Spec, { tag, place: { parent, step } }: Pick<Container, 'tag' | 'place'>): Spec | undefined {
+function typeIn(schema: Spec, tag: number, { parent, step }: Place): Spec | undefined {
   if (parent === undefined) return schema
-  const around = typeIn(schema, parent)
+  const around = typeIn(schema, parent[$.tag], parent[$.place])
   if (around === undefined) return undefined
   const { fields, inner = [] } = around
   // JSON, and maps without a type of values, hold anything.

@@ -11,6 +11,7 @@ import { Decoder } from '../kernel/codec.ts'
 import type { Container, ContainerSite } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { Interval } from '../kernel/dots.ts'
+import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import { Beginnings } from './beginnings.ts'
@@ -91,7 +92,7 @@ export class NextReader {
   /** Applies the change that was read last. Answers the index of its author. Throws `CORE_DECODE_*`, with nothing changed. */
   perform(): number {
     const { at } = this.#reader
-    if (!FAST_PATHS || this.#input.strangers !== undefined || !this.#root.joinPlain(this.#input)) {
+    if (!FAST_PATHS || this.#input.strangers !== undefined || !this.#root[$.joinPlain](this.#input)) {
       this.#reader.at = at
       this.#read()()
     }
@@ -113,7 +114,7 @@ export class NextReader {
 
   /** Reads the payload. */
   #read(): Apply {
-    const apply = this.#root.read(this.#input)
+    const apply = this.#root[$.read](this.#input)
     this.#reader.finish()
     // Actors that nothing refers to would fill the limited table. Parts of unknown types may refer to them.
     const { strangers, opaque } = this.#input

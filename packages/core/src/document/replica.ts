@@ -12,6 +12,7 @@ import { FAST_PATHS } from '../fast-paths.ts'
 import { reusedActor, unknownTypes } from '../kernel/codec.ts'
 import { ContainerSite, type TypeTable } from '../kernel/container.ts'
 import { KIND_BUNDLE } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import { Struct } from '../types/struct.ts'
 import { boundsIn, bundleResult, changesIn, onlyChangeAt } from './bundle.ts'
@@ -95,7 +96,7 @@ export class Replica {
     for (const task of this.beforeReload) task()
     site.patches = undefined
     site.madeMax = made
-    root.clear()
+    root[$.clear]()
     site.madeMax = Number.POSITIVE_INFINITY
     site.abandon()
     // The containers are empty now: what is joined next must count as unknown.

@@ -8,6 +8,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import { type HandleOf, requireResettable, type Spec } from '../kernel/spec.ts'
 import type { Unless } from '../mistakes.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
@@ -173,8 +174,8 @@ export function orMap<H = unknown>(values?: Spec<H> & Removable<H>): Spec<OrMap<
     resettable: true,
     inner: values === undefined ? [] : [values],
     create: (place) => new OrMap<H>(place),
-    handle: (container) => (container as OrMap<H>).bind(values),
-    json: (container) => (container as OrMap<H>).bind(values).toJSON(),
+    handle: (container) => (container as OrMap<H>)[$.bind](values),
+    json: (container) => (container as OrMap<H>)[$.bind](values).toJSON(),
   }
 }
 
@@ -187,8 +188,8 @@ export function list<E>(elements?: Spec<E>): Spec<Rga<E>> {
     resettable: true,
     inner: elements === undefined ? [] : [elements],
     create: (place) => new Rga<E>(place),
-    handle: (container) => (container as Rga<E>).bind(elements, fill),
-    json: (container) => (container as Rga<E>).bind(elements).toJSON(),
+    handle: (container) => (container as Rga<E>)[$.bind](elements, fill),
+    json: (container) => (container as Rga<E>)[$.bind](elements).toJSON(),
   }
 }
 
@@ -206,8 +207,8 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
     resettable: true,
     inner: [nodes],
     create: (place) => new Tree<StructFields<S>>(place),
-    handle: (container) => (container as Tree<StructFields<S>>).bind(nodes, fill),
-    json: (container) => (container as Tree<StructFields<S>>).bind(nodes).toJSON(),
+    handle: (container) => (container as Tree<StructFields<S>>)[$.bind](nodes, fill),
+    json: (container) => (container as Tree<StructFields<S>>)[$.bind](nodes).toJSON(),
   }
 }
 
@@ -236,8 +237,8 @@ export function struct<S extends FieldSpecs>(fields: S, { required = [] }: Struc
     resettable: Object.values(fields).every((field) => field.resettable),
     inner: Object.values(fields),
     create: (place) => new Struct(place),
-    handle: (container) => (container as Struct).view(View) as StructFields<S>,
-    json: (container) => (container as Struct).jsonOf(fields),
+    handle: (container) => (container as Struct)[$.view](View) as StructFields<S>,
+    json: (container) => (container as Struct)[$.jsonOf](fields),
   }
 }
 
@@ -258,13 +259,12 @@ function viewOf(fields: FieldSpecs): ViewClass {
 
     /** The plain data of the struct, so that `JSON.stringify` takes it. */
     toJSON(): JsonValue {
-      return this.#struct.jsonOf(fields)
+      return this.#struct[$.jsonOf](fields)
     }
 
     /** Fields are defined on the prototype, too, so one of this name replaces it. */
     get id(): string {
-      const { parent, step } = this.#struct.place
-      return parent?.stepName?.(step) ?? `${step}`
+      return this.#struct.id
     }
 
     static getter(name: string, spec: Spec, index: number): PropertyDescriptor & ThisType<View> {

@@ -17,6 +17,7 @@ import { Decoder, Encoder, unknownTypes } from '../kernel/codec.ts'
 import type { Container } from '../kernel/container.ts'
 import type { Apply, State } from '../kernel/contract.ts'
 import { actorsOf, KIND_SNAPSHOT, readActors, readKind, writeActors } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import { type FieldName, readFieldNames } from './change-fields.ts'
@@ -40,7 +41,7 @@ export interface Snapshot extends PastState {
  * @param bytes the expected length: a buffer that grows in steps costs more than the encoding.
  */
 export function encodeSnapshot(root: State, incarnation: string, past: PastState, bytes = 0): Uint8Array {
-  const { site } = root.place
+  const { site } = root[$.place]
   if (site.open) refuse('CORE_PRECONDITION_FAILED', 'a snapshot inside a change')
   const table = actorsOf(root)
   const writer = new Writer(1024 + bytes + (bytes >> 3))
@@ -59,7 +60,7 @@ export function encodeSnapshot(root: State, incarnation: string, past: PastState
   const heads = table.filter((actor) => past.heads.has(actor))
   writer.varint(heads.length)
   for (const actor of heads) out.actor(actor)
-  root.writeState(out)
+  root[$.writeState](out)
   const snapshot = writer.finish()
   const check = checksum32(snapshot.subarray(checkAt + 4))
   for (let i = 0; i < 4; i += 1) snapshot[checkAt + i] = check >>> (8 * i)
@@ -71,10 +72,10 @@ export function encodeSnapshot(root: State, incarnation: string, past: PastState
  * @param lazy whether large parts may stay unread until they are needed.
  */
 export function readRoot(root: Container, { actors, context, reader }: Snapshot, lazy = false): Apply {
-  const { site } = root.place
+  const { site } = root[$.place]
   const ownLast = site.resuming ? context.prefix(SELF) : site.last
   const input = new Decoder(reader, site, { actors, context, claim: context, ownLast, lazy })
-  const apply = root.read(input)
+  const apply = root[$.read](input)
   reader.finish()
   if (input.opaque) unknownTypes()
   return apply

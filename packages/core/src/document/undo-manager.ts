@@ -7,6 +7,7 @@
  */
 import type { JsonValue } from '../codec/json.ts'
 import type { Container, Effect } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import { type Address, SharedEdits } from '../kernel/shared-edits.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
@@ -59,7 +60,7 @@ export class UndoManager {
     { groupMs = 500, steps, manner }: UndoOptions = {},
     beforeReload: (() => void)[] = [],
   ) {
-    const { site } = root.place
+    const { site } = root[$.place]
     this.#change = change
     this.#root = root
     site.joint ??= new SharedEdits()

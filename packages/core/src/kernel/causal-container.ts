@@ -9,20 +9,23 @@ import * as limits from '../limits.ts'
 import { type Frame, reusedActor } from './codec.ts'
 import { Container, type Decoder, type Encoder, type Place } from './container.ts'
 import type { Apply } from './contract.ts'
+import * as $ from './members.ts'
 import { SELF } from './site.ts'
 
 export abstract class CausalContainer extends Container {
   constructor(at: Actor | Place) {
     super(at)
-    this.place.site.context ??= new CausalContext()
+    this[$.place].site.context ??= new CausalContext()
   }
 
-  override refersTo(actor: number): boolean {
-    const { context, mentioned } = this.place.site
-    return context?.isEmpty(actor) === false || (mentioned.has(actor) && this.mentions(actor))
+  /** @internal */
+  override [$.refersTo](actor: number): boolean {
+    const { context, mentioned } = this[$.place].site
+    return context?.isEmpty(actor) === false || (mentioned.has(actor) && this[$.mentions](actor))
   }
 
-  override writeContext({ site, table, writer }: Encoder, whole: boolean): void {
+  /** @internal */
+  override [$.writeContext]({ site, table, writer }: Encoder, whole: boolean): void {
     const own = site.last >= site.first ? [site.first, site.last] : []
     for (const actor of table) {
       const runs = whole ? (site.context?.runs(actor) ?? []) : actor === SELF ? own : []
@@ -38,9 +41,10 @@ export abstract class CausalContainer extends Container {
     }
   }
 
-  override readFrame(reader: Reader, actors: readonly number[], whole: boolean): Frame {
+  /** @internal */
+  override [$.readFrame](reader: Reader, actors: readonly number[], whole: boolean): Frame {
     const context = readContext(reader, actors)
-    const { site } = this.place
+    const { site } = this[$.place]
     return {
       actors,
       context: whole ? context : undefined,
@@ -49,7 +53,8 @@ export abstract class CausalContainer extends Container {
     }
   }
 
-  override applyRead({ claim, ownLast, reader, site }: Decoder, apply: Apply): void {
+  /** @internal */
+  override [$.applyRead]({ claim, ownLast, reader, site }: Decoder, apply: Apply): void {
     const context = claim as CausalContext
     if (lastOwn(context) > ownLast) reusedActor()
     if (site.resuming && context.runs(SELF).length > 2) reader.invalid('out of range')

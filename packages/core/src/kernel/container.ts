@@ -15,19 +15,20 @@ import type { Claim, Decoder as DecoderOf, Encoder as EncoderOf, Frame } from '.
 import type { Apply, Encodable } from './contract.ts'
 import type { CounterState } from './counter-state.ts'
 import { encodeDelta, encodeState, joinEncoded } from './frame.ts'
+import * as $ from './members.ts'
 import type { Patch, Path } from './patch.ts'
 import { Site } from './site.ts'
 
 /** A container that holds others. */
 export interface Parent extends Container {
-  /** Called before a mutation of a child: queues it for the next delta, and renews its presence where it has one. */
-  childTouched(child: Container): void
-  /** The path of a child, as patches show it. */
-  childPath(step: string | number): Path
-  /** Whether this value shows a child. It does not where the key is absent, another type shows, or the element is deleted. */
-  showsChild(child: Container): boolean
-  /** Removes the key of a child, where children have keys. */
-  removeChild?(child: Container): void
+  /** Called before a mutation of a child: queues it for the next delta, and renews its presence where it has one. @internal */
+  [$.childTouched](child: Container): void
+  /** The path of a child, as patches show it. @internal */
+  [$.childPath](step: string | number): Path
+  /** Whether this value shows a child. It does not where the key is absent, another type shows, or the element is deleted. @internal */
+  [$.showsChild](child: Container): boolean
+  /** Removes the key of a child, where children have keys. @internal */
+  [$.removeChild]?(child: Container): void
 }
 
 /** Where a container stands. */
@@ -75,80 +76,81 @@ export type Decoder = DecoderOf<ContainerSite>
 const NOTHING: Claim = { has: () => false, covers: () => false }
 
 export abstract class Container implements Encodable {
-  readonly place: Place
+  /** @internal */
+  readonly [$.place]: Place;
   /** The change in which this container was last touched. @internal */
-  stamp = 0
+  [$.stamp] = 0;
   /** Whether the parent has queued this for the next delta. @internal */
-  queued = false
+  [$.queued] = false
   /** How many containers the site had made before. @internal */
-  readonly born: number
+  readonly [$.born]: number
 
   constructor(at: Actor | Place) {
-    this.place =
+    this[$.place] =
       'site' in at ? at : { site: new ContainerSite(at, true), parent: undefined, step: '', removable: false, depth: 0 }
-    this.born = this.place.site.made++
-    if (this.place.depth > limits.containerDepthMax) {
+    this[$.born] = this[$.place].site.made++
+    if (this[$.place].depth > limits.containerDepthMax) {
       refuse('CORE_LIMIT_EXCEEDED', 'above limits.containerDepthMax')
     }
   }
 
   /** Number of the type in encoded blocks. @internal */
-  abstract readonly tag: number
+  abstract readonly [$.tag]: number
   /** The value as plain JSON. */
   abstract toJSON(): JsonValue
   /** Whether there is nothing to encode. @internal */
-  abstract isBottom(): boolean
+  abstract [$.isBottom](): boolean
   /** Writes the changes since the last delta, and forgets them. @internal */
-  abstract writePending(out: Encoder): void
+  abstract [$.writePending](out: Encoder): void
   /** Writes the whole state in canonical form. @internal */
-  abstract writeState(out: Encoder): void
+  abstract [$.writeState](out: Encoder): void
   /** Checks an encoded block, pending or whole, and answers what joins it. @internal */
-  abstract read(input: Decoder): Apply
+  abstract [$.read](input: Decoder): Apply
   /**
    * Joins the delta of a change that is new here, if it is of the most frequent kind and all that is left to read. Answers false for any
    * other delta, with nothing changed; `read` takes those. @internal
    */
-  joinPlain(_input: Decoder): boolean {
+  [$.joinPlain](_input: Decoder): boolean {
     return false
   }
   /** Drops parts that hold nothing any more. Not to be called between reading a block and applying it. @internal */
-  tidy?(): void
+  [$.tidy]?(): void
   /** Removes everything that the author of the change in progress had seen. @internal */
-  abstract reset(): void
+  abstract [$.reset](): void
   /** Makes this the empty state, with nothing pending. @internal */
-  abstract clear(): void
+  abstract [$.clear](): void
   /** The value as JSON from which `paste` makes it again, with the types of containers and the ids of elements. @internal */
-  abstract copy(): JsonValue
+  abstract [$.copy](): JsonValue
   /** Writes a copied value where nothing shows. What others wrote since stays. @internal */
-  abstract paste(copied: JsonValue): void
+  abstract [$.paste](copied: JsonValue): void
   /** Undoes an effect that `noteInverse` has recorded, as far as it still shows. @internal */
-  revert?(inverse: Inverse): void
+  [$.revert]?(inverse: Inverse): void
   /** The container at a step of a path, where this holds others. @internal */
-  find?(step: string | number, tag?: number): Container | undefined
+  [$.find]?(step: string | number, tag?: number): Container | undefined
   /** A lasting name for the step to a child, where the step is only valid in this process. @internal */
-  stepName?(step: string | number): string
+  [$.stepName]?(step: string | number): string
   /** The child with such a name, where `find` does not take it. @internal */
-  childAt?(step: string, tag: number): Container | undefined
+  [$.childAt]?(step: string, tag: number): Container | undefined
   /** Visits the dots of everything that a removal could remove. @internal */
-  visitTags(_visit: (dot: number) => void): void {}
+  [$.visitTags](_visit: (dot: number) => void): void {}
   /** Visits the authors of the visible value, as far as the type knows them. @internal */
-  visitAuthors(visit: (actor: number) => void): void {
-    this.visitTags((dot) => visit(dotActor(dot)))
+  [$.visitAuthors](visit: (actor: number) => void): void {
+    this[$.visitTags]((dot) => visit(dotActor(dot)))
   }
   /** Whether the encoded state refers to this actor, even where none of its dots is known. @internal */
-  abstract mentions(actor: number): boolean
+  abstract [$.mentions](actor: number): boolean
   /** Whether the table of actors of the encoded state has this one. @internal */
-  refersTo(actor: number): boolean {
-    return this.mentions(actor)
+  [$.refersTo](actor: number): boolean {
+    return this[$.mentions](actor)
   }
   /** Writes which dots a whole state or a delta vouches for, where the type needs that. @internal */
-  writeContext(_out: Encoder, _whole: boolean): void {}
+  [$.writeContext](_out: Encoder, _whole: boolean): void {}
   /** Reads what `writeContext` writes, and answers what the block is read against. @internal */
-  readFrame(_reader: Reader, actors: readonly number[], _whole: boolean): Frame {
-    return { actors, context: undefined, claim: NOTHING, ownLast: this.place.site.last }
+  [$.readFrame](_reader: Reader, actors: readonly number[], _whole: boolean): Frame {
+    return { actors, context: undefined, claim: NOTHING, ownLast: this[$.place].site.last }
   }
   /** Applies a stand-alone block that was read. @internal */
-  applyRead(_input: Decoder, apply: Apply): void {
+  [$.applyRead](_input: Decoder, apply: Apply): void {
     apply()
   }
 
@@ -177,7 +179,7 @@ export abstract class Container implements Encodable {
   }
 
   #requireStandalone(): void {
-    if (!this.place.site.standalone) refuse('CORE_NOT_IN_CHANGE', 'only its document can do this')
+    if (!this[$.place].site.standalone) refuse('CORE_NOT_IN_CHANGE', 'only its document can do this')
   }
 
   /**
@@ -185,67 +187,67 @@ export abstract class Container implements Encodable {
    * Throws `CORE_PRECONDITION_FAILED` for types that cannot be reset.
    */
   observedReset(): void {
-    this.touch()
-    this.reset()
+    this[$.touch]()
+    this[$.reset]()
   }
 
   /** Refuses to mutate a field of a document outside `change`. @internal */
-  requireOpen(): void {
-    if (!this.place.site.open) refuse('CORE_NOT_IN_CHANGE', 'changed outside of doc.change(...)')
+  [$.requireOpen](): void {
+    if (!this[$.place].site.open) refuse('CORE_NOT_IN_CHANGE', 'changed outside of doc.change(...)')
   }
 
   /**
    * Every mutator calls this after its checks and before it changes anything: it makes the keys above this container present. @internal
    */
-  touch(): void {
-    const site = this.place.site
-    this.requireOpen()
+  [$.touch](): void {
+    const site = this[$.place].site
+    this[$.requireOpen]()
     let child: Container = this
     for (;;) {
-      const known = child.stamp === site.stamp
-      child.stamp = site.stamp
-      const parent = child.place.parent
+      const known = child[$.stamp] === site.stamp
+      child[$.stamp] = site.stamp
+      const parent = child[$.place].parent
       // The container itself is always reported, since a removal in the same change may have made it absent again.
       if (parent === undefined || (known && child !== this)) return
-      parent.childTouched(child)
+      parent[$.childTouched](child)
       child = parent
     }
   }
 
   /** Field names, map keys and list indices that lead here from the root. */
   path(): Path {
-    const { parent, step } = this.place
-    return parent === undefined ? [] : parent.childPath(step)
+    const { parent, step } = this[$.place]
+    return parent === undefined ? [] : parent[$.childPath](step)
   }
 
   /** Whether the root shows this container. @internal */
-  shows(): boolean {
-    const { parent } = this.place
-    return parent === undefined || (parent.showsChild(this) && parent.shows())
+  [$.shows](): boolean {
+    const { parent } = this[$.place]
+    return parent === undefined || (parent[$.showsChild](this) && parent[$.shows]())
   }
 
   /** The place of a child of this container. @internal */
-  placeOf(step: string | number, removable: boolean): Place {
+  [$.placeOf](step: string | number, removable: boolean): Place {
     return {
-      site: this.place.site,
+      site: this[$.place].site,
       parent: this as Container as Parent,
       step,
       removable,
-      depth: this.place.depth + 1,
+      depth: this[$.place].depth + 1,
     }
   }
 }
 
 /** Whether a container was made by a change that is being rolled back, so that the application has no handle of it. */
-export function isTakenBack({ born, place }: Container): boolean {
-  return born >= place.site.madeMax
+export function isTakenBack(container: Container): boolean {
+  return container[$.born] >= container[$.place].site.madeMax
 }
 
 /** Whether other users wrote any of what a container shows. */
 export function isShared(container: Container): boolean {
-  const { selves } = container.place.site
+  const { selves } = container[$.place].site
   let shared = false
-  container.visitAuthors((actor) => {
+  container[$.visitAuthors]((actor) => {
     shared ||= !selves.has(actor)
   })
   return shared
@@ -253,13 +255,13 @@ export function isShared(container: Container): boolean {
 
 /** Records how to undo an effect on a container, where there is an undo manager. */
 export function noteInverse(container: Container, ...inverse: Inverse): void {
-  container.place.site.inverses?.push([container, inverse])
+  container[$.place].site.inverses?.push([container, inverse])
 }
 
 /** Adds a patch for subscribers, if the container shows. */
 export function emit(container: Container, patch: (path: Path) => Patch): void {
-  const { patches } = container.place.site
-  if (patches !== undefined && container.shows()) patches.push(patch(container.path()))
+  const { patches } = container[$.place].site
+  if (patches !== undefined && container[$.shows]()) patches.push(patch(container.path()))
 }
 
 /** Adds a patch with the present value of a register, flag or counter. */

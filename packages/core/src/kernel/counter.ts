@@ -14,6 +14,7 @@ import {
 } from './container.ts'
 import type { Apply } from './contract.ts'
 import { CounterState } from './counter-state.ts'
+import * as $ from './members.ts'
 
 /** What was counted in one direction. */
 type State = CounterState<ContainerSite>
@@ -24,35 +25,37 @@ function newState(place: Place): State {
 }
 
 export abstract class Counter extends Container {
-  protected readonly up: State
-  /** The same state as `up` where the counter only goes up. */
-  protected readonly down: State
+  /** @internal */
+  protected readonly [$.up]: State
+  /** The same state as `up` where the counter only goes up. @internal */
+  protected readonly [$.down]: State
   readonly #states: readonly State[]
 
   /** @param directions 1 for a counter that only goes up, 2 for one that also goes down. */
   constructor(at: Actor | Place, directions: 1 | 2) {
     super(at)
-    this.up = newState(this.place)
-    this.down = directions === 1 ? this.up : newState(this.place)
-    this.#states = directions === 1 ? [this.up] : [this.up, this.down]
+    this[$.up] = newState(this[$.place])
+    this[$.down] = directions === 1 ? this[$.up] : newState(this[$.place])
+    this.#states = directions === 1 ? [this[$.up]] : [this[$.up], this[$.down]]
   }
 
-  protected count(state: State, by: number): void {
+  /** @internal */
+  protected [$.count](state: State, by: number): void {
     state.requireRoom(by)
-    this.touch()
-    if (this.place.site.inverses !== undefined) noteInverse(this, state === this.up ? 'up' : 'down', by)
+    this[$.touch]()
+    if (this[$.place].site.inverses !== undefined) noteInverse(this, state === this[$.up] ? 'up' : 'down', by)
     state.raise(by)
-    if (this.place.site.patches !== undefined) emitValue(this)
+    if (this[$.place].site.patches !== undefined) emitValue(this)
   }
 
-  /** Undoes counting by counting as much in the other direction, where there is one. */
-  protected uncount(state: State, by: number): void {
-    if (this.up !== this.down) this.count(state === this.up ? this.down : this.up, by)
+  /** Undoes counting by counting as much in the other direction, where there is one. @internal */
+  protected [$.uncount](state: State, by: number): void {
+    if (this[$.up] !== this[$.down]) this[$.count](state === this[$.up] ? this[$.down] : this[$.up], by)
   }
 
   /** The value over all replicas. Throws `CORE_VALUE_UNSAFE` outside ±(2^53-1). O(actors). */
   get value(): number {
-    const up = this.up.total()
+    const up = this[$.up].total()
     const down = this.#states[1]?.total() ?? 0
     // Rounding may hide a small difference of large totals, so those are counted exactly.
     const exact = Number.isSafeInteger(up) && Number.isSafeInteger(down) ? up - down : Number(this.bigValue)
@@ -62,7 +65,7 @@ export abstract class Counter extends Container {
 
   /** The value, whatever its size. */
   get bigValue(): bigint {
-    return this.up.bigTotal() - (this.#states[1]?.bigTotal() ?? 0n)
+    return this[$.up].bigTotal() - (this.#states[1]?.bigTotal() ?? 0n)
   }
 
   /** A number. Outside ±(2^53-1) its digits as text, which the return type leaves out. */
@@ -71,52 +74,60 @@ export abstract class Counter extends Container {
     return Number.isSafeInteger(number) ? number : (this.bigValue.toString() as unknown as number)
   }
 
-  override revert([counted, by]: Inverse): void {
+  /** @internal */
+  override [$.revert]([counted, by]: Inverse): void {
     if (counted === 'reset') {
-      this.paste(by as JsonValue)
+      this[$.paste](by as JsonValue)
       return
     }
-    const state = counted === 'up' ? this.up : this.down
+    const state = counted === 'up' ? this[$.up] : this[$.down]
     // What was removed since must not be subtracted again.
     const left = Math.min(by as number, state.ownShown())
-    if (left > 0) this.uncount(state, left)
+    if (left > 0) this[$.uncount](state, left)
   }
 
-  override visitAuthors(visit: (actor: number) => void): void {
+  /** @internal */
+  override [$.visitAuthors](visit: (actor: number) => void): void {
     for (const state of this.#states) state.visitAuthors(visit)
   }
 
-  /** The totals of each direction, so that undo can restore both. */
-  copy(): JsonValue {
+  /** The totals of each direction, so that undo can restore both. @internal */
+  [$.copy](): JsonValue {
     return this.#states.map((state) => Math.min(state.total(), Number.MAX_SAFE_INTEGER))
   }
 
-  paste(copied: JsonValue): void {
+  /** @internal */
+  [$.paste](copied: JsonValue): void {
     for (const [i, state] of this.#states.entries()) {
       const by = Math.min((copied as number[])[i] ?? 0, Number.MAX_SAFE_INTEGER - state.own())
-      if (by > 0 && !CounterState.hasOther(state, by)) this.count(state, by)
+      if (by > 0 && !CounterState.hasOther(state, by)) this[$.count](state, by)
     }
   }
 
-  isBottom(): boolean {
+  /** @internal */
+  [$.isBottom](): boolean {
     return this.#states.every((state) => state.isBottom())
   }
 
-  mentions(actor: number): boolean {
+  /** @internal */
+  [$.mentions](actor: number): boolean {
     return this.#states.some((state) => state.mentions(actor))
   }
 
-  writePending(out: Encoder): void {
+  /** @internal */
+  [$.writePending](out: Encoder): void {
     for (const state of this.#states) state.writePending(out)
   }
 
-  writeState(out: Encoder): void {
+  /** @internal */
+  [$.writeState](out: Encoder): void {
     for (const state of this.#states) state.writeState(out)
   }
 
-  /** Joins a delta that has only the totals of its author. */
-  override joinPlain(input: Decoder): boolean {
-    const { up, down } = this
+  /** Joins a delta that has only the totals of its author. @internal */
+  override [$.joinPlain](input: Decoder): boolean {
+    const up = this[$.up]
+    const down = this[$.down]
     const author = input.author as number
     const upTo = up.readOwn(input)
     const downTo = up === down || upTo < 0 ? 0 : down.readOwn(input)
@@ -127,7 +138,8 @@ export abstract class Counter extends Container {
     return true
   }
 
-  read(input: Decoder): Apply {
+  /** @internal */
+  [$.read](input: Decoder): Apply {
     const deltas = this.#states.map((state) => state.read(input))
     return () => {
       for (const [i, state] of this.#states.entries()) state.join(deltas[i] ?? [])
@@ -135,16 +147,18 @@ export abstract class Counter extends Container {
     }
   }
 
-  reset(): void {
-    const { inverses, twin } = this.place.site
-    if (inverses !== undefined) noteInverse(this, 'reset', this.copy())
+  /** @internal */
+  [$.reset](): void {
+    const { inverses, twin } = this[$.place].site
+    if (inverses !== undefined) noteInverse(this, 'reset', this[$.copy]())
     const seen = twin === undefined ? this : twin(this)
-    const seenStates = seen instanceof Counter && seen.tag === this.tag ? seen.#states : []
+    const seenStates = seen instanceof Counter && seen[$.tag] === this[$.tag] ? seen.#states : []
     for (const [i, state] of this.#states.entries()) state.cut(seenStates[i])
     emitValue(this)
   }
 
-  clear(): void {
+  /** @internal */
+  [$.clear](): void {
     for (const state of this.#states) state.clear()
   }
 }

@@ -2,8 +2,9 @@
 import { dotActor } from '../causality/dot.ts'
 import * as limits from '../limits.ts'
 import type { Container, Decoder, Encoder } from './container.ts'
-import type { Apply } from './contract.ts'
+import type { Apply, WriteMethod } from './contract.ts'
 import { dotOrder, readDot, writeDot } from './dots.ts'
+import * as $ from './members.ts'
 import { beginPart, emptyPart, endPart, readPart, skipPart } from './parts.ts'
 
 /** Containers that were read: those to be taken in, and what joins them. */
@@ -51,12 +52,12 @@ export class ElementContainers {
   }
 
   isBottom(): boolean {
-    return [...this.#live.values()].every((container) => container.isBottom())
+    return [...this.#live.values()].every((container) => container[$.isBottom]())
   }
 
   mentions(actor: number): boolean {
     for (const [dot, container] of this.#live) {
-      if (!container.isBottom() && (dotActor(dot) === actor || container.mentions(actor))) return true
+      if (!container[$.isBottom]() && (dotActor(dot) === actor || container[$.mentions](actor))) return true
     }
     return false
   }
@@ -65,7 +66,7 @@ export class ElementContainers {
   clear(isDropped: (dot: number, container: Container) => boolean): void {
     this.#touched.clear()
     for (const [dot, container] of this.#live) {
-      container.clear()
+      container[$.clear]()
       if (isDropped(dot, container)) this.#live.delete(dot)
     }
   }
@@ -95,16 +96,16 @@ export class ElementContainers {
   writePending(out: Encoder, isShown: (container: Container) => boolean): void {
     const touched = [...this.#touched].filter(isShown)
     this.#touched = UNTOUCHED
-    write(out, touched, 'writePending')
+    write(out, touched, $.writePending)
   }
 
   writeState(out: Encoder): void {
     const order = dotOrder(out)
-    const filled = [...this.#live.values()].filter((container) => !container.isBottom())
+    const filled = [...this.#live.values()].filter((container) => !container[$.isBottom]())
     write(
       out,
-      filled.sort((a, b) => order(a.place.step as number, b.place.step as number)),
-      'writeState',
+      filled.sort((a, b) => order(a[$.place].step as number, b[$.place].step as number)),
+      $.writeState,
     )
   }
 
@@ -120,7 +121,7 @@ export class ElementContainers {
       if (listed.has(dot)) reader.invalid('listed twice')
       listed.add(dot)
       const known = this.find(dot)
-      const container = known?.tag === tag ? known : make(tag, dot)
+      const container = known?.[$.tag] === tag ? known : make(tag, dot)
       if (container === undefined) {
         skipPart(input)
         continue
@@ -134,7 +135,7 @@ export class ElementContainers {
     }
     if (context !== undefined) {
       for (const [dot, container] of this.#live) {
-        if (!containers.has(dot)) steps.push(container.read(emptyPart(input)))
+        if (!containers.has(dot)) steps.push(container[$.read](emptyPart(input)))
       }
     }
     return { containers, steps }
@@ -142,12 +143,12 @@ export class ElementContainers {
 }
 
 /** Per container `dot  tag  part`. */
-function write(out: Encoder, containers: readonly Container[], as: 'writePending' | 'writeState'): void {
+function write(out: Encoder, containers: readonly Container[], as: WriteMethod): void {
   const { writer } = out
   writer.varint(containers.length)
   for (const container of containers) {
-    writeDot(out, container.place.step as number)
-    writer.byte(container.tag)
+    writeDot(out, container[$.place].step as number)
+    writer.byte(container[$.tag])
     const body = beginPart(writer)
     container[as](out)
     endPart(writer, body)

@@ -4,60 +4,64 @@ import { refuse } from '../errors.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 import { CausalContainer } from './causal-container.ts'
 import { formatElementId, parseElementId } from './element-id.ts'
+import * as $ from './members.ts'
 
 /** Cursors at the start and the end, which have no neighbour to refer to. */
 const START = '<'
 const END = '>'
 
 export abstract class ElementIds extends CausalContainer {
-  protected abstract get sequence(): Sequence
+  /** @internal */
+  protected abstract get [$.sequence](): Sequence
   /** Number of visible elements (of a text: UTF-16 units). */
   abstract get length(): number
 
-  /** The element at a slot, and the slot of an element. They are the same id unless elements can be moved. */
-  protected elementOf(dot: number): number {
+  /** The element at a slot, and the slot of an element. They are the same id unless elements can be moved. @internal */
+  protected [$.elementOf](dot: number): number {
     return dot
   }
 
-  protected slotOf(dot: number): number {
+  /** @internal */
+  protected [$.slotOf](dot: number): number {
     return dot
   }
 
-  /** The element at each position. O(n). */
-  protected visibleDots(): number[] {
+  /** The element at each position. O(n). @internal */
+  protected [$.visibleDots](): number[] {
     const dots: number[] = []
-    this.sequence.forEachRun((actor, counter, count, deleted) => {
-      if (!deleted) for (let i = 0; i < count; i += 1) dots.push(this.elementOf(packDot(actor, counter + i)))
+    this[$.sequence].forEachRun((actor, counter, count, deleted) => {
+      if (!deleted) for (let i = 0; i < count; i += 1) dots.push(this[$.elementOf](packDot(actor, counter + i)))
     })
     return dots
   }
 
-  override visitAuthors(visit: (actor: number) => void): void {
-    for (const dot of this.visibleDots()) visit(dotActor(dot))
+  /** @internal */
+  override [$.visitAuthors](visit: (actor: number) => void): void {
+    for (const dot of this[$.visibleDots]()) visit(dotActor(dot))
   }
 
-  /** The element at a position. */
-  protected dotAt(position: number): number {
-    const { actor, counter } = this.sequence.idAt(position)
-    return this.elementOf(packDot(actor, counter))
+  /** The element at a position. @internal */
+  protected [$.dotAt](position: number): number {
+    const { actor, counter } = this[$.sequence].idAt(position)
+    return this[$.elementOf](packDot(actor, counter))
   }
 
-  /** The dot of an id that the application passed. Throws `CORE_POSITION_INVALID` when it is unknown. */
-  protected known(id: string): number {
-    const dot = parseElementId(this.place.site, id)
-    if (!this.sequence.has(dotActor(dot), dotCounter(dot))) refuse('CORE_POSITION_INVALID', 'no such element')
+  /** The dot of an id that the application passed. Throws `CORE_POSITION_INVALID` when it is unknown. @internal */
+  protected [$.known](id: string): number {
+    const dot = parseElementId(this[$.place].site, id)
+    if (!this[$.sequence].has(dotActor(dot), dotCounter(dot))) refuse('CORE_POSITION_INVALID', 'no such element')
     return dot
   }
 
   /** The id of an element, which never changes. Throws `CORE_POSITION_INVALID` outside the sequence. */
   idAt(position: number): string {
-    this.checkRange(position, 1)
-    return formatElementId(this.place.site, this.dotAt(position))
+    this[$.checkRange](position, 1)
+    return formatElementId(this[$.place].site, this[$.dotAt](position))
   }
 
   /** Ids of all elements, in order. O(n). */
   ids(): string[] {
-    return this.visibleDots().map((dot) => formatElementId(this.place.site, dot))
+    return this[$.visibleDots]().map((dot) => formatElementId(this[$.place].site, dot))
   }
 
   /**
@@ -66,7 +70,7 @@ export abstract class ElementIds extends CausalContainer {
    * @param stick the neighbour: the element after the cursor (text typed at the cursor then comes before it), or the one before.
    */
   cursorAt(position: number, stick: 'following' | 'former' = 'following'): string {
-    this.checkRange(position, 0)
+    this[$.checkRange](position, 0)
     if (stick === 'following') return position === this.length ? END : `>${this.idAt(position)}`
     return position === 0 ? START : `<${this.idAt(position - 1)}`
   }
@@ -76,33 +80,34 @@ export abstract class ElementIds extends CausalContainer {
     if (cursor === START) return 0
     if (cursor === END) return this.length
     if (!/^[<>]/.test(cursor)) refuse('CORE_POSITION_INVALID', 'not a cursor')
-    const slot = this.slotOf(this.known(cursor.slice(1)))
-    const position = this.sequence.positionOf(dotActor(slot), dotCounter(slot))
-    const behind = cursor[0] === '<' && this.sequence.isVisible(dotActor(slot), dotCounter(slot))
+    const slot = this[$.slotOf](this[$.known](cursor.slice(1)))
+    const position = this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))
+    const behind = cursor[0] === '<' && this[$.sequence].isVisible(dotActor(slot), dotCounter(slot))
     return behind ? position + 1 : position
   }
 
-  /** The index of the element with an id; undefined when it is deleted or unknown. */
-  protected placeOfId(id: string): number | undefined {
-    return this.shownAt(parseElementId(this.place.site, id))
+  /** The index of the element with an id; undefined when it is deleted or unknown. @internal */
+  protected [$.placeOfId](id: string): number | undefined {
+    return this[$.shownAt](parseElementId(this[$.place].site, id))
   }
 
-  /** The index of an element; undefined when it is deleted or unknown. */
-  protected shownAt(element: number): number | undefined {
-    const slot = this.slotOf(element)
+  /** The index of an element; undefined when it is deleted or unknown. @internal */
+  protected [$.shownAt](element: number): number | undefined {
+    const slot = this[$.slotOf](element)
     const actor = dotActor(slot)
     const counter = dotCounter(slot)
-    const shows = this.sequence.has(actor, counter) && this.sequence.isVisible(actor, counter)
-    return shows ? this.sequence.positionOf(actor, counter) : undefined
+    const shows = this[$.sequence].has(actor, counter) && this[$.sequence].isVisible(actor, counter)
+    return shows ? this[$.sequence].positionOf(actor, counter) : undefined
   }
 
-  protected checkRange(index: number, count: number): void {
+  /** @internal */
+  protected [$.checkRange](index: number, count: number): void {
     if (
       !Number.isInteger(index) ||
       !Number.isInteger(count) ||
       index < 0 ||
       count < 0 ||
-      index + count > this.sequence.length
+      index + count > this[$.sequence].length
     ) {
       refuse('CORE_POSITION_INVALID', `${count} at ${index} is outside a length of ${this.length}`)
     }

@@ -14,6 +14,7 @@ import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import { Decoder, Encoder, unknownTypes } from './codec.ts'
 import type { Encodable, State } from './contract.ts'
+import * as $ from './members.ts'
 import { SELF, type Site } from './site.ts'
 
 /** First byte of a block: format 1 in the high half, the kind of block in the low half. */
@@ -67,33 +68,33 @@ function readActor(reader: Reader, known: ActorTable | undefined): ActorId {
 
 /** Actors that the state refers to, ascending. */
 export function actorsOf(container: State): number[] {
-  const { actors } = container.place.site
+  const { actors } = container[$.place].site
   const table: number[] = []
-  for (let actor = 0; actor < actors.ids.length; actor += 1) if (container.refersTo(actor)) table.push(actor)
+  for (let actor = 0; actor < actors.ids.length; actor += 1) if (container[$.refersTo](actor)) table.push(actor)
   return table.length > 1 ? table.sort(actors.compare) : table
 }
 
 /** Writes everything before the payload. */
 function writeHead(out: Encoder, container: Encodable, kind: number): void {
   out.writer.byte(kind)
-  out.writer.byte(container.tag)
+  out.writer.byte(container[$.tag])
   writeActors(out.writer, out.site, out.table)
-  container.writeContext(out, kind === KIND_STATE)
+  container[$.writeContext](out, kind === KIND_STATE)
 }
 
 export function encodeState(container: Encodable): Uint8Array {
-  const { site } = container.place
+  const { site } = container[$.place]
   site.show()
   const out = new Encoder(site, actorsOf(container))
   writeHead(out, container, KIND_STATE)
-  container.writeState(out)
+  container[$.writeState](out)
   return out.finish()
 }
 
 export function encodeDelta(container: Encodable): Uint8Array {
-  const { site } = container.place
+  const { site } = container[$.place]
   const payload = new Encoder(site)
-  container.writePending(payload)
+  container[$.writePending](payload)
   const out = new Encoder(site, payload.table)
   writeHead(out, container, KIND_DELTA)
   out.writer.append(payload.writer.bytes, payload.writer.length)
@@ -103,11 +104,11 @@ export function encodeDelta(container: Encodable): Uint8Array {
 }
 
 export function joinEncoded(container: Encodable, encoded: Uint8Array): void {
-  const { site } = container.place
+  const { site } = container[$.place]
   const reader = new Reader(encoded)
   const kind = readKind(reader)
   if (kind !== KIND_STATE && kind !== KIND_DELTA) reader.invalid('another kind')
-  if (reader.byte() !== container.tag) reader.invalid('another kind')
+  if (reader.byte() !== container[$.tag]) reader.invalid('another kind')
   site.settle()
   const known = site.actors.ids.length
   try {
@@ -120,13 +121,13 @@ export function joinEncoded(container: Encodable, encoded: Uint8Array): void {
 }
 
 function joinBody(container: Encodable, reader: Reader, kind: number): void {
-  const { site } = container.place
+  const { site } = container[$.place]
   const actors = readActors(reader, site.actors).map((id) => site.actors.intern(id))
-  const input = new Decoder(reader, site, container.readFrame(reader, actors, kind === KIND_STATE))
-  const apply = container.read(input)
+  const input = new Decoder(reader, site, container[$.readFrame](reader, actors, kind === KIND_STATE))
+  const apply = container[$.read](input)
   reader.finish()
   if (input.opaque) unknownTypes()
-  container.applyRead(input, apply)
+  container[$.applyRead](input, apply)
   // Later mutations have seen this block, so they must renew the presence of keys again.
   site.stamp += 1
 }
@@ -136,7 +137,7 @@ function joinBody(container: Encodable, reader: Reader, kind: number): void {
  * actor that continues from an older copy is detected when its blocks meet others.
  */
 export function loadEncoded<C extends Encodable>(container: C, encoded: Uint8Array): C {
-  const { site } = container.place
+  const { site } = container[$.place]
   site.resuming = true
   joinEncoded(container, encoded)
   site.resuming = false

@@ -5,41 +5,43 @@ import { refuse } from '../errors.ts'
 import { Container, type Decoder, type Encoder, emit } from './container.ts'
 import type { Apply } from './contract.ts'
 import { Elems, readElems } from './elems.ts'
+import * as $ from './members.ts'
 
 export abstract class GrowingSet<T extends JsonValue> extends Container {
-  protected elems: Elems<T> = new Elems<T>()
+  /** @internal */
+  protected [$.elems]: Elems<T> = new Elems<T>()
 
   /** Adds an element. O(1). Throws `CORE_VALUE_INVALID` for what is not JSON. */
   add(elem: T): void {
     const value = normalizeJson(elem)
-    this.requireAddable?.(value)
-    this.touch()
-    this.place.site.mark()
-    this.insert(value, true)
+    this[$.requireAddable]?.(value)
+    this[$.touch]()
+    this[$.place].site.mark()
+    this[$.insert](value, true)
   }
 
-  /** Refuses elements that cannot be added. */
-  protected requireAddable?(elem: T): void
+  /** Refuses elements that cannot be added. @internal */
+  protected [$.requireAddable]?(elem: T): void
 
-  /** @param local whether the next delta must list the element. */
-  protected insert(elem: T, local: boolean): void {
+  /** @param local whether the next delta must list the element. @internal */
+  protected [$.insert](elem: T, local: boolean): void {
     const key = valueKey(elem)
-    if (this.elems.has(key)) return
-    this.elems.add(key, elem, local)
+    if (this[$.elems].has(key)) return
+    this[$.elems].add(key, elem, local)
     emit(this, (path) => ({ type: 'add', path, elem }))
   }
 
   has(elem: T): boolean {
-    return this.elems.has(valueKey(elem))
+    return this[$.elems].has(valueKey(elem))
   }
 
   get size(): number {
-    return this.elems.size
+    return this[$.elems].size
   }
 
   /** The elements, in the order in which they arrived here. */
   values(): IterableIterator<T> {
-    return this.elems.values()
+    return this[$.elems].values()
   }
 
   [Symbol.iterator](): IterableIterator<T> {
@@ -48,45 +50,54 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
 
   /** The elements in canonical order, the same on every replica. */
   toJSON(): NoInfer<T>[] {
-    return this.elems.sorted()
+    return this[$.elems].sorted()
   }
 
-  copy(): JsonValue {
+  /** @internal */
+  [$.copy](): JsonValue {
     return [...this.values()]
   }
 
-  paste(copied: JsonValue): void {
+  /** @internal */
+  [$.paste](copied: JsonValue): void {
     for (const elem of copied as readonly T[]) this.add(elem)
   }
 
-  isBottom(): boolean {
-    return this.elems.size === 0
+  /** @internal */
+  [$.isBottom](): boolean {
+    return this[$.elems].size === 0
   }
 
-  mentions(): boolean {
+  /** @internal */
+  [$.mentions](): boolean {
     return false
   }
 
-  writePending(out: Encoder): void {
-    this.elems.writePending(out)
+  /** @internal */
+  [$.writePending](out: Encoder): void {
+    this[$.elems].writePending(out)
   }
 
-  writeState(out: Encoder): void {
-    this.elems.writeState(out)
+  /** @internal */
+  [$.writeState](out: Encoder): void {
+    this[$.elems].writeState(out)
   }
 
-  read(input: Decoder): Apply {
+  /** @internal */
+  [$.read](input: Decoder): Apply {
     const elems = readElems<T>(input)
     return () => {
-      for (const elem of elems) this.insert(elem, false)
+      for (const elem of elems) this[$.insert](elem, false)
     }
   }
 
-  reset(): void {
+  /** @internal */
+  [$.reset](): void {
     refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
   }
 
-  clear(): void {
-    this.elems = new Elems()
+  /** @internal */
+  [$.clear](): void {
+    this[$.elems] = new Elems()
   }
 }

@@ -11,6 +11,7 @@ import type { Apply } from './contract.ts'
 import { ElementContainers } from './element-containers.ts'
 import { formatElementId } from './element-id.ts'
 import { type Item, Moved, Nested, readItems, writeItem } from './items.ts'
+import * as $ from './members.ts'
 import { Movable } from './movable.ts'
 import type { Path } from './patch.ts'
 import type { Source } from './pending-runs.ts'
@@ -32,53 +33,58 @@ type CopiedItem = readonly [value: JsonValue] | Readonly<ContainerCopy>
  * @typeParam J its plain data.
  */
 export abstract class ListContent<E, J extends JsonValue> extends Movable implements Parent {
-  protected readonly items: ChunkedBuffer<Item, Item[]> = new ChunkedBuffer(CHUNK_ITEMS, blockOf)
-  protected readonly children: ElementContainers = new ElementContainers()
-  /** The type of the elements where they are containers. */
-  protected elements: Spec<E> | undefined
+  /** @internal */
+  protected readonly [$.items]: ChunkedBuffer<Item, Item[]> = new ChunkedBuffer(CHUNK_ITEMS, blockOf)
+  /** @internal */
+  protected readonly [$.children]: ElementContainers = new ElementContainers()
+  /** The type of the elements where they are containers. @internal */
+  protected [$.elements]: Spec<E> | undefined
 
   /** The container at an index. @internal */
-  override find(step: string | number): Container | undefined {
+  override [$.find](step: string | number): Container | undefined {
     const index = Number(step)
-    const item = Number.isInteger(index) && index >= 0 && index < this.length ? this.items.get(index) : null
-    return item instanceof Nested ? this.child(this.dotAt(index), item) : undefined
+    const item = Number.isInteger(index) && index >= 0 && index < this.length ? this[$.items].get(index) : null
+    return item instanceof Nested ? this[$.child](this[$.dotAt](index), item) : undefined
   }
 
-  /** The container of an element, made now if nothing was written in it yet. */
-  protected child(dot: number, { tag }: Nested): Container | undefined {
-    const known = this.children.get(dot)
-    if (known?.tag === tag) return known
-    const child = this.place.site.types?.(tag, this.placeOf(dot, false))
-    if (child !== undefined) this.children.set(dot, child)
+  /** The container of an element, made now if nothing was written in it yet. @internal */
+  protected [$.child](dot: number, { tag }: Nested): Container | undefined {
+    const known = this[$.children].get(dot)
+    if (known?.[$.tag] === tag) return known
+    const child = this[$.place].site.types?.(tag, this[$.placeOf](dot, false))
+    if (child !== undefined) this[$.children].set(dot, child)
     return child
   }
 
-  childTouched(child: Container): void {
-    const dot = child.place.step as number
+  /** @internal */
+  [$.childTouched](child: Container): void {
+    const dot = child[$.place].step as number
     // If the change that made the element has failed, another element has its id now.
-    if (this.shownAt(dot) === undefined || this.children.get(dot) !== child) {
+    if (this[$.shownAt](dot) === undefined || this[$.children].get(dot) !== child) {
       refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
     }
-    this.children.touch(child)
+    this[$.children].touch(child)
   }
 
-  showsChild(child: Container): boolean {
-    const dot = child.place.step as number
-    return this.shownAt(dot) !== undefined && this.children.get(dot) === child
+  /** @internal */
+  [$.showsChild](child: Container): boolean {
+    const dot = child[$.place].step as number
+    return this[$.shownAt](dot) !== undefined && this[$.children].get(dot) === child
   }
 
-  childPath(step: string | number): Path {
-    return [...this.path(), this.shownAt(step as number) ?? -1]
+  /** @internal */
+  [$.childPath](step: string | number): Path {
+    return [...this.path(), this[$.shownAt](step as number) ?? -1]
   }
 
   toJSON(): J[] {
     let dots: readonly number[] | undefined
     const json: JsonValue[] = []
-    this.items.stretches(0, this.length, (items, from, to) => {
+    this[$.items].stretches(0, this.length, (items, from, to) => {
       for (let i = from; i < to; i += 1) {
         const item = items[i] as Item
         if (item instanceof Nested) {
-          dots ??= this.visibleDots()
+          dots ??= this[$.visibleDots]()
           json.push(this.#childJson(dots[json.length] as number, item))
         } else json.push(item as JsonValue)
       }
@@ -86,203 +92,226 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
     return json as J[]
   }
 
-  override visitTags(visit: (dot: number) => void): void {
-    for (const child of this.children.values()) child.visitTags(visit)
+  /** @internal */
+  override [$.visitTags](visit: (dot: number) => void): void {
+    for (const child of this[$.children].values()) child[$.visitTags](visit)
   }
 
-  override visitAuthors(visit: (actor: number) => void): void {
-    super.visitAuthors(visit)
-    for (const child of this.children.values()) if (this.showsChild(child)) child.visitAuthors(visit)
+  /** @internal */
+  override [$.visitAuthors](visit: (actor: number) => void): void {
+    super[$.visitAuthors](visit)
+    for (const child of this[$.children].values()) if (this[$.showsChild](child)) child[$.visitAuthors](visit)
   }
 
-  protected override get holdsContainers(): boolean {
-    return this.children.size > 0
+  /** @internal */
+  protected override get [$.holdsContainers](): boolean {
+    return this[$.children].size > 0
   }
 
-  protected override isOthersAt(position: number): boolean {
-    const child = this.find(position)
+  /** @internal */
+  protected override [$.isOthersAt](position: number): boolean {
+    const child = this[$.find](position)
     if (child === undefined) return false
-    const { joint, selves } = this.place.site
+    const { joint, selves } = this[$.place].site
     // Redo deletes what undo restored, even where the copy of another user replaces one's own.
-    if (joint?.isRedoing === true && !selves.has(dotActor(child.place.step as number))) return false
+    if (joint?.isRedoing === true && !selves.has(dotActor(child[$.place].step as number))) return false
     return isShared(child) || isKeptByUndo(child)
   }
 
-  override mentions(actor: number): boolean {
-    if (super.mentions(actor)) return true
+  /** @internal */
+  override [$.mentions](actor: number): boolean {
+    if (super[$.mentions](actor)) return true
     this.#dropDeleted()
-    return this.children.mentions(actor)
+    return this[$.children].mentions(actor)
   }
 
-  override isBottom(): boolean {
-    return super.isBottom() && this.children.isBottom()
+  /** @internal */
+  override [$.isBottom](): boolean {
+    return super[$.isBottom]() && this[$.children].isBottom()
   }
 
-  override clear(): void {
-    super.clear()
-    this.items.clear()
+  /** @internal */
+  override [$.clear](): void {
+    super[$.clear]()
+    this[$.items].clear()
     // The elements of a change that is undone never existed.
-    this.children.clear((dot, child) => isPending(this.place.site, dot) || isTakenBack(child))
+    this[$.children].clear((dot, child) => isPending(this[$.place].site, dot) || isTakenBack(child))
   }
 
   #json(item: Item, index: number): JsonValue {
     if (item instanceof Moved) return null
-    return item instanceof Nested ? this.#childJson(this.dotAt(index), item) : item
+    return item instanceof Nested ? this.#childJson(this[$.dotAt](index), item) : item
   }
 
   #childJson(dot: number, item: Nested): JsonValue {
-    const child = this.child(dot, item)
-    return child === undefined ? null : jsonBy(this.elements, child)
+    const child = this[$.child](dot, item)
+    return child === undefined ? null : jsonBy(this[$.elements], child)
   }
 
-  protected insertContent(position: number, content: readonly Item[], offset: number, count: number): void {
-    this.items.insert(position, count, (items, at, from, size) => {
+  /** @internal */
+  protected [$.insertContent](position: number, content: readonly Item[], offset: number, count: number): void {
+    this[$.items].insert(position, count, (items, at, from, size) => {
       for (let i = 0; i < size; i += 1) {
         const item = content[offset + from + i] as Item
         items[at + i] = item instanceof Moved ? null : item
       }
     })
-    if (this.place.site.patches === undefined) return
+    if (this[$.place].site.patches === undefined) return
     const value = content.slice(offset, offset + count).map((item, i) => this.#json(item, position + i))
     emit(this, (path) => ({ type: 'insert', path, index: position, value }))
   }
 
-  protected deleteContent(position: number, count: number): void {
-    this.items.delete(position, count, (items, from, to) => items.fill(null, from, to))
+  /** @internal */
+  protected [$.deleteContent](position: number, count: number): void {
+    this[$.items].delete(position, count, (items, from, to) => items.fill(null, from, to))
   }
 
-  override stepName(step: string | number): string {
-    return formatElementId(this.place.site, step as number)
+  /** @internal */
+  override [$.stepName](step: string | number): string {
+    return formatElementId(this[$.place].site, step as number)
   }
 
-  override childAt(step: string, tag: number): Container | undefined {
-    const index = this.namedAt(step)
-    const child = index === undefined ? undefined : this.find(index)
-    return child?.tag === tag ? child : undefined
+  /** @internal */
+  override [$.childAt](step: string, tag: number): Container | undefined {
+    const index = this[$.namedAt](step)
+    const child = index === undefined ? undefined : this[$.find](index)
+    return child?.[$.tag] === tag ? child : undefined
   }
 
-  /** Per element a `CopiedItem`. */
-  protected copyContent(position: number, count: number): JsonValue {
+  /** Per element a `CopiedItem`. @internal */
+  protected [$.copyContent](position: number, count: number): JsonValue {
     return Array.from({ length: count }, (_, i) => {
-      const item = this.items.get(position + i)
+      const item = this[$.items].get(position + i)
       if (!(item instanceof Nested)) return [item instanceof Moved ? null : item]
-      const child = this.find(position + i)
+      const child = this[$.find](position + i)
       return child === undefined ? [item.tag, null, false] : copyOf(child)
     })
   }
 
-  protected override latest(first: number, copied: JsonValue): JsonValue {
+  /** @internal */
+  protected override [$.latest](first: number, copied: JsonValue): JsonValue {
     return (copied as CopiedItem[]).map((item, i) => {
-      const child = this.children.find(first + i)
-      return child === undefined || item.length === 1 || child.tag !== item[0] ? item : copyOf(child)
+      const child = this[$.children].find(first + i)
+      return child === undefined || item.length === 1 || child[$.tag] !== item[0] ? item : copyOf(child)
     })
   }
 
-  protected pasteContent(copied: JsonValue, behind: number | undefined): number {
+  /** @internal */
+  protected [$.pasteContent](copied: JsonValue, behind: number | undefined): number {
     const items = (copied as CopiedItem[]).map((item) => (item.length === 1 ? item[0] : new Nested(item[0])))
-    const first = this.insertBehindSlot(behind, items, items.length)
+    const first = this[$.insertBehindSlot](behind, items, items.length)
     for (const [i, { 1: value, 2: shared }] of (copied as CopiedItem[]).entries()) {
       if (value === undefined || value === null) continue
-      const child = this.child(first + i, items[i] as Nested)
-      child?.paste(value)
+      const child = this[$.child](first + i, items[i] as Nested)
+      child?.[$.paste](value)
       if (shared && child !== undefined) markSharedEdit(child)
     }
     return first
   }
 
-  protected itemAt(position: number): Item {
-    return this.items.get(position)
+  /** @internal */
+  protected [$.itemAt](position: number): Item {
+    return this[$.items].get(position)
   }
 
-  protected writePlaced({ writer }: Encoder, from: number, count: number): void {
+  /** @internal */
+  protected [$.writePlaced]({ writer }: Encoder, from: number, count: number): void {
     for (let i = from; i < from + count; i += 1) {
-      writeItem(writer, this.itemToSend(i))
+      writeItem(writer, this[$.itemToSend](i))
     }
   }
 
-  protected writeContent(out: Encoder, sources: readonly Source<readonly Item[]>[]): void {
+  /** @internal */
+  protected [$.writeContent](out: Encoder, sources: readonly Source<readonly Item[]>[]): void {
     for (const { content, from, count } of sources) {
-      if (content === undefined) this.writePlaced(out, from, count)
+      if (content === undefined) this[$.writePlaced](out, from, count)
       else for (let i = from; i < from + count; i += 1) writeItem(out.writer, content[i] as Item)
     }
   }
 
-  protected readContent({ reader }: Decoder, count: number): readonly Item[] {
+  /** @internal */
+  protected [$.readContent]({ reader }: Decoder, count: number): readonly Item[] {
     const items = readItems(reader, count)
     // Checked here, as applying cannot fail.
-    if (this.place.depth >= limits.containerDepthMax && items.some((item) => item instanceof Nested)) {
+    if (this[$.place].depth >= limits.containerDepthMax && items.some((item) => item instanceof Nested)) {
       reader.invalid('out of range')
     }
     return items
   }
 
-  override writePending(out: Encoder): void {
-    super.writePending(out)
-    if (this.children.isTouched) this.#writeTouched(out)
+  /** @internal */
+  override [$.writePending](out: Encoder): void {
+    super[$.writePending](out)
+    if (this[$.children].isTouched) this.#writeTouched(out)
     else out.writer.byte(0)
   }
 
   /** Apart, so that deltas without containers make no closure. */
   #writeTouched(out: Encoder): void {
-    this.children.writePending(out, (child) => this.shownAt(child.place.step as number) !== undefined)
+    this[$.children].writePending(out, (child) => this[$.shownAt](child[$.place].step as number) !== undefined)
   }
 
-  override writeState(out: Encoder): void {
-    super.writeState(out)
+  /** @internal */
+  override [$.writeState](out: Encoder): void {
+    super[$.writeState](out)
     this.#dropDeleted()
-    this.children.writeState(out)
+    this[$.children].writeState(out)
   }
 
   /** Drops containers whose elements were deleted, or have another type. */
   #dropDeleted(): void {
-    if (this.children.size === 0) return
-    this.children.retain((dot, child) => {
-      if (!this.sequence.has(dotActor(dot), dotCounter(dot)) || this.isUnderWay(dot)) return true
-      const position = this.shownAt(dot)
-      const item = position === undefined ? null : this.items.get(position)
-      return item instanceof Nested && item.tag === child.tag
-    }, this.place.site.joint !== undefined)
+    if (this[$.children].size === 0) return
+    this[$.children].retain((dot, child) => {
+      if (!this[$.sequence].has(dotActor(dot), dotCounter(dot)) || this[$.isUnderWay](dot)) return true
+      const position = this[$.shownAt](dot)
+      const item = position === undefined ? null : this[$.items].get(position)
+      return item instanceof Nested && item.tag === child[$.tag]
+    }, this[$.place].site.joint !== undefined)
   }
 
   /** Whether an element was deleted before anything was written in its container here: what arrives now is only a part of its content. */
   #isTooLate(dot: number): boolean {
-    const isHere = !this.place.site.standalone && this.sequence.has(dotActor(dot), dotCounter(dot))
-    return isHere && this.shownAt(dot) === undefined
+    const isHere = !this[$.place].site.standalone && this[$.sequence].has(dotActor(dot), dotCounter(dot))
+    return isHere && this[$.shownAt](dot) === undefined
   }
 
-  pass(input: Decoder): boolean {
+  /** @internal */
+  [$.pass](input: Decoder): boolean {
     return passList(input, this)
   }
 
-  jsonIn(input: Decoder): JsonValue | undefined {
+  /** @internal */
+  [$.jsonIn](input: Decoder): JsonValue | undefined {
     return listJson(input, this)
   }
 
-  protected override get emptyTail(): number {
+  /** @internal */
+  protected override get [$.emptyTail](): number {
     return 5
   }
 
-  override read(input: Decoder): Apply {
-    const applyRuns = super.read(input)
+  /** @internal */
+  override [$.read](input: Decoder): Apply {
+    const applyRuns = super[$.read](input)
     const count = input.reader.count(4)
     const isDelta = input.context === undefined
     if (count === 0 && isDelta) return applyRuns
-    const { site } = this.place
-    const { containers, steps } = this.children.read(input, count, (tag, dot) =>
-      site.types?.(tag, this.placeOf(dot, false)),
+    const { site } = this[$.place]
+    const { containers, steps } = this[$.children].read(input, count, (tag, dot) =>
+      site.types?.(tag, this[$.placeOf](dot, false)),
     )
     return () => {
       applyRuns()
       for (const [dot, child] of containers) {
         site.mentioned.add(dotActor(dot))
-        const isNew = this.children.find(dot) !== child
-        if (isNew && !(isDelta && this.#isTooLate(dot))) this.children.set(dot, child)
+        const isNew = this[$.children].find(dot) !== child
+        if (isNew && !(isDelta && this.#isTooLate(dot))) this[$.children].set(dot, child)
       }
       for (const step of steps) step()
       if (isDelta) return
       // A whole state does not tell what was in deleted elements.
-      if (this.children.size > containers.size) this.#dropDeleted()
-      this.children.forgetDeleted()
+      if (this[$.children].size > containers.size) this.#dropDeleted()
+      this[$.children].forgetDeleted()
     }
   }
 }

@@ -11,6 +11,7 @@ import { type Decoder, type Encoder, type Inverse, noteInverse } from './contain
 import type { Apply } from './contract.ts'
 import { findElementId, formatElementId } from './element-id.ts'
 import { type Item, MOVED_ITEM, Moved } from './items.ts'
+import * as $ from './members.ts'
 import { checkMoves, readMoves, writeMoves } from './move-codec.ts'
 import { arrangeMoves } from './move-order.ts'
 import { type Move, Moves } from './moves.ts'
@@ -54,96 +55,100 @@ export abstract class Movable extends Ordered<readonly Item[]> {
    * place. O(log n). Throws `CORE_POSITION_INVALID`.
    */
   move(from: number, to: number): void {
-    this.checkRange(from, 1)
-    this.checkRange(to, 1)
+    this[$.checkRange](from, 1)
+    this[$.checkRange](to, 1)
     if (from === to) return
-    const element = this.dotAt(from)
-    const item = this.itemAt(from)
+    const element = this[$.dotAt](from)
+    const item = this[$.itemAt](from)
     this.#leave(element, from)
-    this.#arrive(element, item, this.insertSlots(to, 1), to)
+    this.#arrive(element, item, this[$.insertSlots](to, 1), to)
   }
 
   #leave(element: number, from: number): void {
-    this.touch()
+    this[$.touch]()
     this.#noteMoved(element, from)
-    this.takeOut(from)
+    this[$.takeOut](from)
   }
 
   #arrive(element: number, item: Item, slot: number, to: number): void {
     // This move must be later than the one it replaces, even if that came from a clock that is ahead.
     const former = this.#moves.at(this.#moves.slotOf(element))?.time ?? 0
-    const move = { slot, element, time: Math.max(this.place.site.time(), after(former)) }
+    const move = { slot, element, time: Math.max(this[$.place].site.time(), after(former)) }
     this.#moves.add(move)
     this.#moves.settle(move)
     this.#newMoves = added(this.#newMoves, move)
-    this.insertContent(to, [item], 0, 1)
+    this[$.insertContent](to, [item], 0, 1)
   }
 
   /** Records how to undo a move: the element goes back, unless it was moved again or deleted. */
   #noteMoved(element: number, from: number): void {
-    if (this.place.site.inverses === undefined) return
-    const { site } = this.place
-    const former = from === 0 ? null : formatElementId(site, this.dotAt(from - 1))
+    if (this[$.place].site.inverses === undefined) return
+    const { site } = this[$.place]
+    const former = from === 0 ? null : formatElementId(site, this[$.dotAt](from - 1))
     // The slot that the element is about to get, and the one that it leaves.
     const slot = formatElementId(site, packDot(SELF, site.last + 1))
     const left = formatElementId(site, this.#moves.slotOf(element))
     noteInverse(this, 'move', formatElementId(site, element), slot, former, left)
   }
 
-  override revert(inverse: Inverse): void {
+  /** @internal */
+  override [$.revert](inverse: Inverse): void {
     const [does, ...needs] = inverse
     if (does === 'move') this.#moveBack(needs as unknown as MoveNote)
-    else super.revert(inverse)
+    else super[$.revert](inverse)
   }
 
   #moveBack([id, put, former, left]: MoveNote): void {
-    const { site } = this.place
+    const { site } = this[$.place]
     const moved = findElementId(site, id)
     if (moved === undefined) return
-    const element = this.standIn(moved)
-    const at = this.shownAt(element)
+    const element = this[$.standIn](moved)
+    const at = this[$.shownAt](element)
     if (at === undefined || !this.#standsAt(element, put, element !== moved)) return
-    const item = this.itemAt(at)
+    const item = this[$.itemAt](at)
     const place = this.#idHere(left, (dot) => dot)
-    const behind = place ?? this.#idHere(former, (dot) => this.slotOf(this.standIn(dot)))
+    const behind = place ?? this.#idHere(former, (dot) => this[$.slotOf](this[$.standIn](dot)))
     this.#leave(element, at)
     const slot = site.dots(1)
-    this.#arrive(element, item, slot, this.insertSlotsBehind(behind, slot, 1))
+    this.#arrive(element, item, slot, this[$.insertSlotsBehind](behind, slot, 1))
     // So that the move before this one can be undone, too.
-    if (place !== undefined && this.#moves.at(place) !== undefined) this.isCopy(place, slot, 1)
+    if (place !== undefined && this.#moves.at(place) !== undefined) this[$.isCopy](place, slot, 1)
   }
 
   /** Whether an element is still at the slot that a move gave it, or at a copy of that. A copied element has its own id until it is moved. */
   #standsAt(element: number, put: string, isCopy: boolean): boolean {
-    const slot = this.slotOf(element)
-    const there = findElementId(this.place.site, put)
-    return (there !== undefined && slot === this.standIn(there)) || (isCopy && slot === element)
+    const slot = this[$.slotOf](element)
+    const there = findElementId(this[$.place].site, put)
+    return (there !== undefined && slot === this[$.standIn](there)) || (isCopy && slot === element)
   }
 
   /** The id that `follow` finds, if this list has it. A copy of the list has other ids. */
   #idHere(id: string | null | undefined, follow: (dot: number) => number): number | undefined {
-    const dot = id ? findElementId(this.place.site, id) : undefined
+    const dot = id ? findElementId(this[$.place].site, id) : undefined
     if (dot === undefined) return undefined
     const found = follow(dot)
-    return this.sequence.has(dotActor(found), dotCounter(found)) ? found : undefined
+    return this[$.sequence].has(dotActor(found), dotCounter(found)) ? found : undefined
   }
 
-  protected override elementOf(dot: number): number {
+  /** @internal */
+  protected override [$.elementOf](dot: number): number {
     return this.#moves.size === 0 ? dot : this.#moves.elementOf(dot)
   }
 
-  protected override slotOf(dot: number): number {
+  /** @internal */
+  protected override [$.slotOf](dot: number): number {
     return this.#moves.size === 0 ? dot : this.#moves.slotOf(dot)
   }
 
-  protected override forget(actor: number, counter: number, count: number): void {
+  /** @internal */
+  protected override [$.forget](actor: number, counter: number, count: number): void {
     if (this.#moves.size === 0) {
-      super.forget(actor, counter, count)
+      super[$.forget](actor, counter, count)
       return
     }
     for (let i = 0; i < count; i += 1) {
       const element = this.#moves.elementOf(packDot(actor, counter + i))
-      super.forget(dotActor(element), dotCounter(element), 1)
+      super[$.forget](dotActor(element), dotCounter(element), 1)
       if (this.#moves.isMoved(element)) {
         this.#moves.markDeleted(element)
         this.#newlyDeleted = added(this.#newlyDeleted, element)
@@ -151,25 +156,27 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     }
   }
 
-  /** Whether an element was moved to a slot that has not arrived yet, so that it shows nowhere. */
-  protected isUnderWay(element: number): boolean {
-    return this.#moves.isMoved(element) && !this.#moves.isDeleted(element) && this.shownAt(element) === undefined
+  /** Whether an element was moved to a slot that has not arrived yet, so that it shows nowhere. @internal */
+  protected [$.isUnderWay](element: number): boolean {
+    return this.#moves.isMoved(element) && !this.#moves.isDeleted(element) && this[$.shownAt](element) === undefined
   }
 
   /** Deletes a moved element at its present slot. */
   #deleteMoved(element: number): void {
     this.#moves.markDeleted(element)
     const slot = this.#moves.slotOf(element)
-    if (this.sequence.has(dotActor(slot), dotCounter(slot))) this.hide(dotActor(slot), dotCounter(slot), 1)
+    if (this[$.sequence].has(dotActor(slot), dotCounter(slot))) this[$.hide](dotActor(slot), dotCounter(slot), 1)
   }
 
-  protected override bury(actor: number, counter: number, count: number): void {
-    this.hide(actor, counter, count)
+  /** @internal */
+  protected override [$.bury](actor: number, counter: number, count: number): void {
+    this[$.hide](actor, counter, count)
     this.#deleteMovedIn(actor, counter, count)
   }
 
-  protected override buryEarly(actor: number, counter: number, count: number): void {
-    super.buryEarly(actor, counter, count)
+  /** @internal */
+  protected override [$.buryEarly](actor: number, counter: number, count: number): void {
+    super[$.buryEarly](actor, counter, count)
     this.#deleteMovedIn(actor, counter, count)
   }
 
@@ -178,25 +185,27 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     for (const slot of this.#moves.slotsIn(actor, counter, count)) this.#deleteMoved(this.#moves.elementOf(slot))
   }
 
-  protected override get hasMoves(): boolean {
+  /** @internal */
+  protected override get [$.hasMoves](): boolean {
     return this.#moves.size > 0
   }
 
-  protected override showsElsewhere(element: number): number | undefined {
+  /** @internal */
+  protected override [$.showsElsewhere](element: number): number | undefined {
     const slot = this.#moves.slotOf(element)
-    return slot === element || isPending(this.place.site, slot) ? undefined : this.shownAt(element)
+    return slot === element || isPending(this[$.place].site, slot) ? undefined : this[$.shownAt](element)
   }
 
-  /** Deletes elements that a block has as deleted, unless it hides them only because it has them at another place. */
-  protected override arriveDeleted({ actor, counter, count }: Ids): void {
+  /** Deletes elements that a block has as deleted, unless it hides them only because it has them at another place. @internal */
+  protected override [$.arriveDeleted]({ actor, counter, count }: Ids): void {
     for (const element of this.#moves.elementsIn(actor, counter, count)) {
       if (!this.#movedThere?.has(element)) this.#deleteMoved(element)
     }
   }
 
-  /** Ids with moves are left out: whether they show follows from the moves. */
-  protected override joinDeleted(actor: number, counter: number, count: number): void {
-    this.#moves.forEachUnmoved(actor, counter, count, (from, size) => this.hide(actor, from, size))
+  /** Ids with moves are left out: whether they show follows from the moves. @internal */
+  protected override [$.joinDeleted](actor: number, counter: number, count: number): void {
+    this.#moves.forEachUnmoved(actor, counter, count, (from, size) => this[$.hide](actor, from, size))
   }
 
   /** Records a move made elsewhere. It takes effect when its slot arrives. */
@@ -204,31 +213,32 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     const { slot, element } = move
     if (this.#moves.at(slot) !== undefined) return
     // Hostile bytes may claim a move to an existing id, or a move of a slot.
-    if (this.sequence.has(dotActor(slot), dotCounter(slot))) return
+    if (this[$.sequence].has(dotActor(slot), dotCounter(slot))) return
     if (this.#moves.at(element) !== undefined || this.#moves.isMoved(slot)) return
     const first = !this.#moves.isMoved(element)
     this.#moves.add(move)
     if (!first) return
     // An element that was never moved and does not show was deleted.
     const [actor, counter] = [dotActor(element), dotCounter(element)]
-    const known = this.sequence.has(actor, counter)
-    if (known ? !this.sequence.isVisible(actor, counter) : this.isEarly(element)) this.#moves.markDeleted(element)
+    const known = this[$.sequence].has(actor, counter)
+    if (known ? !this[$.sequence].isVisible(actor, counter) : this[$.isEarly](element)) this.#moves.markDeleted(element)
   }
 
-  /** Puts slots after their parent and after their element. */
-  protected override arrange(entries: readonly Entry<readonly Item[]>[]): readonly Entry<readonly Item[]>[] {
+  /** Puts slots after their parent and after their element. @internal */
+  protected override [$.arrange](entries: readonly Entry<readonly Item[]>[]): readonly Entry<readonly Item[]>[] {
     if (this.#moves.size === 0) return entries
     const arranged = arrangeMoves(entries, this.#moves)
-    this.#carried = this.place.site.standalone ? carriedBy(arranged, this.#moves) : undefined
+    this.#carried = this[$.place].site.standalone ? carriedBy(arranged, this.#moves) : undefined
     return arranged
   }
 
-  protected override put(entry: Entry<readonly Item[]>): void {
+  /** @internal */
+  protected override [$.put](entry: Entry<readonly Item[]>): void {
     const { run } = entry
     const move = this.#moves.at(packDot(run.actor, run.counter))
     if (move !== undefined) this.#putMove(entry, move)
     else if (run.deleted && this.#carried !== undefined) this.#putMoved(run, this.#carried)
-    else super.put(entry)
+    else super[$.put](entry)
   }
 
   /**
@@ -241,62 +251,64 @@ export abstract class Movable extends Ordered<readonly Item[]> {
       const item = carried.get(element)
       if (item === undefined || this.#moves.isDeleted(element)) continue
       const at = dotCounter(element) - run.counter
-      if (at > from) super.put({ run: sliceRun(run, from, at), content: [] })
-      super.put({ run: { ...sliceRun(run, at, at + 1), deleted: false, offset: 0 }, content: [item] })
+      if (at > from) super[$.put]({ run: sliceRun(run, from, at), content: [] })
+      super[$.put]({ run: { ...sliceRun(run, at, at + 1), deleted: false, offset: 0 }, content: [item] })
       from = at + 1
     }
-    if (from < run.count) super.put({ run: sliceRun(run, from, run.count), content: [] })
+    if (from < run.count) super[$.put]({ run: sliceRun(run, from, run.count), content: [] })
   }
 
-  protected override wait(entry: Entry<readonly Item[]>): void {
+  /** @internal */
+  protected override [$.wait](entry: Entry<readonly Item[]>): void {
     const { run, content } = entry
     // If a slot waits twice, the one with content is kept.
     const moved = this.#moves.at(packDot(run.actor, run.counter)) !== undefined
     if (moved && !run.deleted && !(content[run.offset] instanceof Moved)) {
-      this.dropWaiting(run.actor, run.counter, run.count)
+      this[$.dropWaiting](run.actor, run.counter, run.count)
     }
-    super.wait(entry)
+    super[$.wait](entry)
   }
 
   #putMove(entry: Entry<readonly Item[]>, move: Move): void {
     const { run, content } = entry
     const { element } = move
-    const { sequence } = this
-    if (this.lacksParent(run) || !sequence.has(dotActor(element), dotCounter(element))) {
-      if (run.placement.parentActor >= 0) this.place.site.mentioned.add(run.placement.parentActor)
-      this.wait(entry)
+    const sequence = this[$.sequence]
+    if (this[$.lacksParent](run) || !sequence.has(dotActor(element), dotCounter(element))) {
+      if (run.placement.parentActor >= 0) this[$.place].site.mentioned.add(run.placement.parentActor)
+      this[$.wait](entry)
       return
     }
-    const wins = this.#moves.wins(this.place.site, move)
+    const wins = this.#moves.wins(this[$.place].site, move)
     const isDeleted = this.#moves.isDeleted(element)
     if (!wins || isDeleted || run.deleted) {
-      super.put({ run: { ...run, deleted: true }, content })
+      super[$.put]({ run: { ...run, deleted: true }, content })
       // The place of a deleted element matters, too, and must not depend on the order of arrival.
       if (wins && isDeleted) this.#moves.settle(move)
       return
     }
-    const there = this.shownAt(element)
+    const there = this[$.shownAt](element)
     const sent = content[run.offset] as Item
     if (sent instanceof Moved && there === undefined) {
       // The element is at the slot of another move, which has not arrived.
-      this.wait(entry)
+      this[$.wait](entry)
       return
     }
-    const item = sent instanceof Moved ? this.itemAt(there as number) : sent
+    const item = sent instanceof Moved ? this[$.itemAt](there as number) : sent
     const slot = this.#moves.slotOf(element)
-    this.hide(dotActor(slot), dotCounter(slot), 1)
+    this[$.hide](dotActor(slot), dotCounter(slot), 1)
     this.#moves.settle(move)
-    super.put({ run: { ...run, offset: 0 }, content: [item] })
+    super[$.put]({ run: { ...run, offset: 0 }, content: [item] })
   }
 
-  protected override readMoves(input: Decoder, loaded: Sequence | undefined): Apply {
+  /** @internal */
+  protected override [$.readMoves](input: Decoder, loaded: Sequence | undefined): Apply {
     const { moves, deleted } = readMoves(input)
     if (input.context !== undefined) checkMoves(input, { moves, deleted }, loaded)
     return () => {
       this.#movedThere = moves.length === 0 ? undefined : new Set(moves.map(({ element }) => element))
-      const adopted = this.isBottom() ? new Set(deleted) : undefined
+      const adopted = this[$.isBottom]() ? new Set(deleted) : undefined
       for (const move of moves) {
-        this.place.site.mentioned.add(dotActor(move.element))
+        this[$.place].site.mentioned.add(dotActor(move.element))
         if (adopted === undefined) this.#learn(move)
         else this.#adoptMove(move, loaded, adopted.has(move.element))
       }
@@ -309,56 +321,64 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     this.#moves.add(move)
     const [actor, counter] = [dotActor(move.slot), dotCounter(move.slot)]
     if (!loaded?.has(actor, counter)) return
-    if (isDeleted ? this.#moves.wins(this.place.site, move) : loaded.isVisible(actor, counter)) this.#moves.settle(move)
+    if (isDeleted ? this.#moves.wins(this[$.place].site, move) : loaded.isVisible(actor, counter))
+      this.#moves.settle(move)
   }
 
-  protected abstract itemAt(position: number): Item
+  /** @internal */
+  protected abstract [$.itemAt](position: number): Item
 
-  /** The item at a position as a delta or state carries it. */
-  protected itemToSend(position: number): Item {
-    return this.#away?.has(position) ? MOVED_ITEM : this.itemAt(position)
+  /** The item at a position as a delta or state carries it. @internal */
+  protected [$.itemToSend](position: number): Item {
+    return this.#away?.has(position) ? MOVED_ITEM : this[$.itemAt](position)
   }
 
-  override mentions(actor: number): boolean {
-    if (super.mentions(actor)) return true
+  /** @internal */
+  override [$.mentions](actor: number): boolean {
+    if (super[$.mentions](actor)) return true
     for (const { element } of this.#moves.all()) if (dotActor(element) === actor) return true
     return false
   }
 
-  override clear(): void {
-    super.clear()
+  /** @internal */
+  override [$.clear](): void {
+    super[$.clear]()
     this.#moves = new Moves()
     this.#newMoves = NOTHING_YET
     this.#newlyDeleted = NOTHING_YET
   }
 
-  override writePending(out: Encoder): void {
+  /** @internal */
+  override [$.writePending](out: Encoder): void {
     // The receivers have the content of an older element, so a delta leaves it out.
     for (const { slot, element } of this.#newMoves) {
-      const position = this.#moves.slotOf(element) === slot ? this.shownAt(element) : undefined
+      const position = this.#moves.slotOf(element) === slot ? this[$.shownAt](element) : undefined
       // A stand-alone delta may arrive before the element, so it includes the content.
       if (position === undefined || out.site.standalone || isPending(out.site, element)) continue
       this.#away ??= new Set()
       this.#away.add(position)
     }
-    super.writePending(out)
+    super[$.writePending](out)
     this.#away = undefined
     writeMoves(out, this.#newMoves, this.#newlyDeleted)
     if (this.#newMoves.length > 0) this.#newMoves = NOTHING_YET
     if (this.#newlyDeleted.length > 0) this.#newlyDeleted = NOTHING_YET
   }
 
-  override writeState(out: Encoder): void {
-    super.writeState(out)
+  /** @internal */
+  override [$.writeState](out: Encoder): void {
+    super[$.writeState](out)
     writeMoves(out, [...this.#moves.all()], [...this.#moves.deleted()])
   }
 
-  override joinPlain(input: Decoder): boolean {
-    return this.#moves.size === 0 && super.joinPlain(input)
+  /** @internal */
+  override [$.joinPlain](input: Decoder): boolean {
+    return this.#moves.size === 0 && super[$.joinPlain](input)
   }
 
-  override read(input: Decoder): Apply {
-    const apply = super.read(input)
+  /** @internal */
+  override [$.read](input: Decoder): Apply {
+    const apply = super[$.read](input)
     return () => {
       apply()
       this.#movedThere = undefined

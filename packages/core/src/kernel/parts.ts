@@ -3,6 +3,7 @@ import { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import * as limits from '../limits.ts'
 import { Decoder } from './codec.ts'
+import * as $ from './members.ts'
 import type { Site } from './site.ts'
 
 /** Begins a part; `endPart` inserts its length. Answers where it begins. */
@@ -16,7 +17,7 @@ export function endPart(writer: Writer, body: number): void {
 }
 
 /** Reads a part, which must end where its length says. */
-export function readPart<T>(input: Decoder, content: { read(input: Decoder): T }): T {
+export function readPart<T>(input: Decoder, content: { [$.read](input: Decoder): T }): T {
   const { reader } = input
   const size = reader.varint()
   if (size > reader.remaining) reader.invalid('not as announced')
@@ -25,7 +26,7 @@ export function readPart<T>(input: Decoder, content: { read(input: Decoder): T }
   const end = reader.at + size
   const outer = input.partEnd
   input.partEnd = end
-  const part = content.read(input)
+  const part = content[$.read](input)
   input.partEnd = outer
   input.depth -= 1
   if (reader.at !== end) reader.invalid('not as announced')

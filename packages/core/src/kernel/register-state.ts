@@ -311,7 +311,7 @@ export class DotWrites implements RegisterState {
   }
 }
 
-function copyWrite({ dot, time, by, value }: Write): Write {
+export function copyWrite({ dot, time, by, value }: Write): Write {
   return { dot, time, by, value }
 }
 

@@ -7,54 +7,58 @@ import { refuse } from '../errors.ts'
 import { CausalContainer } from './causal-container.ts'
 import { type Decoder, type Encoder, emitValue, type Inverse, noteInverse, type Place } from './container.ts'
 import type { Apply } from './contract.ts'
+import * as $ from './members.ts'
 import { readRegister } from './register-block.ts'
-import { DotWrites, type Keep, type RegisterState } from './register-state.ts'
+import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
 import { isSharedEdit, markSharedEdit, unmarkSharedEdit } from './shared-edit-marks.ts'
 import { checkStamp, type Stamp } from './writes.ts'
 
 export abstract class Register extends CausalContainer {
   /** @internal */
-  readonly state: RegisterState
+  readonly [$.state]: RegisterState
   readonly #keep: Keep
 
   /** @param all whether the register reads all concurrent writes, or only the one with the largest timestamp. */
   constructor(at: Actor | Place, all: boolean, state: RegisterState = new DotWrites()) {
     super(at)
-    this.#keep = all ? 'unseen' : this.place.removable ? 'younger' : 'winner'
-    this.state = state
+    this.#keep = all ? 'unseen' : this[$.place].removable ? 'younger' : 'winner'
+    this[$.state] = state
   }
 
-  /** @deprecated Use `state`. */
+  /** @deprecated A copy of the register's writes. Use its value instead. */
   get cell(): RegisterState {
-    return this.state
+    const [winner, ...rest] = this[$.state].live().map(copyWrite)
+    return Object.assign(new DotWrites(), winner, { rest })
   }
 
-  protected write(value: JsonValue, stamp?: Stamp): void {
+  /** @internal */
+  protected [$.write](value: JsonValue, stamp?: Stamp): void {
     const normal = normalizeJson(value)
     if (stamp !== undefined) checkStamp(stamp)
-    this.touch()
-    if (this.place.site.inverses !== undefined) this.noteWrite(normal)
-    this.state.set(this.place.site, normal, stamp, this.#keep)
-    if (this.place.site.patches !== undefined) emitValue(this)
+    this[$.touch]()
+    if (this[$.place].site.inverses !== undefined) this[$.noteWrite](normal)
+    this[$.state].set(this[$.place].site, normal, stamp, this.#keep)
+    if (this[$.place].site.patches !== undefined) emitValue(this)
   }
 
   /** Records how to undo the write that is about to be made: the values before it, and whether others wrote any of them. @internal */
-  noteWrite(written: JsonValue): void {
-    const former = this.copy()
+  [$.noteWrite](written: JsonValue): void {
+    const former = this[$.copy]()
     if (former.length === 0) unmarkSharedEdit(this)
     if (former.length === 0 && this.#keep === 'winner') former.push(null)
-    const shared = isSharedEdit(this) || this.state.live().some(({ dot }) => !this.#isOwn(dot))
+    const shared = isSharedEdit(this) || this[$.state].live().some(({ dot }) => !this.#isOwn(dot))
     noteInverse(this, 'write', written, former, shared)
   }
 
   #isOwn(dot: number): boolean {
-    return this.place.site.selves.has(dotActor(dot))
+    return this[$.place].site.selves.has(dotActor(dot))
   }
 
-  override revert([does, value, ...needs]: Inverse): void {
+  /** @internal */
+  override [$.revert]([does, value, ...needs]: Inverse): void {
     if (does === 'write') this.#takeBack(value as JsonValue, ...(needs as [JsonValue[], boolean]))
-    else if (does === 'rewrite') this.paste(value as JsonValue)
-    else this.#seeing(0, () => this.write(value as JsonValue))
+    else if (does === 'rewrite') this[$.paste](value as JsonValue)
+    else this.#seeing(0, () => this[$.write](value as JsonValue))
   }
 
   /**
@@ -62,13 +66,13 @@ export abstract class Register extends CausalContainer {
    * user wrote. Concurrent writes of others stay; they had replaced the former values as well.
    */
   #takeBack(written: JsonValue, former: readonly JsonValue[], shared: boolean): void {
-    const live = this.state.live()
+    const live = this[$.state].live()
     const own = live.find(({ dot, value }) => this.#isOwn(dot) && valueKey(value) === valueKey(written))
     if (own === undefined) return
     if (live.some(({ dot }) => !this.#isOwn(dot))) {
-      this.touch()
+      this[$.touch]()
       noteInverse(this, 'write beside', written)
-      this.#seeing(own.dot, () => this.state.remove(this.place.site))
+      this.#seeing(own.dot, () => this[$.state].remove(this[$.place].site))
       emitValue(this)
     } else if (former.length > 0) {
       this.#writeAll(former)
@@ -78,7 +82,7 @@ export abstract class Register extends CausalContainer {
 
   /** Runs a task whose author has seen only one write. */
   #seeing(dot: number, task: () => void): void {
-    const { site } = this.place
+    const { site } = this[$.place]
     const { observes } = site
     site.observes = (seen) => seen === dot
     task()
@@ -87,70 +91,80 @@ export abstract class Register extends CausalContainer {
 
   /** Makes the register as if never written. Below a key that removes the key, which the map can undo. */
   #unwrite(): void {
-    const { parent } = this.place
-    if (parent?.removeChild === undefined) this.observedReset()
-    else parent.removeChild(this)
+    const { parent } = this[$.place]
+    if (parent?.[$.removeChild] === undefined) this.observedReset()
+    else parent[$.removeChild](this)
   }
 
   /** Writes values that were concurrent, the winner first. */
   #writeAll([winner, ...others]: readonly JsonValue[]): void {
     if (winner === undefined) return
-    this.write(winner)
-    for (const value of others) this.state.add(this.place.site, value)
+    this[$.write](winner)
+    for (const value of others) this[$.state].add(this[$.place].site, value)
     if (others.length > 0) emitValue(this)
   }
 
-  /** The values that the register reads, the winner first. */
-  copy(): JsonValue[] {
-    const writes = this.state.live()
+  /** The values that the register reads, the winner first. @internal */
+  [$.copy](): JsonValue[] {
+    const writes = this[$.state].live()
     return (this.#keep === 'unseen' ? writes : writes.slice(0, 1)).map(({ value }) => value)
   }
 
-  paste(copied: JsonValue): void {
-    if (this.state.dot === 0) this.#writeAll(copied as JsonValue[])
+  /** @internal */
+  [$.paste](copied: JsonValue): void {
+    if (this[$.state].dot === 0) this.#writeAll(copied as JsonValue[])
   }
 
-  isBottom(): boolean {
-    return this.state.isBottom(this.place.site)
+  /** @internal */
+  [$.isBottom](): boolean {
+    return this[$.state].isBottom(this[$.place].site)
   }
 
-  mentions(actor: number): boolean {
-    return this.state.mentions(this.place.site, actor)
+  /** @internal */
+  [$.mentions](actor: number): boolean {
+    return this[$.state].mentions(this[$.place].site, actor)
   }
 
-  writePending(out: Encoder): void {
-    this.state.writePending(out)
+  /** @internal */
+  [$.writePending](out: Encoder): void {
+    this[$.state].writePending(out)
   }
 
-  writeState(out: Encoder): void {
-    this.state.writeState(out)
+  /** @internal */
+  [$.writeState](out: Encoder): void {
+    this[$.state].writeState(out)
   }
 
-  read(input: Decoder): Apply {
+  /** @internal */
+  [$.read](input: Decoder): Apply {
     const delta = readRegister(input)
     return () => {
-      if (this.state.join(input, delta, this.#keep)) emitValue(this)
+      if (this[$.state].join(input, delta, this.#keep)) emitValue(this)
     }
   }
 
-  override joinPlain(input: Decoder): boolean {
-    if (!this.state.joinPlain(input, this.#keep)) return false
+  /** @internal */
+  override [$.joinPlain](input: Decoder): boolean {
+    if (!this[$.state].joinPlain(input, this.#keep)) return false
     emitValue(this)
     return true
   }
 
-  reset(): void {
+  /** @internal */
+  [$.reset](): void {
     if (this.#keep === 'winner') refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
-    if (this.place.site.inverses !== undefined) noteInverse(this, 'rewrite', this.copy())
-    this.state.remove(this.place.site)
+    if (this[$.place].site.inverses !== undefined) noteInverse(this, 'rewrite', this[$.copy]())
+    this[$.state].remove(this[$.place].site)
     emitValue(this)
   }
 
-  override visitTags(visit: (dot: number) => void): void {
-    for (const { dot } of this.state.live()) visit(dot)
+  /** @internal */
+  override [$.visitTags](visit: (dot: number) => void): void {
+    for (const { dot } of this[$.state].live()) visit(dot)
   }
 
-  clear(): void {
-    this.state.clear()
+  /** @internal */
+  [$.clear](): void {
+    this[$.state].clear()
   }
 }

@@ -2,6 +2,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container, Place, TypeTable } from './container.ts'
+import * as $ from './members.ts'
 
 /** @typeParam H the handle that the application gets: the container itself, or the fields of a struct. */
 export interface Spec<H = unknown> {
@@ -32,13 +33,13 @@ export interface RequiringSpec extends Spec {
 /** Whether a record lacks a field that its type requires. */
 export function isRest(record: Container | undefined, spec: Spec): boolean {
   const { required } = spec as Partial<RequiringSpec>
-  if (required === undefined || record?.tag !== spec.tag) return false
-  return required.some((name) => record.find?.(name, spec.fields?.[name]?.tag)?.isBottom() !== false)
+  if (required === undefined || record?.[$.tag] !== spec.tag) return false
+  return required.some((name) => record[$.find]?.(name, spec.fields?.[name]?.tag)?.[$.isBottom]() !== false)
 }
 
 /** The value of a container as plain JSON, by the specification that a schema has for its place. */
 export function jsonBy(spec: Spec | undefined, container: Container): JsonValue {
-  return spec?.json === undefined || spec.tag !== container.tag ? container.toJSON() : spec.json(container)
+  return spec?.json === undefined || spec.tag !== container[$.tag] ? container.toJSON() : spec.json(container)
 }
 
 /** A table of one type, or of none. */

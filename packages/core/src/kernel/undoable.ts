@@ -6,6 +6,7 @@ import type { Inverse } from './container.ts'
 import { Copies } from './copies.ts'
 import { findElementId, formatElementId } from './element-id.ts'
 import { type Content, type Deleted, type IdRun, LocalEdits } from './local-edits.ts'
+import * as $ from './members.ts'
 import { piecesOf } from './pieces.ts'
 import { announceCopy, isMark, marksIn, Restored } from './restored.ts'
 import { firstDot, type Ids } from './runs.ts'
@@ -16,87 +17,89 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   /** Runs of deleted ids in the block being joined that announce copies. */
   #marks: Ids[] = NOTHING_YET
 
-  /** Applies a deletion of known ids. */
-  protected abstract bury(actor: number, counter: number, count: number): void
+  /** Applies a deletion of known ids. @internal */
+  protected abstract [$.bury](actor: number, counter: number, count: number): void
 
-  /** The copies that undo has made in this sequence, on any replica. */
-  protected get restored(): Restored {
+  /** The copies that undo has made in this sequence, on any replica. @internal */
+  protected get [$.restored](): Restored {
     if (this.#restored === undefined) {
-      this.#restored = new Restored(this.place.site, (ids) => this.#drop(ids))
-      for (const mark of marksIn(this.sequence)) this.#restored.learn(this.sequence, mark)
+      this.#restored = new Restored(this[$.place].site, (ids) => this.#drop(ids))
+      for (const mark of marksIn(this[$.sequence])) this.#restored.learn(this[$.sequence], mark)
     }
     return this.#restored
   }
 
-  /** Called for each run of deleted ids that arrives: it may announce a copy. */
-  protected arriveHidden(ids: Ids): void {
-    if (!this.place.site.standalone && isMark(this.sequence, ids)) this.#marks = added(this.#marks, ids)
+  /** Called for each run of deleted ids that arrives: it may announce a copy. @internal */
+  protected [$.arriveHidden](ids: Ids): void {
+    if (!this[$.place].site.standalone && isMark(this[$.sequence], ids)) this.#marks = added(this.#marks, ids)
   }
 
-  /** Records the copies that were announced, after the whole block was joined. */
-  protected learnRestored(): void {
+  /** Records the copies that were announced, after the whole block was joined. @internal */
+  protected [$.learnRestored](): void {
     if (this.#marks.length === 0) return
     // A whole state has them in any order, and `Restored` needs them ascending.
     const marks = this.#marks.sort((a, b) => firstDot(a) - firstDot(b))
     this.#marks = NOTHING_YET
     // Later runs may show that one was no announcement.
-    for (const mark of marks) if (isMark(this.sequence, mark)) this.restored.learn(this.sequence, mark)
-    this.copiesChanged()
+    for (const mark of marks) if (isMark(this[$.sequence], mark)) this[$.restored].learn(this[$.sequence], mark)
+    this[$.copiesChanged]()
   }
 
-  /** Called when elements have got copies. */
-  protected copiesChanged(): void {}
+  /** Called when elements have got copies. @internal */
+  protected [$.copiesChanged](): void {}
 
   /** Deletes a superfluous copy. The next change lists the deletion for versions that do not know copies. */
   #drop(ids: Ids): void {
     const { actor, counter } = ids
-    piecesOf(this.sequence, ids, (known, from, to) => {
-      const { length } = this.sequence
-      if (known) this.bury(actor, counter + from, to - from)
-      if (this.sequence.length < length) {
-        this.gone = added(this.gone, { actor, counter: counter + from, count: to - from })
+    piecesOf(this[$.sequence], ids, (known, from, to) => {
+      const { length } = this[$.sequence]
+      if (known) this[$.bury](actor, counter + from, to - from)
+      if (this[$.sequence].length < length) {
+        this[$.gone] = added(this[$.gone], { actor, counter: counter + from, count: to - from })
       }
     })
   }
 
-  protected forgetRestored(): void {
+  /** @internal */
+  protected [$.forgetRestored](): void {
     this.#restored = undefined
     this.#marks = NOTHING_YET
   }
 
   /** @internal */
-  renew([does, ...needs]: Inverse): Inverse {
+  [$.renew]([does, ...needs]: Inverse): Inverse {
     if (does !== 'insert') return [does, ...needs]
     const runs = (needs as unknown as Deleted[]).map(([id, size, at, copied, moved = id]) => {
-      const element = findElementId(this.place.site, moved)
-      return [id, size, at, element === undefined ? copied : this.latest(element, copied as Content), moved]
+      const element = findElementId(this[$.place].site, moved)
+      return [id, size, at, element === undefined ? copied : this[$.latest](element, copied as Content), moved]
     })
     return [does, ...runs]
   }
 
-  override revert([does, ...needs]: Inverse): void {
+  /** @internal */
+  override [$.revert]([does, ...needs]: Inverse): void {
     if (does === 'insert') {
       for (const run of needs as unknown as Deleted[]) this.#insertDeleted(run)
       return
     }
     const [id, count] = needs as unknown as IdRun
-    const first = findElementId(this.place.site, id)
+    const first = findElementId(this[$.place].site, id)
     if (first !== undefined) this.#deleteInserted(first, count)
   }
 
   /** @internal */
-  spared([does, id, count]: Inverse): readonly string[] {
-    const first = does === 'delete' ? findElementId(this.place.site, id as string) : undefined
+  [$.spared]([does, id, count]: Inverse): readonly string[] {
+    const first = does === 'delete' ? findElementId(this[$.place].site, id as string) : undefined
     if (first === undefined) return []
-    const elements = Array.from({ length: this.holdsContainers ? (count as number) : 0 }, (_, i) => first + i)
+    const elements = Array.from({ length: this[$.holdsContainers] ? (count as number) : 0 }, (_, i) => first + i)
     return elements
       .filter((element) => this.#isLeft(element))
-      .map((element) => formatElementId(this.place.site, element))
+      .map((element) => formatElementId(this[$.place].site, element))
   }
 
   #isLeft(element: number): boolean {
-    const at = this.shownNow(element)
-    return at !== undefined && this.isOthersAt(at)
+    const at = this[$.shownNow](element)
+    return at !== undefined && this[$.isOthersAt](at)
   }
 
   /** Undoes an insertion: deletes the elements that still show, except those that others have edited. */
@@ -110,147 +113,148 @@ export abstract class Undoable<C> extends LocalEdits<C> {
         i -= 1
         from -= 1
       }
-      this.touch()
-      this.deleteRange(from, end - from + 1)
+      this[$.touch]()
+      this[$.deleteRange](from, end - from + 1)
     }
   }
 
   #ownAt(element: number): number | undefined {
-    const at = this.shownNow(element)
-    return at === undefined || this.isOthersAt(at) ? undefined : at
+    const at = this[$.shownNow](element)
+    return at === undefined || this[$.isOthersAt](at) ? undefined : at
   }
 
-  /** Whether elements may be containers. */
-  protected get holdsContainers(): boolean {
+  /** Whether elements may be containers. @internal */
+  protected get [$.holdsContainers](): boolean {
     return false
   }
 
-  /** Whether undo must keep the element at a position because others have edited it. */
-  protected isOthersAt(_position: number): boolean {
+  /** Whether undo must keep the element at a position because others have edited it. @internal */
+  protected [$.isOthersAt](_position: number): boolean {
     return false
   }
 
-  copy(): JsonValue {
+  /** @internal */
+  [$.copy](): JsonValue {
     const ids: IdRun[] = []
     let last = -1
-    for (const dot of this.visibleDots()) {
+    for (const dot of this[$.visibleDots]()) {
       if (dot === last + 1) ids[ids.length - 1] = [(ids.at(-1) as IdRun)[0], (ids.at(-1) as IdRun)[1] + 1]
-      else ids.push([formatElementId(this.place.site, dot), 1])
+      else ids.push([formatElementId(this[$.place].site, dot), 1])
       last = dot
     }
-    return { ids, content: this.copyContent(0, this.length) } as unknown as JsonValue
+    return { ids, content: this[$.copyContent](0, this.length) } as unknown as JsonValue
   }
 
-  /** Skips what was restored already, perhaps by another user. */
-  paste(copied: JsonValue): void {
+  /** Skips what was restored already, perhaps by another user. @internal */
+  [$.paste](copied: JsonValue): void {
     const { ids, content } = copied as unknown as { readonly ids: readonly IdRun[]; readonly content: Content }
     const behind = this.#idBefore(0)
     let offset = 0
     let at: number | undefined
     for (const [id, size] of ids) {
-      const first = findElementId(this.place.site, id)
+      const first = findElementId(this[$.place].site, id)
       const part = content.slice(offset, offset + size)
       if (first !== undefined && this.#hasAll(first, size)) this.#bringBack(first, size, part)
       else {
-        const copy = this.pasteContent(part, at ?? behind)
-        this.isCopy(first, copy, size)
+        const copy = this[$.pasteContent](part, at ?? behind)
+        this[$.isCopy](first, copy, size)
         at = copy + size - 1
       }
       offset += size
     }
   }
 
-  /** Records that elements have copies, for older undo steps. */
-  protected isCopy(first: number | undefined, copy: number, size: number): void {
+  /** Records that elements have copies, for older undo steps. @internal */
+  protected [$.isCopy](first: number | undefined, copy: number, size: number): void {
     if (first === undefined) return
-    const { site } = this.place
+    const { site } = this[$.place]
     site.copies ??= new Copies()
     site.copies.set(first, copy, size)
   }
 
-  /** The index of an element, or of the copy that replaces it. */
-  protected shownNow(element: number): number | undefined {
-    return this.shownAt(this.standIn(element))
+  /** The index of an element, or of the copy that replaces it. @internal */
+  protected [$.shownNow](element: number): number | undefined {
+    return this[$.shownAt](this[$.standIn](element))
   }
 
-  /** The element itself, or the copy that replaces it. */
-  protected standIn(element: number): number {
-    const { restored } = this
-    const { copies } = this.place.site
+  /** The element itself, or the copy that replaces it. @internal */
+  protected [$.standIn](element: number): number {
+    const restored = this[$.restored]
+    const { copies } = this[$.place].site
     let at = element
     const next = (): number | undefined => restored.get(at) ?? copies?.get(at)
     for (let copy = next(); copy !== undefined; copy = next()) at = copy
     return at
   }
 
-  /** The index of the element with an id, or of the copy that replaces it. */
-  protected namedAt(id: string): number | undefined {
-    const element = findElementId(this.place.site, id)
-    return element === undefined ? undefined : this.shownNow(element)
+  /** The index of the element with an id, or of the copy that replaces it. @internal */
+  protected [$.namedAt](id: string): number | undefined {
+    const element = findElementId(this[$.place].site, id)
+    return element === undefined ? undefined : this[$.shownNow](element)
   }
 
   #insertDeleted([id, size, at, copied, moved = id]: Deleted): void {
-    const element = findElementId(this.place.site, moved)
+    const element = findElementId(this[$.place].site, moved)
     if (element !== undefined && this.#hasAll(element, size)) {
       this.#bringBack(element, size, copied as Content)
       return
     }
     // If the list itself was copied since, it has other ids, and only the index is left.
-    this.isCopy(element, this.pasteContent(copied, this.#idBefore(Math.min(at, this.length))), size)
+    this[$.isCopy](element, this[$.pasteContent](copied, this.#idBefore(Math.min(at, this.length))), size)
     this.#markOthers(element)
   }
 
   #markOthers(element: number | undefined): void {
-    if (element !== undefined && !this.place.site.selves.has(dotActor(element))) markSharedEdit(this)
+    if (element !== undefined && !this[$.place].site.selves.has(dotActor(element))) markSharedEdit(this)
   }
 
   #hasAll(first: number, size: number): boolean {
     const actor = dotActor(first)
-    return this.sequence.has(actor, dotCounter(first)) && this.sequence.has(actor, dotCounter(first) + size - 1)
+    return this[$.sequence].has(actor, dotCounter(first)) && this[$.sequence].has(actor, dotCounter(first) + size - 1)
   }
 
   /** Inserts copies of deleted elements where they were, except of those that were restored already. */
   #bringBack(first: number, size: number, content: Content): void {
     const missing: (readonly [element: number, offset: number, count: number])[] = []
-    this.restored.trace(first, size, (at, offset, count) => {
+    this[$.restored].trace(first, size, (at, offset, count) => {
       this.#forEachHidden(at, count, (element, hidden) => missing.push([element, offset + element - at, hidden]))
     })
     for (const [element, offset, count] of missing) {
-      this.touch()
+      this[$.touch]()
       const last = element + count - 1
-      const copy = announceCopy(this.place.site, this.sequence, last, count)
-      this.inserted = true
-      this.pasteContent(this.latest(element, content.slice(offset, offset + count)), this.slotOf(last))
-      this.restored.link(element, copy, count)
-      this.isCopy(first + offset, copy, count)
+      const copy = announceCopy(this[$.place].site, this[$.sequence], last, count)
+      this[$.inserted] = true
+      this[$.pasteContent](this[$.latest](element, content.slice(offset, offset + count)), this[$.slotOf](last))
+      this[$.restored].link(element, copy, count)
+      this[$.isCopy](first + offset, copy, count)
     }
     if (missing.length === 0) return
     this.#markOthers(first)
-    this.copiesChanged()
+    this[$.copiesChanged]()
   }
 
-  /** The copied content of deleted elements, updated with what others have written in them since. */
-  protected latest(_first: number, copied: Content): JsonValue {
+  /** The copied content of deleted elements, updated with what others have written in them since. @internal */
+  protected [$.latest](_first: number, copied: Content): JsonValue {
     return copied
   }
 
   /** Visits the elements that do not show, in stretches. */
   #forEachHidden(first: number, size: number, visit: (element: number, count: number) => void): void {
     const [actor, counter] = [dotActor(first), dotCounter(first)]
-    this.sequence.forEachRunOf(actor, counter, counter + size - 1, (_, from, count, deleted) => {
+    this[$.sequence].forEachRunOf(actor, counter, counter + size - 1, (_, from, count, deleted) => {
       if (!deleted) return
       const element = packDot(actor, from)
-      if (!this.hasMoves) visit(element, count)
-      else for (let i = 0; i < count; i += 1) if (this.shownAt(element + i) === undefined) visit(element + i, 1)
+      if (!this[$.hasMoves]) visit(element, count)
+      else for (let i = 0; i < count; i += 1) if (this[$.shownAt](element + i) === undefined) visit(element + i, 1)
     })
   }
 
   #idBefore(position: number): number | undefined {
     if (position === 0) return undefined
-    const { actor, counter } = this.sequence.idAt(position - 1)
+    const { actor, counter } = this[$.sequence].idAt(position - 1)
     return packDot(actor, counter)
   }
 
-  /** Inserts copied content after an id, or at the start. Answers the first of the new ids. */
-  protected abstract pasteContent(copied: JsonValue, behind: number | undefined): number
+  /** Inserts copied content after an id, or at the start. Answers the first of the new ids. @internal */
+  protected abstract [$.pasteContent](copied: JsonValue, behind: number | undefined): number
 }

@@ -6,6 +6,7 @@ import type { Container, Decoder } from './container.ts'
 import { readDot } from './dots.ts'
 import { type Item, Nested, readItems } from './items.ts'
 import { childJson, emptyJson, passPart } from './lazy-container.ts'
+import * as $ from './members.ts'
 import { readMoves } from './move-codec.ts'
 import { readPart } from './parts.ts'
 import { loadRuns, readEntries } from './run-block.ts'
@@ -42,7 +43,7 @@ export function listJson(input: Decoder, list: Container): JsonValue | undefined
   for (let left = reader.count(4); left > 0; left -= 1) {
     const dot = readDot(input)
     const tag = reader.byte()
-    values.set(dot, readPart(input, { read: () => childJson(input, list, tag, false) }))
+    values.set(dot, readPart(input, { [$.read]: () => childJson(input, list, tag, false) }))
   }
   // Empty containers are not listed.
   return items.map((item, i) =>

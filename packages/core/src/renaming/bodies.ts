@@ -5,6 +5,7 @@ import { readAdditions, writeAdditions } from '../kernel/additions.ts'
 import { Encoder, unknownTypes } from '../kernel/codec.ts'
 import { dotOrder, readDot, readDots, writeDot, writeDots } from '../kernel/dots.ts'
 import { readElems } from '../kernel/elems.ts'
+import * as $ from '../kernel/members.ts'
 import { readMoves, writeMoves } from '../kernel/move-codec.ts'
 import { beginPart, endPart, readPart } from '../kernel/parts.ts'
 import { readRegister, writeRegister } from '../kernel/register-block.ts'
@@ -45,7 +46,7 @@ function copyPart(it: Copying, removable: boolean, before?: () => void): void {
 
 function copyInPart({ input, out: { writer } }: Copying, copy: () => void): void {
   const body = beginPart(writer)
-  readPart(input, { read: copy })
+  readPart(input, { [$.read]: copy })
   endPart(writer, body)
 }
 

@@ -6,6 +6,7 @@ import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { nameWhenWriting } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { compareUtf8 } from '../codec/utf8.ts'
+import * as $ from '../kernel/members.ts'
 import { shortName } from '../types/new-ids.ts'
 import type { KeyWrite, OrMap } from '../types/or-map.ts'
 import type { Text } from '../types/text.ts'
@@ -51,7 +52,7 @@ export class Anchors {
   }
 
   name(unit: number, isEnd: boolean, author?: string): string {
-    const name = shortName(nameWhenWriting(this.#text.place.site.actors.id(dotActor(unit))))
+    const name = shortName(nameWhenWriting(this.#text[$.place].site.actors.id(dotActor(unit))))
     return `${isEnd ? '<' : '>'}${dotCounter(unit).toString(36)}${name === author ? '' : `.${name}`}`
   }
 
@@ -66,7 +67,7 @@ export class Anchors {
 
   /** Of actors with the same name, which chance hardly makes, the first in the order of their ids. */
   #author(name: string): number | undefined {
-    const { actors } = this.#text.place.site
+    const { actors } = this.#text[$.place].site
     if (actors.ids.length < this.#known) {
       this.#authors.clear()
       this.#known = 0

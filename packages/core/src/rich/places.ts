@@ -3,6 +3,7 @@
  * text. Slots do not move with the block around them, so no block moves because another one did.
  */
 import { formatElementId, parseElementId } from '../kernel/element-id.ts'
+import * as $ from '../kernel/members.ts'
 import { pushTo } from '../lists.ts'
 import type { FormatIndex } from './format-index.ts'
 import { type Anchor, byAge, type Format } from './formats.ts'
@@ -69,7 +70,7 @@ export function addSlot(index: FormatIndex, before: Neighbour | undefined): stri
 
 /** Adds a unit that never shows: behind a known one, or at a position. */
 function addHidden({ text }: FormatIndex, behind: number | undefined, position: number): number {
-  const { site } = text.place
+  const { site } = text[$.place]
   const { inverses, patches } = site
   site.inverses = undefined
   site.patches = undefined

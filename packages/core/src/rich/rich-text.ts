@@ -9,6 +9,7 @@
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
+import * as $ from '../kernel/members.ts'
 import { BlockWriter, type WriteOptions } from './block-writer.ts'
 import { type Block, EMBED, type Marks, type NodeHead, type Wrapper } from './blocks.ts'
 import { FormatWriter } from './format-writer.ts'
@@ -69,7 +70,7 @@ export class RichText {
   }
 
   /** What it is stored as. @internal */
-  get parts(): RichParts {
+  get [$.parts](): RichParts {
     return this.#parts
   }
 

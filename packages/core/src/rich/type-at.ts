@@ -1,5 +1,6 @@
 /** Inserts text where somebody types it. */
 import { formatElementId } from '../kernel/element-id.ts'
+import * as $ from '../kernel/members.ts'
 import type { FormatWriter } from './format-writer.ts'
 import type { Format } from './formats.ts'
 import { isMark, isSuggestedText, REMOVED } from './names.ts'
@@ -26,7 +27,7 @@ export function typeAt(
   const isLoose = another !== undefined || here.some(({ name }) => name === REMOVED)
   const around = here.filter(({ name, from, to }) => isSuggestedText(name) && from < position && to > position)
   if (unit === undefined || isLoose) text.insert(position, units)
-  else text.insertAfter(formatElementId(text.place.site, unit), units)
+  else text.insertAfter(formatElementId(text[$.place].site, unit), units)
   const left = new Set([...(isLoose ? ended : []), ...around].map(({ name }) => name))
   if (left.size === 0) return
   const to = position + units.length

@@ -17,6 +17,7 @@ import type { Apply } from '../kernel/contract.ts'
 import { Counter } from '../kernel/counter.ts'
 import type { CounterState } from '../kernel/counter-state.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as tags from './tag-numbers.ts'
 
@@ -24,7 +25,8 @@ import * as tags from './tag-numbers.ts'
 type Pair = number
 
 export class BoundedCounter extends Counter {
-  readonly tag: number = tags.bcounter
+  /** @internal */
+  readonly [$.tag]: number = tags.bcounter
   /** Total transferred per pair. */
   readonly #transfers = new Map<Pair, number>()
   readonly #pending = new Set<Pair>()
@@ -40,32 +42,32 @@ export class BoundedCounter extends Counter {
 
   /** Counts up, and gains as many rights. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
   increment(by = 1): void {
-    this.count(this.up, by)
+    this[$.count](this[$.up], by)
   }
 
   /** Counts down, and uses rights of this replica. O(transfers). Throws `CORE_PRECONDITION_FAILED` beyond `rights()`. */
   decrement(by = 1): void {
-    this.down.requireRoom(by)
+    this[$.down].requireRoom(by)
     this.#requireRights(by)
-    this.count(this.down, by)
+    this[$.count](this[$.down], by)
   }
 
-  /** An increment whose rights were used or transferred since cannot be undone. */
-  protected override uncount(state: CounterState<ContainerSite>, by: number): void {
-    if (state === this.down || this.rights() >= by) super.uncount(state, by)
+  /** An increment whose rights were used or transferred since cannot be undone. @internal */
+  protected override [$.uncount](state: CounterState<ContainerSite>, by: number): void {
+    if (state === this[$.down] || this.rights() >= by) super[$.uncount](state, by)
   }
 
   /** Transfers rights to another actor. Throws `CORE_PRECONDITION_FAILED` beyond `rights()` and for the own actor; `CORE_ID_INVALID`. */
   transfer(to: ActorId, amount: number): void {
     this.#requireRights(amount)
-    const { site } = this.place
+    const { site } = this[$.place]
     if (!(amount > 0) || !Number.isSafeInteger(amount)) refuse('CORE_VALUE_INVALID', 'not a positive safe integer')
     const receiver = site.actors.intern(parseActorId(to))
     if (receiver === SELF) refuse('CORE_PRECONDITION_FAILED', 'a transfer to itself')
     const pair = packDot(SELF, receiver)
     const total = this.#transferred(pair) + amount
     if (total > Number.MAX_SAFE_INTEGER) refuse('CORE_LIMIT_EXCEEDED', 'above 2^53 - 1')
-    this.touch()
+    this[$.touch]()
     site.mark()
     site.mentioned.add(receiver)
     this.#transfers.set(pair, total)
@@ -84,7 +86,7 @@ export class BoundedCounter extends Counter {
   /** How much this replica may count down, at most 2^53 - 1. */
   rights(): number {
     // As big integers, since totals above the safe integers may differ by one.
-    let held = BigInt(this.up.own()) - BigInt(this.down.own())
+    let held = BigInt(this[$.up].own()) - BigInt(this[$.down].own())
     for (const [pair, amount] of this.#transfers) {
       if (dotCounter(pair) === SELF) held += BigInt(amount)
       if (dotActor(pair) === SELF) held -= BigInt(amount)
@@ -92,24 +94,28 @@ export class BoundedCounter extends Counter {
     return held > Number.MAX_SAFE_INTEGER ? Number.MAX_SAFE_INTEGER : Number(held)
   }
 
-  override isBottom(): boolean {
-    return super.isBottom() && this.#transfers.size === 0
+  /** @internal */
+  override [$.isBottom](): boolean {
+    return super[$.isBottom]() && this.#transfers.size === 0
   }
 
-  override mentions(actor: number): boolean {
-    if (super.mentions(actor)) return true
+  /** @internal */
+  override [$.mentions](actor: number): boolean {
+    if (super[$.mentions](actor)) return true
     for (const pair of this.#transfers.keys()) if (dotActor(pair) === actor || dotCounter(pair) === actor) return true
     return false
   }
 
-  override writePending(out: Encoder): void {
-    super.writePending(out)
+  /** @internal */
+  override [$.writePending](out: Encoder): void {
+    super[$.writePending](out)
     this.#write(out, [...this.#pending])
     this.#pending.clear()
   }
 
-  override writeState(out: Encoder): void {
-    super.writeState(out)
+  /** @internal */
+  override [$.writeState](out: Encoder): void {
+    super[$.writeState](out)
     const reference = (pair: Pair): number => packDot(out.reference(dotActor(pair)), out.reference(dotCounter(pair)))
     this.#write(
       out,
@@ -126,13 +132,14 @@ export class BoundedCounter extends Counter {
     }
   }
 
-  /** Transfers refer to actors that may not have written anything. */
-  pass(): boolean {
+  /** Transfers refer to actors that may not have written anything. @internal */
+  [$.pass](): boolean {
     return false
   }
 
-  override read(input: Decoder): Apply {
-    const apply = super.read(input)
+  /** @internal */
+  override [$.read](input: Decoder): Apply {
+    const apply = super[$.read](input)
     const { reader, author, site } = input
     const transfers: [Pair, number][] = []
     for (let count = reader.count(3); count > 0; count -= 1) {
@@ -156,15 +163,17 @@ export class BoundedCounter extends Counter {
 
   /** A stand-alone value that receives transfers of its own actor which it does not know has lost its state, and could spend rights twice. */
   #mustKnow({ standalone, resuming }: Site): boolean {
-    return standalone && !resuming && this.place.parent === undefined
+    return standalone && !resuming && this[$.place].parent === undefined
   }
 
-  override reset(): void {
+  /** @internal */
+  override [$.reset](): void {
     refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
   }
 
-  override clear(): void {
-    super.clear()
+  /** @internal */
+  override [$.clear](): void {
+    super[$.clear]()
     this.#transfers.clear()
     this.#pending.clear()
   }

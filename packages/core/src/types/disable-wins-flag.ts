@@ -7,10 +7,12 @@
 import type { Actor } from '../causality/actor.ts'
 import { Flag } from '../kernel/flag.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import * as tags from './tag-numbers.ts'
 
 export class DisableWinsFlag extends Flag {
-  readonly tag: number = tags.dwflag
+  /** @internal */
+  readonly [$.tag]: number = tags.dwflag
 
   /** Loads what `encode` wrote; the actor continues it. */
   static decode(bytes: Uint8Array, actor: Actor): DisableWinsFlag {
@@ -19,7 +21,7 @@ export class DisableWinsFlag extends Flag {
 
   /** True if no concurrent write disabled it. False while it was never set. */
   get value(): boolean {
-    const writes = this.state.live()
+    const writes = this[$.state].live()
     return writes.length > 0 && writes.every((write) => write.value === true)
   }
 }

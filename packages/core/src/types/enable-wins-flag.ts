@@ -7,10 +7,12 @@
 import type { Actor } from '../causality/actor.ts'
 import { Flag } from '../kernel/flag.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import * as tags from './tag-numbers.ts'
 
 export class EnableWinsFlag extends Flag {
-  readonly tag: number = tags.ewflag
+  /** @internal */
+  readonly [$.tag]: number = tags.ewflag
 
   /** Loads what `encode` wrote; the actor continues it. */
   static decode(bytes: Uint8Array, actor: Actor): EnableWinsFlag {
@@ -19,7 +21,7 @@ export class EnableWinsFlag extends Flag {
 
   /** True if any concurrent write enabled it. False while it was never set. */
   get value(): boolean {
-    const writes = this.state.live()
+    const writes = this[$.state].live()
     return writes.some((write) => write.value === true)
   }
 }

@@ -2,6 +2,7 @@
 import { isPlain, type JsonValue, normalizeJson } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import type { FillingSpec, Spec } from '../kernel/spec.ts'
 import * as tags from './tag-numbers.ts'
 
@@ -41,14 +42,14 @@ export function fill(container: Container, spec: Spec, value: JsonValue, name = 
     refuse('CORE_VALUE_INVALID', `the schema has no "${name}" of this type`)
   }
   if ('fill' in spec) (spec as FillingSpec<unknown>).fill(to, value)
-  else if (tag === tags.lww || typeof value === 'boolean') to.paste([value])
+  else if (tag === tags.lww || typeof value === 'boolean') to[$.paste]([value])
   else if (typeof value === 'string') to.insert(0, value)
   else if (typeof value === 'number') count(to, tag, value)
   else if (tag === tags.struct) fillFields(to, spec, value as Members)
   else if (tag === tags.ormap) fillKeys(to, inner[0], value as Members)
   else if (tag === tags.rga) fillList(to, inner[0], value as readonly JsonValue[], name)
   else if (tag === tags.tree) fillNodes(to as unknown as Nodes, inner[0] as Spec, value as readonly Members[])
-  else if (tag === tags.mvreg) to.paste(normalizeJson(value))
+  else if (tag === tags.mvreg) to[$.paste](normalizeJson(value))
   else for (const elem of value as readonly JsonValue[]) to.add(elem)
 }
 
@@ -75,7 +76,7 @@ function fillNodes(to: Nodes, type: Spec, nodes: readonly Members[], parent?: st
   for (const { id, children, ...values } of nodes) {
     const made = to.create(undefined, { id: id as string | undefined, parent })
     fill(made, type, values as JsonValue, 'node')
-    fillNodes(to, type, (children ?? []) as readonly Members[], made.place.step as string)
+    fillNodes(to, type, (children ?? []) as readonly Members[], made[$.place].step as string)
   }
 }
 
@@ -85,7 +86,7 @@ function fillKeys(to: Target, type: Spec | undefined, values: Members): void {
     else {
       const made = to.open(key, bare(type))
       // So that the key is there even if the value has no content.
-      made.touch()
+      made[$.touch]()
       fill(made, type, value, key)
     }
   }

@@ -10,10 +10,12 @@ import type { Actor } from '../causality/actor.ts'
 import type { Place } from '../kernel/container.ts'
 import { Counter } from '../kernel/counter.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import * as tags from './tag-numbers.ts'
 
 export class GCounter extends Counter {
-  readonly tag: number = tags.gcounter
+  /** @internal */
+  readonly [$.tag]: number = tags.gcounter
 
   constructor(at: Actor | Place) {
     super(at, 1)
@@ -29,6 +31,6 @@ export class GCounter extends Counter {
    * @param by a positive safe integer; `CORE_VALUE_INVALID` otherwise, `CORE_LIMIT_EXCEEDED` past 2^53-1 for this actor.
    */
   increment(by = 1): void {
-    this.count(this.up, by)
+    this[$.count](this[$.up], by)
   }
 }

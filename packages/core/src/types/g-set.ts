@@ -8,10 +8,12 @@ import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { GrowingSet } from '../kernel/growing-set.ts'
+import * as $ from '../kernel/members.ts'
 import * as tags from './tag-numbers.ts'
 
 export class GSet<T extends JsonValue = JsonValue> extends GrowingSet<T> {
-  readonly tag: number = tags.gset
+  /** @internal */
+  readonly [$.tag]: number = tags.gset
 
   /** Loads what `encode` wrote; the actor continues it. */
   static decode<T extends JsonValue>(bytes: Uint8Array, actor: Actor): GSet<T> {

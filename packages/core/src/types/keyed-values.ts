@@ -10,6 +10,7 @@ import type { Apply } from '../kernel/contract.ts'
 import { KeyedRegisterState } from '../kernel/keyed-register-state.ts'
 import type { KeyedWrites } from '../kernel/keyed-writes.ts'
 import { LazyContainer } from '../kernel/lazy-container.ts'
+import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import type { Register } from '../kernel/register.ts'
 import { readRegister } from '../kernel/register-block.ts'
@@ -34,177 +35,197 @@ export interface KeyObserver {
 }
 
 export abstract class KeyedValues extends LazyContainer implements Parent {
-  readonly tag: number = tags.ormap
-  #presences: Presences | undefined = undefined
-  /** The type of the values, where there is one. */
-  protected values: Spec | undefined
   /** @internal */
-  observer: KeyObserver | undefined = undefined
+  readonly [$.tag]: number = tags.ormap
+  #presences: Presences | undefined = undefined
+  /** The type of the values, where there is one. @internal */
+  protected [$.values]: Spec | undefined;
+  /** @internal */
+  [$.observer]: KeyObserver | undefined = undefined
 
   constructor(at: Actor | Place, values: Spec | undefined, types: TypeTable | undefined) {
     super(at)
-    this.values = values
+    this[$.values] = values
     if (values !== undefined) requireResettable(values)
-    const { site } = this.place
+    const { site } = this[$.place]
     site.cutTally ??= (place) => new RemovableCounterState(place)
     if (site.standalone) site.types ??= types ?? typesOf(values)
   }
 
-  protected get presences(): Presences {
-    this.ensureRead()
-    this.#presences ??= new Presences(this.place.site)
+  /** @internal */
+  protected get [$.presences](): Presences {
+    this[$.ensureRead]()
+    this.#presences ??= new Presences(this[$.place].site)
     return this.#presences
   }
 
-  /** Plain values. */
-  protected get plain(): KeyedWrites {
-    return this.presences.plain
+  /** Plain values. @internal */
+  protected get [$.plain](): KeyedWrites {
+    return this[$.presences].plain
   }
 
-  /** Other values. */
-  protected get slots(): Slots {
-    return this.presences.slots
+  /** Other values. @internal */
+  protected get [$.slots](): Slots {
+    return this[$.presences].slots
   }
 
-  /** The container of a type under a key, made now if it is not there. */
-  protected container(key: string, spec: Spec): Container {
+  /** The container of a type under a key, made now if it is not there. @internal */
+  protected [$.container](key: string, spec: Spec): Container {
     const { tag } = spec
-    const known = this.slots.get(key, tag)
+    const known = this[$.slots].get(key, tag)
     if (known !== undefined) return this.#containerOf(known)
     checkKey(key)
-    if (tag === tags.lww) return this.plainRegister(key)
-    const child = isRegister(tag) ? undefined : spec.create(this.placeOf(key, true))
-    return this.#containerOf(this.slots.add(this.#newSlot(key, tag, child)))
+    if (tag === tags.lww) return this[$.plainRegister](key)
+    const child = isRegister(tag) ? undefined : spec.create(this[$.placeOf](key, true))
+    return this.#containerOf(this[$.slots].add(this.#newSlot(key, tag, child)))
   }
 
   #newSlot(key: string, tag: number, child?: Container): Slot {
-    return new Slot(key, tag, this.place.site.made++, child)
+    return new Slot(key, tag, this[$.place].site.made++, child)
   }
 
   /** The container under a key: the one shown, or the one of a type number. @internal */
-  override find(step: string | number, tag?: number): Container | undefined {
+  override [$.find](step: string | number, tag?: number): Container | undefined {
     const key = `${step}`
-    return this.findTyped(key, tag ?? this.presences.shown(key))
+    return this[$.findTyped](key, tag ?? this[$.presences].shown(key))
   }
 
-  protected findTyped(key: string, tag: number): Container | undefined {
-    if (tag === tags.lww) return this.plain.has(key) ? this.plainRegister(key) : undefined
-    const slot = this.slots.get(key, tag)
+  /** @internal */
+  protected [$.findTyped](key: string, tag: number): Container | undefined {
+    if (tag === tags.lww) return this[$.plain].has(key) ? this[$.plainRegister](key) : undefined
+    const slot = this[$.slots].get(key, tag)
     return slot === undefined || slot.state.dot === 0 ? undefined : this.#containerOf(slot)
   }
 
-  protected plainRegister(key: string): Register {
-    return openRegister(tags.lww, this.placeOf(key, true), new KeyedRegisterState(this.plain, key))
+  /** @internal */
+  protected [$.plainRegister](key: string): Register {
+    return openRegister(tags.lww, this[$.placeOf](key, true), new KeyedRegisterState(this[$.plain], key))
   }
 
   #containerOf({ key, tag, state, child }: Slot): Container {
-    return child ?? openRegister(tag, this.placeOf(key, true), state)
+    return child ?? openRegister(tag, this[$.placeOf](key, true), state)
   }
 
-  /** Whether a key holds no more than the rest of a record, which was deleted while somebody else edited it. */
-  protected isRest(key: string): boolean {
-    return this.hidesRests && isRest(this.find(key), this.values as Spec)
+  /** Whether a key holds no more than the rest of a record, which was deleted while somebody else edited it. @internal */
+  protected [$.isRest](key: string): boolean {
+    return this[$.hidesRests] && isRest(this[$.find](key), this[$.values] as Spec)
   }
 
-  /** Whether the type of the values requires fields, so that an edit of one can show or hide a key. */
-  protected get hidesRests(): boolean {
-    return this.values !== undefined && 'required' in this.values
+  /** Whether the type of the values requires fields, so that an edit of one can show or hide a key. @internal */
+  protected get [$.hidesRests](): boolean {
+    return this[$.values] !== undefined && 'required' in this[$.values]
   }
 
   /** The write that makes a key present. @internal */
-  presence(key: string): Omit<Write, 'value'> | undefined {
-    return this.presences.of(key)[0]?.write
+  [$.presence](key: string): Omit<Write, 'value'> | undefined {
+    return this[$.presences].of(key)[0]?.write
   }
 
-  /** The type that shows under a key, where there are subscribers; else `NOTHING`. */
-  protected heard(key: string): number {
-    return this.place.site.patches === undefined ? NOTHING : this.presences.shown(key)
+  /** The type that shows under a key, where there are subscribers; else `NOTHING`. @internal */
+  protected [$.heard](key: string): number {
+    return this[$.place].site.patches === undefined ? NOTHING : this[$.presences].shown(key)
   }
 
-  /** Adds a patch for the value under a key, if its type has changed or `always`. */
-  protected tell(key: string, was: number, always: boolean): void {
-    const { patches } = this.place.site
-    if (patches === undefined || !this.shows()) return
-    const now = this.presences.shown(key)
+  /** Adds a patch for the value under a key, if its type has changed or `always`. @internal */
+  protected [$.tell](key: string, was: number, always: boolean): void {
+    const { patches } = this[$.place].site
+    if (patches === undefined || !this[$.shows]()) return
+    const now = this[$.presences].shown(key)
     if (now === NOTHING) {
-      if (was !== NOTHING) patches.push({ type: 'unset', path: this.childPath(key) })
+      if (was !== NOTHING) patches.push({ type: 'unset', path: this[$.childPath](key) })
     } else if (now !== was || always) {
-      patches.push({ type: 'set', path: this.childPath(key), value: this.json(key, now) })
+      patches.push({ type: 'set', path: this[$.childPath](key), value: this[$.json](key, now) })
     }
   }
 
-  abstract childTouched(child: Container): void
+  /** @internal */
+  abstract [$.childTouched](child: Container): void
 
-  showsChild(child: Container): boolean {
-    return this.presences.shown(child.place.step as string) === child.tag
+  /** @internal */
+  [$.showsChild](child: Container): boolean {
+    return this[$.presences].shown(child[$.place].step as string) === child[$.tag]
   }
 
-  childPath(key: string | number): Path {
+  /** @internal */
+  [$.childPath](key: string | number): Path {
     return [...this.path(), key]
   }
 
-  protected json(key: string, tag: number): JsonValue {
-    if (tag === tags.lww) return this.plain.value(key) as JsonValue
-    return jsonBy(this.values, this.#containerOf(this.slots.get(key, tag) as Slot))
+  /** @internal */
+  protected [$.json](key: string, tag: number): JsonValue {
+    if (tag === tags.lww) return this[$.plain].value(key) as JsonValue
+    return jsonBy(this[$.values], this.#containerOf(this[$.slots].get(key, tag) as Slot))
   }
 
-  override visitTags(visit: (dot: number) => void): void {
-    this.plain.visitTags(visit)
-    this.slots.visitTags(visit)
+  /** @internal */
+  override [$.visitTags](visit: (dot: number) => void): void {
+    this[$.plain].visitTags(visit)
+    this[$.slots].visitTags(visit)
   }
 
-  override visitAuthors(visit: (actor: number) => void): void {
-    for (const key of this.presences.keys()) {
-      for (const { tag } of this.presences.of(key)) this.findTyped(key, tag)?.visitAuthors(visit)
+  /** @internal */
+  override [$.visitAuthors](visit: (actor: number) => void): void {
+    for (const key of this[$.presences].keys()) {
+      for (const { tag } of this[$.presences].of(key)) this[$.findTyped](key, tag)?.[$.visitAuthors](visit)
     }
   }
 
-  mentions(actor: number): boolean {
-    const { site } = this.place
-    return this.plain.mentions(site, actor) || this.slots.mentions(site, actor)
+  /** @internal */
+  [$.mentions](actor: number): boolean {
+    const { site } = this[$.place]
+    return this[$.plain].mentions(site, actor) || this[$.slots].mentions(site, actor)
   }
 
-  isBottom(): boolean {
-    if (this.isUnread) return false
+  /** @internal */
+  [$.isBottom](): boolean {
+    if (this[$.isUnread]) return false
     if (this.#presences === undefined) return true
-    const { site } = this.place
-    return this.plain.isBottom(site) && this.slots.isBottom(site)
+    const { site } = this[$.place]
+    return this[$.plain].isBottom(site) && this[$.slots].isBottom(site)
   }
 
-  override tidy(): void {
-    this.slots.tidy(this.place.site)
+  /** @internal */
+  override [$.tidy](): void {
+    this[$.slots].tidy(this[$.place].site)
   }
 
-  override clear(): void {
-    super.clear()
-    this.observer?.cleared()
+  /** @internal */
+  override [$.clear](): void {
+    super[$.clear]()
+    this[$.observer]?.cleared()
     this.#presences?.plain.clear()
-    this.#presences?.slots.clear(this.place.site.madeMax)
+    this.#presences?.slots.clear(this[$.place].site.madeMax)
   }
 
-  writePending(out: Encoder): void {
-    this.plain.writePending(out)
-    this.slots.writePending(out)
+  /** @internal */
+  [$.writePending](out: Encoder): void {
+    this[$.plain].writePending(out)
+    this[$.slots].writePending(out)
   }
 
-  protected writeContent(out: Encoder): void {
-    this.plain.writeState(out)
-    this.slots.writeState(out)
+  /** @internal */
+  protected [$.writeContent](out: Encoder): void {
+    this[$.plain].writeState(out)
+    this[$.slots].writeState(out)
   }
 
-  pass(input: Decoder): boolean {
+  /** @internal */
+  [$.pass](input: Decoder): boolean {
     return passMap(input, this)
   }
 
-  override jsonIn(input: Decoder): JsonValue | undefined {
+  /** @internal */
+  override [$.jsonIn](input: Decoder): JsonValue | undefined {
     return mapJson(input, this)
   }
 
-  protected readContent(input: Decoder): Apply {
+  /** @internal */
+  protected [$.readContent](input: Decoder): Apply {
     const plain = readWrites(input)
     const count = input.reader.count(4)
-    if (count === 0 && (input.context === undefined || this.slots.isEmpty)) return () => this.#joinPlain(input, plain)
-    const { fresh, steps } = this.slots.read(
+    if (count === 0 && (input.context === undefined || this[$.slots].isEmpty))
+      return () => this.#joinPlain(input, plain)
+    const { fresh, steps } = this[$.slots].read(
       input,
       count,
       (key, tag) => this.#arriving(key, tag),
@@ -212,55 +233,56 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     )
     return () => {
       this.#joinPlain(input, plain)
-      for (const slot of fresh) this.slots.add(slot)
+      for (const slot of fresh) this[$.slots].add(slot)
       for (const step of steps) step()
     }
   }
 
-  override joinPlain(input: Decoder): boolean {
+  /** @internal */
+  override [$.joinPlain](input: Decoder): boolean {
     if (input.reader.byte() !== 1) return false
     const write = readSingle(input)
-    const was = this.heard(write.key)
-    if (!this.plain.joinPlain(input, write)) return false
-    this.observer?.changed(write.key, true)
-    this.tell(write.key, was, true)
+    const was = this[$.heard](write.key)
+    if (!this[$.plain].joinPlain(input, write)) return false
+    this[$.observer]?.changed(write.key, true)
+    this[$.tell](write.key, was, true)
     return true
   }
 
   #joinPlain(input: Decoder, plain: WritesDelta): void {
-    if (this.place.site.patches === undefined && this.observer === undefined) {
-      this.plain.join(input, plain, undefined)
+    if (this[$.place].site.patches === undefined && this[$.observer] === undefined) {
+      this[$.plain].join(input, plain, undefined)
       return
     }
     const shown = new Map<string, number>()
-    this.plain.join(input, plain, (key) => {
-      if (!shown.has(key)) shown.set(key, this.presences.shown(key))
+    this[$.plain].join(input, plain, (key) => {
+      if (!shown.has(key)) shown.set(key, this[$.presences].shown(key))
     })
-    for (const key of shown.keys()) this.observer?.changed(key, true)
-    for (const [key, was] of shown) this.tell(key, was, true)
+    for (const key of shown.keys()) this[$.observer]?.changed(key, true)
+    for (const [key, was] of shown) this[$.tell](key, was, true)
   }
 
   #arriving(key: string, tag: number): Slot | undefined {
     if (isRegister(tag)) return this.#newSlot(key, tag)
-    const child = this.place.site.types?.(tag, this.placeOf(key, true))
+    const child = this[$.place].site.types?.(tag, this[$.placeOf](key, true))
     return child === undefined ? undefined : this.#newSlot(key, tag, child)
   }
 
   #readSlot(input: Decoder, slot: Slot): Apply {
     const delta = readRegister(input)
-    const apply = slot.child?.read(input)
+    const apply = slot.child?.[$.read](input)
     return () => {
-      const { site } = this.place
-      const was = this.heard(slot.key)
+      const { site } = this[$.place]
+      const was = this[$.heard](slot.key)
       const wasThere = slot.state.dot !== 0
       const changed = slot.state.join(input, delta, 'unseen')
-      this.observer?.changed(slot.key, this.hidesRests || wasThere !== (slot.state.dot !== 0))
+      this[$.observer]?.changed(slot.key, this[$.hidesRests] || wasThere !== (slot.state.dot !== 0))
       const { patches } = site
       // If another value shows now, subscribers get one patch with all of it.
-      if (this.heard(slot.key) !== was) site.patches = undefined
+      if (this[$.heard](slot.key) !== was) site.patches = undefined
       apply?.()
       site.patches = patches
-      this.tell(slot.key, was, changed && slot.child === undefined)
+      this[$.tell](slot.key, was, changed && slot.child === undefined)
     }
   }
 }

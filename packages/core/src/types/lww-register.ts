@@ -10,13 +10,15 @@ import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Place } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import { Register } from '../kernel/register.ts'
 import type { RegisterState } from '../kernel/register-state.ts'
 import type { Stamp } from '../kernel/writes.ts'
 import * as tags from './tag-numbers.ts'
 
 export class LwwRegister<T extends JsonValue = JsonValue> extends Register {
-  readonly tag: number = tags.lww
+  /** @internal */
+  readonly [$.tag]: number = tags.lww
 
   /** @param state where a map holds that of the register. */
   constructor(at: Actor | Place, state?: RegisterState) {
@@ -33,21 +35,21 @@ export class LwwRegister<T extends JsonValue = JsonValue> extends Register {
    * Throws `CORE_VALUE_INVALID` for what is not JSON.
    */
   set(value: T, stamp?: Stamp): void {
-    this.write(value, stamp)
+    this[$.write](value, stamp)
   }
 
   /** The winning value; undefined while nothing was ever written. */
   get value(): T | undefined {
-    return this.state.dot === 0 ? undefined : (this.state.value as T)
+    return this[$.state].dot === 0 ? undefined : (this[$.state].value as T)
   }
 
   /** Time of the winning write in microseconds since 1970; 0 while there is none. */
   get timeMicros(): number {
-    return this.state.time
+    return this[$.state].time
   }
 
   /** The value, null while nothing was ever written. */
   toJSON(): NoInfer<T> | null {
-    return this.state.value as T | null
+    return this[$.state].value as T | null
   }
 }

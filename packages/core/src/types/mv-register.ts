@@ -9,13 +9,15 @@ import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Place } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import { Register } from '../kernel/register.ts'
 import type { RegisterState } from '../kernel/register-state.ts'
 import type { Stamp } from '../kernel/writes.ts'
 import * as tags from './tag-numbers.ts'
 
 export class MvRegister<T extends JsonValue = JsonValue> extends Register {
-  readonly tag: number = tags.mvreg
+  /** @internal */
+  readonly [$.tag]: number = tags.mvreg
 
   /** @param state where a map holds that of the register. */
   constructor(at: Actor | Place, state?: RegisterState) {
@@ -29,12 +31,12 @@ export class MvRegister<T extends JsonValue = JsonValue> extends Register {
 
   /** Replaces all values that are known here. O(concurrent values). Throws `CORE_VALUE_INVALID`. */
   set(value: T, stamp?: Stamp): void {
-    this.write(value, stamp)
+    this[$.write](value, stamp)
   }
 
   /** All values that no write has replaced, the one with the largest timestamp first; empty while nothing was ever written. */
   get values(): readonly T[] {
-    return this.state.live().map((write) => write.value as T)
+    return this[$.state].live().map((write) => write.value as T)
   }
 
   toJSON(): NoInfer<T>[] {

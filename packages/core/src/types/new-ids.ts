@@ -3,6 +3,7 @@ import type { ActorId } from '../causality/actor.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { encodeUtf8 } from '../codec/utf8.ts'
 import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 
 /** Answers a function that draws ids. What is made with one must take a dot before the next is drawn. */
@@ -22,10 +23,10 @@ export function shortName(actor: ActorId): string {
 
 /** The same, each with a dot of its own. */
 export function takenIds(container: Container): () => string {
-  const { site } = container.place
+  const { site } = container[$.place]
   const next = newIds(site)
   return () => {
-    container.requireOpen()
+    container[$.requireOpen]()
     const id = next()
     site.dot()
     return id

@@ -19,6 +19,7 @@ import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { type Container, type Inverse, isShared, noteInverse, type Place, type TypeTable } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
+import * as $ from '../kernel/members.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import {
   type ContainerCopy,
@@ -64,8 +65,8 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
   }
 
   /** Sets the type of the values of a map that was received without it. @internal */
-  bind(values: Spec<H> | undefined): this {
-    this.values ??= values
+  [$.bind](values: Spec<H> | undefined): this {
+    this[$.values] ??= values
     return this
   }
 
@@ -73,20 +74,20 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
   setLww(key: string, value: V, stamp?: Stamp): void {
     const normal = normalizeJson(value)
     if (stamp !== undefined) checkStamp(stamp)
-    this.requireOpen()
-    const row = this.plain.head(key)
+    this[$.requireOpen]()
+    const row = this[$.plain].head(key)
     if (row === NONE) checkKey(key)
-    this.touch()
-    const was = this.heard(key)
-    if (this.place.site.inverses !== undefined) this.plainRegister(key).noteWrite(normal)
-    this.plain.set(this.place.site, key, row, normal, stamp)
-    this.observer?.changed(key, true)
-    if (this.place.site.patches !== undefined) this.tell(key, was, true)
+    this[$.touch]()
+    const was = this[$.heard](key)
+    if (this[$.place].site.inverses !== undefined) this[$.plainRegister](key)[$.noteWrite](normal)
+    this[$.plain].set(this[$.place].site, key, row, normal, stamp)
+    this[$.observer]?.changed(key, true)
+    if (this[$.place].site.patches !== undefined) this[$.tell](key, was, true)
   }
 
   /** The plain value under a key; undefined when there is none. O(1). */
   getLww(key: string): PlainJson<H> | undefined {
-    return this.plain.value(key) as PlainJson<H> | undefined
+    return this[$.plain].value(key) as PlainJson<H> | undefined
   }
 
   /**
@@ -94,8 +95,8 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
    * next one, the next one shows. O(1) for one write.
    */
   writes(key: string): KeyWrite[] {
-    const { actors } = this.place.site
-    return this.plain.live(key).map(({ dot, time, by, value }) => {
+    const { actors } = this[$.place].site
+    return this[$.plain].live(key).map(({ dot, time, by, value }) => {
       const actor = actors.id(dotActor(dot))
       return { value, timeMicros: time, replica: by ?? replicaOf(actor), dot: { actor, counter: dotCounter(dot) } }
     })
@@ -103,7 +104,7 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
 
   /** The keys with several concurrent plain values: see `writes`. O(keys) where there are any, else O(1). */
   contested(): string[] {
-    return this.plain.contested()
+    return this[$.plain].contested()
   }
 
   /**
@@ -113,54 +114,54 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
   open(key: string): H
   open<O>(key: string, spec: Spec<O>): O
   open(key: string, spec?: Spec): unknown {
-    const type = spec ?? this.values
+    const type = spec ?? this[$.values]
     if (type === undefined) throw new TypeError('name the type of the value: this map was declared without one')
     requireResettable(type)
-    return type.handle(this.container(key, type))
+    return type.handle(this[$.container](key, type))
   }
 
   /** Whether a key is present. */
   has(key: string): boolean {
-    return this.presences.has(key) && !this.isRest(key)
+    return this[$.presences].has(key) && !this[$.isRest](key)
   }
 
   /** The present keys, in an order of this replica. */
   keys(): string[] {
-    const keys = this.presences.keys()
-    return this.hidesRests ? keys.filter((key) => !this.isRest(key)) : keys
+    const keys = this[$.presences].keys()
+    return this[$.hidesRests] ? keys.filter((key) => !this[$.isRest](key)) : keys
   }
 
   get size(): number {
-    return this.slots.isEmpty ? this.plain.size : this.keys().length
+    return this[$.slots].isEmpty ? this[$.plain].size : this.keys().length
   }
 
   /** Values of other types than the one shown, where replicas gave one key several. */
   conflicts(key: string): JsonValue[] {
-    return this.presences
+    return this[$.presences]
       .of(key)
       .slice(1)
-      .map(({ tag }) => this.json(key, tag))
+      .map(({ tag }) => this[$.json](key, tag))
   }
 
   /** Removes a key with everything below it, as far as the author has seen it. O(size of the value). @returns whether it was there. */
   remove(key: string): boolean {
-    if (!this.presences.has(key)) return false
-    this.touch()
+    if (!this[$.presences].has(key)) return false
+    this[$.touch]()
     this.#removeNoted(key)
     return true
   }
 
   /** Removes one value, for undo. Values of other types under the key stay. @internal */
-  removeChild({ tag, place }: Container): void {
-    this.touch()
-    this.#removeNoted(place.step as string, tag)
+  [$.removeChild](child: Container): void {
+    this[$.touch]()
+    this.#removeNoted(child[$.place].step as string, child[$.tag])
   }
 
   /** @param tag of the type to remove; without it all types are. */
   #removeNoted(key: string, tag?: number): void {
-    const { site } = this.place
+    const { site } = this[$.place]
     const { inverses } = site
-    const container = inverses && this.findTyped(key, tag ?? this.presences.shown(key))
+    const container = inverses && this[$.findTyped](key, tag ?? this[$.presences].shown(key))
     const copied = container && copyOf(container)
     // Undo restores the key with everything below it.
     site.inverses = undefined
@@ -171,107 +172,111 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
     unmarkSharedEdit(container)
   }
 
-  override revert([does, name, ...needs]: Inverse): void {
+  /** @internal */
+  override [$.revert]([does, name, ...needs]: Inverse): void {
     const key = name as string
     if (does === 'restore' || does === 'reappear') {
       // A value of another type that others wrote since is left alone.
-      const shown = this.presences.shown(key)
+      const shown = this[$.presences].shown(key)
       if (does === 'reappear' || shown === NOTHING || shown === needs[0])
         this.#paste(key, needs as unknown as ContainerCopy)
     } else this.#disappear(key, needs[0] as number)
   }
 
   #paste(key: string, [tag, copied, shared]: ContainerCopy): void {
-    const again = this.findTyped(key, tag) ?? this.container(key, specIn(this.place.site.types, tag))
-    again.touch()
-    again.paste(copied)
+    const again = this[$.findTyped](key, tag) ?? this[$.container](key, specIn(this[$.place].site.types, tag))
+    again[$.touch]()
+    again[$.paste](copied)
     if (shared) markSharedEdit(again)
   }
 
-  copy(): JsonValue {
-    return this.presences.keys().map((key) => [key, ...copyOf(this.find(key) as Container)])
+  /** @internal */
+  [$.copy](): JsonValue {
+    return this[$.presences].keys().map((key) => [key, ...copyOf(this[$.find](key) as Container)])
   }
 
-  /** Restores into present keys only where the type is the same. */
-  paste(copied: JsonValue): void {
+  /** Restores into present keys only where the type is the same. @internal */
+  [$.paste](copied: JsonValue): void {
     for (const [key, ...value] of copied as [string, ...ContainerCopy][]) {
-      if ([NOTHING, value[0]].includes(this.presences.shown(key))) this.#paste(key, value)
+      if ([NOTHING, value[0]].includes(this[$.presences].shown(key))) this.#paste(key, value)
     }
   }
 
   #removeSeen(key: string, tag?: number): void {
-    const { site } = this.place
-    const was = this.heard(key)
+    const { site } = this[$.place]
+    const was = this[$.heard](key)
     const { patches } = site
     // Subscribers get one patch for the whole value.
     site.patches = undefined
     if (tag === undefined || tag === tags.lww) {
-      this.plain.remove(site, key)
-      this.observer?.changed(key, true)
+      this[$.plain].remove(site, key)
+      this[$.observer]?.changed(key, true)
     }
-    for (const slot of this.slots.of(key)) {
+    for (const slot of this[$.slots].of(key)) {
       if (tag !== undefined && tag !== slot.tag) continue
       slot.state.remove(site)
-      slot.child?.reset()
+      slot.child?.[$.reset]()
       // The next mutation below must make the key present again.
-      if (slot.child !== undefined) slot.child.stamp = 0
-      this.slots.enqueue(slot)
-      this.observer?.changed(key, true)
+      if (slot.child !== undefined) slot.child[$.stamp] = 0
+      this[$.slots].enqueue(slot)
+      this[$.observer]?.changed(key, true)
     }
     site.patches = patches
-    this.tell(key, was, true)
+    this[$.tell](key, was, true)
   }
 
-  reset(): void {
-    for (const key of this.presences.keys()) this.#removeNoted(key)
+  /** @internal */
+  [$.reset](): void {
+    for (const key of this[$.presences].keys()) this.#removeNoted(key)
   }
 
-  childTouched(child: Container): void {
+  /** @internal */
+  [$.childTouched](child: Container): void {
     // `KeyedWrites` records the writes of plain values.
-    if (child.tag === tags.lww) {
-      this.observer?.changed(child.place.step as string, true)
+    if (child[$.tag] === tags.lww) {
+      this[$.observer]?.changed(child[$.place].step as string, true)
       return
     }
-    const slot = this.slots.get(child.place.step as string, child.tag) as Slot
-    const { site } = this.place
+    const slot = this[$.slots].get(child[$.place].step as string, child[$.tag]) as Slot
+    const { site } = this[$.place]
     // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
     const refreshed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
-    const was = this.heard(slot.key)
-    this.observer?.changed(slot.key, this.hidesRests || slot.state.dot === 0)
+    const was = this[$.heard](slot.key)
+    this[$.observer]?.changed(slot.key, this[$.hidesRests] || slot.state.dot === 0)
     if (slot.child !== undefined && slot.state.dot === 0) {
       unmarkSharedEdit(slot.child)
       noteInverse(this, 'disappear', slot.key, slot.tag)
     }
     if (slot.child !== undefined && !refreshed) slot.state.set(site, null, undefined, 'unseen')
-    this.slots.enqueue(slot)
-    this.tell(slot.key, was, false)
+    this[$.slots].enqueue(slot)
+    this[$.tell](slot.key, was, false)
   }
 
   /** @internal */
-  spared([does, name, tag]: Inverse): readonly string[] {
+  [$.spared]([does, name, tag]: Inverse): readonly string[] {
     const key = name as string
-    const container = does === 'disappear' ? this.findTyped(key, tag as number) : undefined
+    const container = does === 'disappear' ? this[$.findTyped](key, tag as number) : undefined
     if (container === undefined || !(isShared(container) || isKeptByUndo(container))) return []
     // If two users have made the value concurrently, each can undo their own part.
-    const { selves } = this.place.site
-    const made = this.slots.get(key, container.tag)?.state.live() ?? []
+    const { selves } = this[$.place].site
+    const made = this[$.slots].get(key, container[$.tag])?.state.live() ?? []
     return new Set(made.map(({ dot }) => selves.has(dotActor(dot)))).size > 1 ? [] : [key]
   }
 
   /** Undoes making a value under a key, unless others have edited it. */
   #disappear(key: string, tag: number): void {
-    const container = this.findTyped(key, tag)
-    if (container !== undefined && !isShared(container) && !isKeptByUndo(container)) this.removeChild(container)
+    const container = this[$.findTyped](key, tag)
+    if (container !== undefined && !isShared(container) && !isKeptByUndo(container)) this[$.removeChild](container)
   }
 
   /** Present keys in code-unit order, each with the value that shows. */
   toJSON(): Record<string, MemberJson<H>> {
-    const unread = this.values?.json === undefined ? this.unreadJson() : undefined
+    const unread = this[$.values]?.json === undefined ? this[$.unreadJson]() : undefined
     if (unread !== undefined) return unread as Record<string, MemberJson<H>>
     return Object.fromEntries(
       this.keys()
         .sort()
-        .map((key) => [key, this.json(key, this.presences.shown(key))]),
+        .map((key) => [key, this[$.json](key, this[$.presences].shown(key))]),
     ) as Record<string, MemberJson<H>>
   }
 }

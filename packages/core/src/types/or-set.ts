@@ -25,6 +25,7 @@ import { dotOrder, readDots, readOwnDot, writeDot, writeDots } from '../kernel/d
 import { ElementTable } from '../kernel/element-table.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
+import * as $ from '../kernel/members.ts'
 import { isPending, isPrivate, knows, sees } from '../kernel/seen.ts'
 import { isKeptByUndo, isSharedEdit, markSharedEdit, unmarkSharedEdit } from '../kernel/shared-edit-marks.ts'
 import { mentionsActor } from '../kernel/writes.ts'
@@ -34,7 +35,8 @@ import * as tags from './tag-numbers.ts'
 type CopiedElem<T> = readonly [elem: T, shared: boolean]
 
 export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
-  readonly tag: number = tags.orset
+  /** @internal */
+  readonly [$.tag]: number = tags.orset
   #table = new ElementTable<T>()
   /** Additions that the next delta must list: each a row and its dot. */
   #added: number[] = []
@@ -51,10 +53,10 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   /** Adds an element, or adds it anew so that it survives removals elsewhere that have not seen this. O(1). */
   add(elem: T): void {
     const value = normalizeJson(elem)
-    this.touch()
+    this[$.touch]()
     const key = valueKey(value)
     const row = this.#table.rowOf(key)
-    const dot = this.place.site.dot()
+    const dot = this[$.place].site.dot()
     if (row === NONE) {
       unmarkSharedEdit(this, `${key}`)
       noteInverse(this, 'unadd', value)
@@ -73,17 +75,18 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   remove(elem: T): boolean {
     const row = this.#table.rowOf(valueKey(elem))
     if (row === NONE) return false
-    this.touch()
+    this[$.touch]()
     this.#removeSeen(row)
     return true
   }
 
-  reset(): void {
+  /** @internal */
+  [$.reset](): void {
     for (const row of this.#table.rows()) this.#removeSeen(row)
   }
 
   #removeSeen(row: number): void {
-    if (this.place.site.inverses !== undefined) {
+    if (this[$.place].site.inverses !== undefined) {
       // The stored element, as the application may still change the one that it passed.
       const elem = this.#table.elemAt(row)
       noteInverse(this, 'add', elem, this.#isShared(row))
@@ -94,7 +97,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
 
   /** Removes the dots of an element that the author of the change in progress had seen; answers the others. */
   #unseen(row: number): number[] {
-    const { site } = this.place
+    const { site } = this[$.place]
     return this.#table.dotsOf(row).filter((dot) => {
       if (!sees(site, dot)) return true
       // Only here, as a removal that removes nothing is no change and needs no dot.
@@ -107,11 +110,11 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   #setDots(row: number, dots: readonly number[]): void {
     const elem = this.#table.elemAt(row)
     this.#table.setDots(row, dots)
-    if (dots.length === 0 && this.place.site.patches !== undefined) this.#emit('remove', elem)
+    if (dots.length === 0 && this[$.place].site.patches !== undefined) this.#emit('remove', elem)
   }
 
   #insert(key: ValueKey, elem: T, dot: number): number {
-    if (this.place.site.patches !== undefined) this.#emit('add', elem)
+    if (this[$.place].site.patches !== undefined) this.#emit('add', elem)
     return this.#table.insert(key, elem, dot)
   }
 
@@ -120,7 +123,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 
   #isByOthers(row: number): boolean {
-    const { selves } = this.place.site
+    const { selves } = this[$.place].site
     return this.#table.dotsOf(row).some((dot) => !selves.has(dotActor(dot)))
   }
 
@@ -128,7 +131,8 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     return this.#isByOthers(row) || isSharedEdit(this, `${valueKey(this.#table.elemAt(row))}`)
   }
 
-  override revert([does, ...needs]: Inverse): void {
+  /** @internal */
+  override [$.revert]([does, ...needs]: Inverse): void {
     if (does === 'add') this.#addCopy(needs as unknown as CopiedElem<T>)
     else this.#unadd(needs[0] as T)
   }
@@ -146,11 +150,13 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     if (row !== NONE && !this.#isByOthers(row) && !isKeptByUndo(this, `${key}`)) this.remove(elem)
   }
 
-  copy(): JsonValue {
+  /** @internal */
+  [$.copy](): JsonValue {
     return this.#table.rows().map((row) => [this.#table.elemAt(row), this.#isShared(row)])
   }
 
-  paste(copied: JsonValue): void {
+  /** @internal */
+  [$.paste](copied: JsonValue): void {
     for (const elem of copied as unknown as CopiedElem<T>[]) this.#addCopy(elem)
   }
 
@@ -173,33 +179,38 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
 
   /** The elements in canonical order, the same on every replica. */
   toJSON(): NoInfer<T>[] {
-    const { actors } = this.place.site
+    const { actors } = this[$.place].site
     const order = (a: number, b: number): number => actors.compare(dotActor(a), dotActor(b)) || a - b
     return [...new Map(this.#table.additions(order).elems.map((elem) => [valueKey(elem), elem])).values()]
   }
 
-  override visitTags(visit: (dot: number) => void): void {
+  /** @internal */
+  override [$.visitTags](visit: (dot: number) => void): void {
     for (const dot of this.#table.dots()) visit(dot)
   }
 
-  isBottom(): boolean {
+  /** @internal */
+  [$.isBottom](): boolean {
     this.#settleEarly()
     return this.#table.size === 0 && this.#early.size === 0
   }
 
-  mentions(actor: number): boolean {
+  /** @internal */
+  [$.mentions](actor: number): boolean {
     this.#settleEarly()
     return mentionsActor(this.#early, actor)
   }
 
-  clear(): void {
+  /** @internal */
+  [$.clear](): void {
     this.#table = new ElementTable()
     this.#added = []
     this.#gone = []
     this.#early.clear()
   }
 
-  writePending(out: Encoder): void {
+  /** @internal */
+  [$.writePending](out: Encoder): void {
     const { writer } = out
     const added = this.#added
     // One addition, as most changes have, needs no lists.
@@ -226,7 +237,8 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     if (this.#gone.length > 0) this.#gone = []
   }
 
-  writeState(out: Encoder): void {
+  /** @internal */
+  [$.writeState](out: Encoder): void {
     writeAdditions(out, this.#table.additions(dotOrder(out)))
     this.#settleEarly()
     writeDots(out, [...this.#early])
@@ -234,11 +246,12 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
 
   /** Forgets early removals whose additions have arrived. */
   #settleEarly(): void {
-    const { site } = this.place
+    const { site } = this[$.place]
     for (const dot of this.#early) if (knows(site, dot)) this.#early.delete(dot)
   }
 
-  read(input: Decoder): Apply {
+  /** @internal */
+  [$.read](input: Decoder): Apply {
     const additions = readAdditions<T>(input)
     const removed = readDots(input)
     return () => this.#join(input, additions, removed)
@@ -247,8 +260,9 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   /**
    * Joins a delta that is one addition. Unlike `#join` it need not ask whether the dot is known: it is only called for changes that are new
    * here, and the dot is one of that change.
+   * @internal
    */
-  override joinPlain(input: Decoder): boolean {
+  override [$.joinPlain](input: Decoder): boolean {
     const { reader } = input
     if (reader.byte() !== 1 || this.#early.size > 0) return false
     const dot = readOwnDot(input)
@@ -287,7 +301,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     const row = this.#table.rowWith(dot)
     if (row === undefined) return
     // Others saw this addition in a whole state and removed it. The pending delta vouches for its dot, so it must list the removal.
-    if (isPending(this.place.site, dot)) this.#gone.push(dot)
+    if (isPending(this[$.place].site, dot)) this.#gone.push(dot)
     this.#setDots(
       row,
       this.#table.dotsOf(row).filter((other) => other !== dot),

@@ -8,10 +8,12 @@ import type { Actor } from '../causality/actor.ts'
 import type { Place } from '../kernel/container.ts'
 import { Counter } from '../kernel/counter.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import * as tags from './tag-numbers.ts'
 
 export class PnCounter extends Counter {
-  readonly tag: number = tags.pncounter
+  /** @internal */
+  readonly [$.tag]: number = tags.pncounter
 
   constructor(at: Actor | Place) {
     super(at, 2)
@@ -24,11 +26,11 @@ export class PnCounter extends Counter {
 
   /** Counts up by a positive safe integer. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
   increment(by = 1): void {
-    this.count(this.up, by)
+    this[$.count](this[$.up], by)
   }
 
   /** Counts down by a positive safe integer. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
   decrement(by = 1): void {
-    this.count(this.down, by)
+    this[$.count](this[$.down], by)
   }
 }

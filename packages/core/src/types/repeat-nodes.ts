@@ -1,5 +1,6 @@
 /** Makes edits of a tree again: nodes that were created, moved and deleted. */
 import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import type { Tree } from './tree.ts'
 
 interface Row {
@@ -42,8 +43,8 @@ export function repeatNodes(
     if (!isPlaced && !canStand) isComplete = false
     else if (former === undefined && !to.has(id)) to.create(undefined, { id, ...place })
     else if (!isPlaced && to.has(id)) to.move(id, place)
-    const record = is.childAt(id)
-    if (record !== undefined) content(was?.childAt(id), record, to.has(id) ? to.childAt(id) : undefined)
+    const record = is[$.childAt](id)
+    if (record !== undefined) content(was?.[$.childAt](id), record, to.has(id) ? to[$.childAt](id) : undefined)
   }
   for (const id of before.keys()) if (!now.has(id) && to.has(id)) to.delete(id)
   return isComplete

@@ -17,6 +17,7 @@ import { lookUpElementId } from '../kernel/element-id.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { type Item, Nested } from '../kernel/items.ts'
 import { ListContent } from '../kernel/list-content.ts'
+import * as $ from '../kernel/members.ts'
 import { type Spec, typesOf } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import type { fill } from './fill.ts'
@@ -28,7 +29,8 @@ import * as tags from './tag-numbers.ts'
  * @typeParam V what may be inserted: a JSON value, or the plain data of a container.
  */
 export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJson<E>> {
-  readonly tag: number = tags.rga
+  /** @internal */
+  readonly [$.tag]: number = tags.rga
   /** Writes initial values. Schemas bring it along, so that bundles without lists of records do not hold it. */
   #fill: typeof fill | undefined
 
@@ -38,8 +40,8 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
    */
   constructor(at: Actor | Place, elements?: Spec<E>, types?: TypeTable) {
     super(at)
-    this.elements = elements
-    const { site } = this.place
+    this[$.elements] = elements
+    const { site } = this[$.place]
     if (site.standalone) site.types ??= types ?? typesOf(elements)
   }
 
@@ -49,8 +51,8 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
   }
 
   /** Sets the type of the elements of a list that was received without it. @internal */
-  bind(elements: Spec<E> | undefined, write?: typeof fill): this {
-    this.elements ??= elements
+  [$.bind](elements: Spec<E> | undefined, write?: typeof fill): this {
+    this[$.elements] ??= elements
     this.#fill ??= write
     return this
   }
@@ -66,16 +68,16 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
 
   /** The same for an array, as the number of arguments is limited. */
   insertAll(index: number, values: readonly V[]): void {
-    this.checkRange(index, 0)
+    this[$.checkRange](index, 0)
     this.#insertItems(index, this.#itemsFor(values as readonly JsonValue[]))
     this.#fillFrom(index, values as readonly JsonValue[], true)
   }
 
   #insertItems(index: number, items: readonly Item[]): void {
     if (items.length === 0) return
-    this.touch()
-    this.insertIds(index, items.length)
-    this.insertContent(index, items, 0, items.length)
+    this[$.touch]()
+    this[$.insertIds](index, items.length)
+    this[$.insertContent](index, items, 0, items.length)
   }
 
   /** Appends values. */
@@ -94,8 +96,8 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
   /** The same for an array. */
   insertAllAfter(id: string | undefined, values: readonly V[]): string[] {
     const items = this.#itemsFor(values as readonly JsonValue[])
-    const ids = this.insertBehind(id, items, items.length)
-    if (ids[0] === undefined || this.#fill === undefined || this.elements === undefined) return ids
+    const ids = this[$.insertBehind](id, items, items.length)
+    if (ids[0] === undefined || this.#fill === undefined || this[$.elements] === undefined) return ids
     const index = this.indexOf(ids[0]) as number
     this.#fillFrom(index, values as readonly JsonValue[], true)
     return ids.map((_, i) => this.idAt(index + i) as string)
@@ -103,9 +105,9 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
 
   /** The values themselves, or as many new containers. */
   #itemsFor(values: readonly JsonValue[]): readonly Item[] {
-    if (this.#fill === undefined || this.elements === undefined) return normalizeAll(values)
+    if (this.#fill === undefined || this[$.elements] === undefined) return normalizeAll(values)
     this.#checkDepth()
-    const { tag } = this.elements
+    const { tag } = this[$.elements]
     return values.map(() => new Nested(tag))
   }
 
@@ -114,11 +116,11 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
    * @param keepsMisfits whether a value that does not fit the schema replaces its container, instead of being refused.
    */
   #fillFrom(index: number, values: readonly JsonValue[], keepsMisfits: boolean): void {
-    if (this.#fill === undefined || this.elements === undefined) return
+    if (this.#fill === undefined || this[$.elements] === undefined) return
     try {
       for (const [i, value] of values.entries()) {
         try {
-          this.#fill(this.find(index + i) as Container, this.elements, value)
+          this.#fill(this[$.find](index + i) as Container, this[$.elements], value)
         } catch (error) {
           if (!keepsMisfits || !(error instanceof CoreError) || error.code !== 'CORE_VALUE_INVALID') throw error
           this.#insertItems(index + i + 1, normalizeAll([value]))
@@ -133,7 +135,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
   }
 
   #checkDepth(): void {
-    if (this.place.depth >= limits.containerDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.containerDepthMax')
+    if (this[$.place].depth >= limits.containerDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.containerDepthMax')
   }
 
   /**
@@ -149,26 +151,26 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
   create(values: InitialValues<E>, index?: number): E
   create(first: unknown = this.length, second?: unknown): unknown {
     if (typeof first === 'object') return this.#createWith(first as JsonValue, second as number | undefined)
-    return this.#create(first as number, (second as Spec | undefined) ?? this.elements)
+    return this.#create(first as number, (second as Spec | undefined) ?? this[$.elements])
   }
 
   #create(index: number, type: Spec | undefined): unknown {
-    this.checkRange(index, 0)
+    this[$.checkRange](index, 0)
     if (type === undefined) throw new TypeError('name the type of the element: this list was declared without one')
     // Checked before the element is inserted.
     this.#checkDepth()
-    this.touch()
-    this.insertIds(index, 1)
-    const dot = this.dotAt(index)
-    const child = type.create(this.placeOf(dot, false))
-    this.children.set(dot, child)
-    this.insertContent(index, [new Nested(type.tag)], 0, 1)
+    this[$.touch]()
+    this[$.insertIds](index, 1)
+    const dot = this[$.dotAt](index)
+    const child = type.create(this[$.placeOf](dot, false))
+    this[$.children].set(dot, child)
+    this[$.insertContent](index, [new Nested(type.tag)], 0, 1)
     return type.handle(child)
   }
 
   #createWith(values: JsonValue, index: number = this.length): unknown {
-    if (this.#fill === undefined || this.elements === undefined) throw new TypeError('initial values need a schema')
-    this.checkRange(index, 0)
+    if (this.#fill === undefined || this[$.elements] === undefined) throw new TypeError('initial values need a schema')
+    this[$.checkRange](index, 0)
     this.#insertItems(index, this.#itemsFor([values]))
     this.#fillFrom(index, [values], false)
     return this.get(index)
@@ -176,20 +178,20 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
 
   /** Deletes `count` elements from an index on. O(log n + runs). Throws `CORE_POSITION_INVALID`. */
   delete(index: number, count = 1): void {
-    this.checkRange(index, count)
+    this[$.checkRange](index, count)
     if (count === 0) return
-    this.touch()
-    this.deleteRange(index, count)
+    this[$.touch]()
+    this[$.deleteRange](index, count)
   }
 
   /** The element at an index; undefined outside the list. O(1) for values, O(log n) for containers. */
   get(index: number): E | undefined {
     if (!Number.isInteger(index) || index < 0 || index >= this.length) return undefined
-    const item = this.items.get(index)
+    const item = this[$.items].get(index)
     if (!(item instanceof Nested)) return item as E
-    const child = this.child(this.dotAt(index), item)
+    const child = this[$.child](this[$.dotAt](index), item)
     if (child === undefined) return undefined
-    return this.elements?.tag === item.tag ? this.elements.handle(child) : (child as E)
+    return this[$.elements]?.tag === item.tag ? this[$.elements].handle(child) : (child as E)
   }
 
   /** The elements in order. */
@@ -198,7 +200,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
     let index = 0
     const next = (): IteratorResult<E> => {
       if (index >= this.length) return { done: true, value: undefined }
-      const item = this.items.get(index)
+      const item = this[$.items].get(index)
       const value = (item instanceof Nested ? this.get(index) : item) as E
       index += 1
       return { done: false, value }
@@ -225,8 +227,8 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
    * it. O(log n).
    */
   indexOf(id: string): number | undefined {
-    const element = lookUpElementId(this.place.site, id)
-    return element === undefined ? undefined : this.shownNow(element)
+    const element = lookUpElementId(this[$.place].site, id)
+    return element === undefined ? undefined : this[$.shownNow](element)
   }
 
   /**

@@ -5,20 +5,21 @@
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Decoder, Encoder } from '../kernel/container.ts'
-import type { Apply } from '../kernel/contract.ts'
+import type { Apply, WriteMethod } from '../kernel/contract.ts'
+import * as $ from '../kernel/members.ts'
 import { Ordered } from '../kernel/ordered.ts'
 import { beginPart, emptyPart, endPart, readPart } from '../kernel/parts.ts'
 
 export class SiblingOrder extends Ordered<undefined> {
-  /** It stands in a tree only, where it needs none. */
-  readonly tag: number = 0
+  /** It stands in a tree only, where it needs none. @internal */
+  readonly [$.tag]: number = 0
 
   /** Adds a slot behind another one, or at the end, and answers it. Undo of the tree does not need to know. */
   addBehind(slot: number | undefined): number {
     if (slot === undefined || !this.has(slot)) return this.#addAt(this.length)
-    this.touch()
-    const added = this.place.site.dot()
-    this.insertSlotsBehind(slot, added, 1)
+    this[$.touch]()
+    const added = this[$.place].site.dot()
+    this[$.insertSlotsBehind](slot, added, 1)
     return added
   }
 
@@ -27,25 +28,25 @@ export class SiblingOrder extends Ordered<undefined> {
   }
 
   #addAt(position: number): number {
-    this.touch()
-    return this.insertSlots(position, 1)
+    this[$.touch]()
+    return this[$.insertSlots](position, 1)
   }
 
   has(slot: number): boolean {
-    return this.sequence.has(dotActor(slot), dotCounter(slot))
+    return this[$.sequence].has(dotActor(slot), dotCounter(slot))
   }
 
   /** The position of a slot; undefined where it has not arrived. */
   rank(slot: number): number | undefined {
-    return this.shownAt(slot)
+    return this[$.shownAt](slot)
   }
 
   slots(): readonly number[] {
-    return this.visibleDots()
+    return this[$.visibleDots]()
   }
 
   /** Writes the order as the end of a tree, which has it only where there is something to say. */
-  writePart(out: Encoder, isThere: boolean, as: 'writePending' | 'writeState'): void {
+  writePart(out: Encoder, isThere: boolean, as: WriteMethod): void {
     out.writer.byte(isThere ? 1 : 0)
     if (!isThere) return
     const body = beginPart(out.writer)
@@ -58,22 +59,29 @@ export class SiblingOrder extends Ordered<undefined> {
     const head = reader.byte()
     if (head > 1) reader.invalid('unknown kind')
     if (head === 1) return readPart(input, this)
-    return context === undefined || this.isBottom() ? undefined : this.read(emptyPart(input))
+    return context === undefined || this[$.isBottom]() ? undefined : this[$.read](emptyPart(input))
   }
 
   toJSON(): JsonValue {
     return null
   }
 
-  protected insertContent(): void {}
-  protected deleteContent(): void {}
-  protected writePlaced(): void {}
-  protected writeContent(): void {}
-  protected readContent(): undefined {}
-  protected copyContent(): JsonValue {
+  /** @internal */
+  protected [$.insertContent](): void {}
+  /** @internal */
+  protected [$.deleteContent](): void {}
+  /** @internal */
+  protected [$.writePlaced](): void {}
+  /** @internal */
+  protected [$.writeContent](): void {}
+  /** @internal */
+  protected [$.readContent](): undefined {}
+  /** @internal */
+  protected [$.copyContent](): JsonValue {
     return null
   }
-  protected pasteContent(): number {
+  /** @internal */
+  protected [$.pasteContent](): number {
     return 0
   }
 }

@@ -2,6 +2,7 @@
 
 import type { Container, Decoder, Encoder } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
+import * as $ from '../kernel/members.ts'
 import { beginPart, emptyPart, endPart, ListOrder, readPart, skipPart } from '../kernel/parts.ts'
 import { DotWrites } from '../kernel/register-state.ts'
 import type { Site } from '../kernel/site.ts'
@@ -95,7 +96,7 @@ export class Slots {
     for (const [tag, slots] of this.#byTag) {
       for (const [key, { state, child, born }] of slots) {
         state.clear()
-        child?.clear()
+        child?.[$.clear]()
         if (born >= madeMax) slots.delete(key)
       }
       if (slots.size === 0) this.#byTag.delete(tag)
@@ -122,12 +123,13 @@ export class Slots {
   visitTags(visit: (dot: number) => void): void {
     for (const { state, child } of this.all()) {
       for (const { dot } of state.live()) visit(dot)
-      child?.visitTags(visit)
+      child?.[$.visitTags](visit)
     }
   }
 
   mentions(site: Site, actor: number): boolean {
-    for (const { state, child } of this.all()) if (state.mentions(site, actor) || child?.mentions(actor)) return true
+    for (const { state, child } of this.all())
+      if (state.mentions(site, actor) || child?.[$.mentions](actor)) return true
     return false
   }
 
@@ -185,7 +187,7 @@ export class Slots {
       }
       if (known === undefined) fresh.push(slot)
       listed.add(slot)
-      steps.push(readPart(input, { read: () => readSlot(input, slot) }))
+      steps.push(readPart(input, { [$.read]: () => readSlot(input, slot) }))
     }
     // A slot that a whole state does not list is empty there.
     if (context !== undefined) {
@@ -205,7 +207,7 @@ export class Slots {
 const nameOf = (key: string, tag: number): string => `${tag} ${key}`
 
 function isEmpty(site: Site, { state, child }: Slot): boolean {
-  return state.isBottom(site) && (child === undefined || child.isBottom())
+  return state.isBottom(site) && (child === undefined || child[$.isBottom]())
 }
 
 /** `key  tag  part: state, [container]` */
@@ -215,6 +217,6 @@ function writeSlot(out: Encoder, { key, tag, state, child }: Slot, as: 'writePen
   writer.byte(tag)
   const body = beginPart(writer)
   state[as](out)
-  child?.[as](out)
+  child?.[as === 'writeState' ? $.writeState : $.writePending](out)
   endPart(writer, body)
 }

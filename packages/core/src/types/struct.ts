@@ -14,6 +14,7 @@ import { refuse } from '../errors.ts'
 import { type Container, type Decoder, type Encoder, isTakenBack, type Parent } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { LazyContainer, passPart } from '../kernel/lazy-container.ts'
+import * as $ from '../kernel/members.ts'
 import { beginPart, emptyPart, endPart, ListOrder, readPart, skipPart } from '../kernel/parts.ts'
 import type { Path } from '../kernel/patch.ts'
 import { jsonBy, type Spec, specIn } from '../kernel/spec.ts'
@@ -30,7 +31,8 @@ interface Field {
 }
 
 export class Struct extends LazyContainer implements Parent {
-  readonly tag: number = tags.struct
+  /** @internal */
+  readonly [$.tag]: number = tags.struct
   /** Fields by name: nearly always one, but several where versions of a schema disagree on the type. */
   #read: Map<string, Field[]> | undefined
   /** Fields that the next delta must list. */
@@ -43,13 +45,19 @@ export class Struct extends LazyContainer implements Parent {
   #view: object | undefined
 
   get #fields(): Map<string, Field[]> {
-    this.ensureRead()
+    this[$.ensureRead]()
     this.#read ??= new Map()
     return this.#read
   }
 
+  /** The id of a list element or tree node, which never changes, or the key of a value in a map. */
+  get id(): string {
+    const { parent, step } = this[$.place]
+    return parent?.[$.stepName]?.(step) ?? `${step}`
+  }
+
   /** The handle that a schema shows. @internal */
-  view(View: ViewClass): object {
+  [$.view](View: ViewClass): object {
     if (!(this.#view instanceof View)) this.#view = new View(this)
     return this.#view
   }
@@ -59,14 +67,14 @@ export class Struct extends LazyContainer implements Parent {
     const known = this.#field(name, spec.tag)
     if (known !== undefined) return known.container
     checkKey(name)
-    const container = spec.create(this.placeOf(name, this.place.removable))
+    const container = spec.create(this[$.placeOf](name, this[$.place].removable))
     this.#add({ name, container })
     return container
   }
 
   #field(name: string, tag: number): Field | undefined {
     const fields = this.#fields.get(name)
-    if (fields !== undefined) for (const field of fields) if (field.container.tag === tag) return field
+    if (fields !== undefined) for (const field of fields) if (field.container[$.tag] === tag) return field
     return undefined
   }
 
@@ -74,17 +82,17 @@ export class Struct extends LazyContainer implements Parent {
     pushTo(this.#fields, field.name, field)
   }
 
-  /** The field of a name and type number, if it is there. */
-  override find(name: string | number, tag?: number): Container | undefined {
+  /** The field of a name and type number, if it is there. @internal */
+  override [$.find](name: string | number, tag?: number): Container | undefined {
     if (tag !== undefined) return this.#field(`${name}`, tag)?.container
     return shownOf(this.#fields.get(`${name}`) ?? [], undefined)?.container
   }
 
-  /** The field, made now if nothing was written in it yet. */
-  override childAt(name: string, tag: number): Container | undefined {
+  /** The field, made now if nothing was written in it yet. @internal */
+  override [$.childAt](name: string, tag: number): Container | undefined {
     const known = this.#field(name, tag)
     if (known !== undefined) return known.container
-    const container = this.place.site.types?.(tag, this.placeOf(name, this.place.removable))
+    const container = this[$.place].site.types?.(tag, this[$.placeOf](name, this[$.place].removable))
     if (container !== undefined) this.#add({ name, container })
     return container
   }
@@ -93,32 +101,35 @@ export class Struct extends LazyContainer implements Parent {
   #sorted(): Field[] {
     return [...this.#fields.values()]
       .flat()
-      .filter(({ container }) => !container.isBottom())
-      .sort((a, b) => byName(a, b) || a.container.tag - b.container.tag)
+      .filter(({ container }) => !container[$.isBottom]())
+      .sort((a, b) => byName(a, b) || a.container[$.tag] - b.container[$.tag])
   }
 
-  childTouched(child: Container): void {
-    if (child.queued) return
-    child.queued = true
+  /** @internal */
+  [$.childTouched](child: Container): void {
+    if (child[$.queued]) return
+    child[$.queued] = true
     if (this.#dirty === NO_CONTAINERS) this.#dirty = [child]
     else this.#dirty[this.#dirtyCount] = child
     this.#dirtyCount += 1
   }
 
-  showsChild(): boolean {
+  /** @internal */
+  [$.showsChild](): boolean {
     return true
   }
 
-  childPath(name: string | number): Path {
+  /** @internal */
+  [$.childPath](name: string | number): Path {
     return [...this.path(), name]
   }
 
   toJSON(): JsonValue {
-    return this.jsonOf({})
+    return this[$.jsonOf]({})
   }
 
   /** The fields as a schema shows them. @internal */
-  jsonOf(specs: Readonly<Record<string, Spec>>): JsonValue {
+  [$.jsonOf](specs: Readonly<Record<string, Spec>>): JsonValue {
     const shown: Field[] = []
     for (const [name, fields] of this.#fields) {
       const field = shownOf(fields, specs[name]?.tag)
@@ -131,99 +142,111 @@ export class Struct extends LazyContainer implements Parent {
     for (const fields of this.#fields.values()) for (const { container } of fields) yield container
   }
 
-  copy(): JsonValue {
-    return this.#sorted().map(({ name, container }) => [name, container.tag, container.copy()])
+  /** @internal */
+  [$.copy](): JsonValue {
+    return this.#sorted().map(({ name, container }) => [name, container[$.tag], container[$.copy]()])
   }
 
-  paste(copied: JsonValue): void {
+  /** @internal */
+  [$.paste](copied: JsonValue): void {
     for (const [name, tag, value] of copied as [string, number, JsonValue][]) {
-      this.field(name, specIn(this.place.site.types, tag)).paste(value)
+      this.field(name, specIn(this[$.place].site.types, tag))[$.paste](value)
     }
   }
 
-  override visitTags(visit: (dot: number) => void): void {
-    for (const container of this.#containers()) container.visitTags(visit)
+  /** @internal */
+  override [$.visitTags](visit: (dot: number) => void): void {
+    for (const container of this.#containers()) container[$.visitTags](visit)
   }
 
-  override visitAuthors(visit: (actor: number) => void): void {
-    for (const container of this.#containers()) container.visitAuthors(visit)
+  /** @internal */
+  override [$.visitAuthors](visit: (actor: number) => void): void {
+    for (const container of this.#containers()) container[$.visitAuthors](visit)
   }
 
-  mentions(actor: number): boolean {
-    for (const container of this.#containers()) if (container.mentions(actor)) return true
+  /** @internal */
+  [$.mentions](actor: number): boolean {
+    for (const container of this.#containers()) if (container[$.mentions](actor)) return true
     return false
   }
 
-  isBottom(): boolean {
-    if (this.isUnread) return false
+  /** @internal */
+  [$.isBottom](): boolean {
+    if (this[$.isUnread]) return false
     if (this.#read === undefined) return true
-    for (const container of this.#containers()) if (!container.isBottom()) return false
+    for (const container of this.#containers()) if (!container[$.isBottom]()) return false
     return true
   }
 
-  override clear(): void {
-    super.clear()
-    for (const container of this.#containers()) container.clear()
+  /** @internal */
+  override [$.clear](): void {
+    super[$.clear]()
+    for (const container of this.#containers()) container[$.clear]()
     for (const [name, fields] of this.#read ?? []) {
       const kept = fields.filter(({ container }) => !isTakenBack(container))
       if (kept.length === 0) this.#read?.delete(name)
       else if (kept.length < fields.length) this.#read?.set(name, kept)
     }
     this.#arrived = undefined
-    for (let i = 0; i < this.#dirtyCount; i += 1) (this.#dirty[i] as Container).queued = false
+    for (let i = 0; i < this.#dirtyCount; i += 1) (this.#dirty[i] as Container)[$.queued] = false
     this.#dirty = NO_CONTAINERS
     this.#dirtyCount = 0
   }
 
-  reset(): void {
+  /** @internal */
+  [$.reset](): void {
     for (const container of this.#containers()) {
-      container.stamp = 0
-      if (container.isBottom()) continue
-      container.reset()
-      this.childTouched(container)
+      container[$.stamp] = 0
+      if (container[$.isBottom]()) continue
+      container[$.reset]()
+      this[$.childTouched](container)
     }
   }
 
-  writePending(out: Encoder): void {
+  /** @internal */
+  [$.writePending](out: Encoder): void {
     const { writer } = out
     writer.varint(this.#dirtyCount)
     for (let i = 0; i < this.#dirtyCount; i += 1) {
       const container = this.#dirty[i] as Container
-      container.queued = false
+      container[$.queued] = false
       const body = beginField(writer, container)
-      container.writePending(out)
+      container[$.writePending](out)
       endPart(writer, body)
     }
     this.#dirtyCount = 0
   }
 
-  protected writeContent(out: Encoder): void {
+  /** @internal */
+  protected [$.writeContent](out: Encoder): void {
     const { writer } = out
-    if (this.place.parent === undefined) this.#tidy()
+    if (this[$.place].parent === undefined) this.#tidy()
     const fields = this.#sorted()
     writer.varint(fields.length)
     for (const { container } of fields) {
       const body = beginField(writer, container)
-      container.writeState(out)
+      container[$.writeState](out)
       endPart(writer, body)
     }
   }
 
   /** Other containers tidy themselves when they are written, which empty ones are not. */
   #tidy(): void {
-    for (const container of this.#containers()) if (container.isBottom()) container.tidy?.()
+    for (const container of this.#containers()) if (container[$.isBottom]()) container[$.tidy]?.()
   }
 
-  pass(input: Decoder): boolean {
+  /** @internal */
+  [$.pass](input: Decoder): boolean {
     const { reader } = input
     for (let left = reader.count(3); left > 0; left -= 1) {
       reader.skip(reader.varint(limits.keyBytesMax))
-      if (!passPart(input, this, reader.byte(), this.place.removable)) return false
+      if (!passPart(input, this, reader.byte(), this[$.place].removable)) return false
     }
     return true
   }
 
-  protected readContent(input: Decoder): Apply {
+  /** @internal */
+  protected [$.readContent](input: Decoder): Apply {
     const { reader } = input
     const count = reader.count(3)
     const fresh: Field[] = []
@@ -236,7 +259,8 @@ export class Struct extends LazyContainer implements Parent {
       const tag = reader.byte()
       order.pass(name, tag)
       const known = this.#field(name, tag)
-      const container = known?.container ?? this.place.site.types?.(tag, this.placeOf(name, this.place.removable))
+      const container =
+        known?.container ?? this[$.place].site.types?.(tag, this[$.placeOf](name, this[$.place].removable))
       if (container === undefined) {
         skipPart(input)
         continue
@@ -248,7 +272,7 @@ export class Struct extends LazyContainer implements Parent {
     }
     if (shown !== undefined) {
       for (const container of this.#containers()) {
-        if (!shown.has(container)) steps.push(container.read(emptyPart(input)))
+        if (!shown.has(container)) steps.push(container[$.read](emptyPart(input)))
       }
     }
     return () => {
@@ -257,12 +281,15 @@ export class Struct extends LazyContainer implements Parent {
     }
   }
 
-  override joinPlain(input: Decoder): boolean {
+  /** @internal */
+  override [$.joinPlain](input: Decoder): boolean {
     const { reader } = input
     const last = this.#arrived
     if (last === undefined || reader.byte() !== 1 || !reader.takes(last.name)) return false
     return (
-      reader.byte() === last.container.tag && reader.varint() === reader.remaining && last.container.joinPlain(input)
+      reader.byte() === last.container[$.tag] &&
+      reader.varint() === reader.remaining &&
+      last.container[$.joinPlain](input)
     )
   }
 }
@@ -279,17 +306,17 @@ const byName = (a: Field, b: Field): number => (a.name === b.name ? 0 : a.name <
 function shownOf(fields: readonly Field[], tag: number | undefined): Field | undefined {
   let shown: Field | undefined
   for (const field of fields) {
-    if (field.container.isBottom()) continue
-    if (field.container.tag === tag) return field
-    if (shown === undefined || field.container.tag > shown.container.tag) shown = field
+    if (field.container[$.isBottom]()) continue
+    if (field.container[$.tag] === tag) return field
+    if (shown === undefined || field.container[$.tag] > shown.container[$.tag]) shown = field
   }
   return shown
 }
 
 /** `name  tag  part`. Answers where the part begins. */
 function beginField(writer: Writer, container: Container): number {
-  writer.string(container.place.step as string)
-  writer.byte(container.tag)
+  writer.string(container[$.place].step as string)
+  writer.byte(container[$.tag])
   return beginPart(writer)
 }
 

@@ -16,6 +16,7 @@ import { refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { type Decoder, type Encoder, emit } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import { Ordered } from '../kernel/ordered.ts'
 import type { Source } from '../kernel/pending-runs.ts'
 import type { Restored } from '../kernel/restored.ts'
@@ -43,9 +44,10 @@ export interface TextObserver {
 }
 
 export class Text extends Ordered<string> {
-  readonly tag: number = tags.text
   /** @internal */
-  observer: TextObserver | undefined = undefined
+  readonly [$.tag]: number = tags.text;
+  /** @internal */
+  [$.observer]: TextObserver | undefined = undefined
   /** The text as a string: until it was edited a few times, and after it was read as a whole. */
   #whole: string | undefined
   #stringEdits = 0
@@ -65,12 +67,12 @@ export class Text extends Ordered<string> {
    */
   insert(position: number, text: string): void {
     this.#checkText(text)
-    this.checkRange(position, 0)
+    this[$.checkRange](position, 0)
     this.#checkBoundary(position)
     if (text === '') return
-    this.touch()
-    this.insertIds(position, text.length)
-    this.insertContent(position, text, 0, text.length)
+    this[$.touch]()
+    this[$.insertIds](position, text.length)
+    this[$.insertContent](position, text, 0, text.length)
   }
 
   /**
@@ -79,7 +81,7 @@ export class Text extends Ordered<string> {
   insertAfter(id: string | undefined, text: string): string[] {
     this.#checkText(text)
     if (id !== undefined) this.#checkBoundary(this.resolveCursor(`<${id}`))
-    return this.insertBehind(id, text, text.length)
+    return this[$.insertBehind](id, text, text.length)
   }
 
   #checkText(text: string): void {
@@ -88,26 +90,27 @@ export class Text extends Ordered<string> {
 
   /** Deletes `count` units from a position on. O(log n + runs). Throws `CORE_POSITION_INVALID`. */
   delete(position: number, count: number): void {
-    this.checkRange(position, count)
+    this[$.checkRange](position, count)
     this.#checkBoundary(position)
     this.#checkBoundary(position + count)
     if (count === 0) return
-    this.touch()
-    this.deleteRange(position, count)
+    this[$.touch]()
+    this[$.deleteRange](position, count)
   }
 
   /** The index of a unit; undefined when it is deleted or unknown. O(log n). */
   positionOf(id: string): number | undefined {
-    return this.placeOfId(id)
+    return this[$.placeOfId](id)
   }
 
   /** The ids of the units, and the copies that replace deleted ones. @internal */
-  get units(): { readonly sequence: Sequence; readonly copies: Restored } {
-    return { sequence: this.sequence, copies: this.restored }
+  get [$.units](): { readonly sequence: Sequence; readonly copies: Restored } {
+    return { sequence: this[$.sequence], copies: this[$.restored] }
   }
 
-  protected override copiesChanged(): void {
-    this.observer?.copied()
+  /** @internal */
+  protected override [$.copiesChanged](): void {
+    this[$.observer]?.copied()
   }
 
   /** The units, to be edited. */
@@ -184,16 +187,18 @@ export class Text extends Ordered<string> {
     return this.toString()
   }
 
-  override clear(): void {
-    this.observer?.cleared()
-    super.clear()
+  /** @internal */
+  override [$.clear](): void {
+    this[$.observer]?.cleared()
+    super[$.clear]()
     this.#edited = undefined
     this.#stringEdits = 0
     this.#whole = undefined
     this.#unread = undefined
   }
 
-  protected insertContent(position: number, content: string, offset: number, count: number): void {
+  /** @internal */
+  protected [$.insertContent](position: number, content: string, offset: number, count: number): void {
     const whole = this.#editedString()
     if (whole !== undefined) {
       const inserted = content.slice(offset, offset + count)
@@ -202,17 +207,18 @@ export class Text extends Ordered<string> {
       this.#units.insert(position, content, offset, count)
       this.#whole = undefined
     }
-    this.observer?.inserted(position, content.slice(offset, offset + count))
-    if (this.place.site.patches !== undefined) this.#tellInsert(position, content, offset, count)
+    this[$.observer]?.inserted(position, content.slice(offset, offset + count))
+    if (this[$.place].site.patches !== undefined) this.#tellInsert(position, content, offset, count)
   }
 
-  protected override loadContent(content: string, count: number): void {
+  /** @internal */
+  protected override [$.loadContent](content: string, count: number): void {
     this.#unread = undefined
     this.#edited = undefined
     this.#stringEdits = 0
     this.#whole = content
-    this.observer?.cleared()
-    if (this.place.site.patches !== undefined) this.#tellInsert(0, content, 0, count)
+    this[$.observer]?.cleared()
+    if (this[$.place].site.patches !== undefined) this.#tellInsert(0, content, 0, count)
   }
 
   #tellInsert(position: number, content: string, offset: number, count: number): void {
@@ -220,8 +226,9 @@ export class Text extends Ordered<string> {
     emit(this, (path) => ({ type: 'insert', path, index: position, value }))
   }
 
-  protected deleteContent(position: number, count: number): void {
-    this.observer?.deleted(position, count)
+  /** @internal */
+  protected [$.deleteContent](position: number, count: number): void {
+    this[$.observer]?.deleted(position, count)
     const whole = this.#editedString()
     if (whole !== undefined) this.#whole = whole.slice(0, position) + whole.slice(position + count)
     else {
@@ -230,38 +237,44 @@ export class Text extends Ordered<string> {
     }
   }
 
-  protected copyContent(position: number, count: number): JsonValue {
+  /** @internal */
+  protected [$.copyContent](position: number, count: number): JsonValue {
     return this.slice(position, position + count)
   }
 
-  protected pasteContent(copied: JsonValue, behind: number | undefined): number {
+  /** @internal */
+  protected [$.pasteContent](copied: JsonValue, behind: number | undefined): number {
     const text = copied as string
-    return this.insertBehindSlot(behind, text, text.length)
+    return this[$.insertBehindSlot](behind, text, text.length)
   }
 
-  protected writePlaced({ writer }: Encoder, from: number, count: number): void {
+  /** @internal */
+  protected [$.writePlaced]({ writer }: Encoder, from: number, count: number): void {
     if (this.#edited?.write(writer, from, count) !== true) writer.string(this.slice(from, from + count), writeWtf8)
   }
 
-  protected writeContent(out: Encoder, sources: readonly Source<string>[]): void {
+  /** @internal */
+  protected [$.writeContent](out: Encoder, sources: readonly Source<string>[]): void {
     const [only] = sources
     if (sources.length === 1 && only !== undefined && only.content === undefined) {
-      this.writePlaced(out, only.from, only.count)
+      this[$.writePlaced](out, only.from, only.count)
       return
     }
     const texts = sources.map(({ content, from, count }) => (content ?? this).slice(from, from + count))
     out.writer.string(texts.join(''), writeWtf8)
   }
 
-  protected override passContent({ reader }: Decoder): void {
-    this.observer?.cleared()
+  /** @internal */
+  protected override [$.passContent]({ reader }: Decoder): void {
+    this[$.observer]?.cleared()
     const from = reader.at
     reader.skip(reader.varint())
     this.#unread = new Reader(reader.bytes, from, reader.at)
   }
 
-  protected override writeTyped(out: Encoder, counter: number): boolean {
-    const position = this.sequence.typedAt(SELF, counter)
+  /** @internal */
+  protected override [$.writeTyped](out: Encoder, counter: number): boolean {
+    const position = this[$.sequence].typedAt(SELF, counter)
     const unit = position < 0 || this.#edited === undefined ? 128 : this.#edited.unit(position)
     if (unit > 127) return false
     const { writer } = out
@@ -272,19 +285,21 @@ export class Text extends Ordered<string> {
     return true
   }
 
-  protected override joinTyped(input: Decoder): boolean {
+  /** @internal */
+  protected override [$.joinTyped](input: Decoder): boolean {
     const { reader } = input
     if (reader.byte() !== 2 || reader.byte() !== 1) return false
     const unit = reader.byte()
     const counter = readNextId(input)
-    if (unit > 127 || counter === 0 || !reader.endsInZeros(this.emptyTail)) return false
-    const position = this.sequence.extend(input.author as number, counter)
+    if (unit > 127 || counter === 0 || !reader.endsInZeros(this[$.emptyTail])) return false
+    const position = this[$.sequence].extend(input.author as number, counter)
     if (position < 0) return false
-    this.insertContent(position, String.fromCharCode(unit), 0, 1)
+    this[$.insertContent](position, String.fromCharCode(unit), 0, 1)
     return true
   }
 
-  protected readContent({ reader }: Decoder, count: number): string {
+  /** @internal */
+  protected [$.readContent]({ reader }: Decoder, count: number): string {
     const text = reader.string(Number.MAX_SAFE_INTEGER, readWtf8)
     if (text.length !== count) reader.invalid('not as announced')
     return text

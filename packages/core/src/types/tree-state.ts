@@ -8,7 +8,6 @@
  */
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { refuse } from '../errors.ts'
 import { CausalContainer } from '../kernel/causal-container.ts'
 import {
   type Container,
@@ -20,12 +19,12 @@ import {
   type TypeTable,
 } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
+import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
 import { readRegister } from '../kernel/register-block.ts'
 import { RemovableCounterState } from '../kernel/removable-counter-state.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import { readWrites } from '../kernel/writes-delta.ts'
-import * as limits from '../limits.ts'
 import { isNodeId, NodePlaces } from './node-places.ts'
 import { SiblingOrder } from './sibling-order.ts'
 import { Slot, Slots } from './slots.ts'
@@ -39,7 +38,8 @@ export const CHILDREN = 'children'
 const FEW = 64
 
 export abstract class TreeState extends CausalContainer implements Parent {
-  readonly tag: number = tags.tree
+  /** @internal */
+  readonly [$.tag]: number = tags.tree
   readonly #places: NodePlaces
   readonly #records = new Slots()
   readonly #order: SiblingOrder
@@ -55,20 +55,20 @@ export abstract class TreeState extends CausalContainer implements Parent {
   /** @param types of what nodes hold, for a stand-alone tree. */
   constructor(at: Actor | Place, types: TypeTable) {
     super(at)
-    const { site } = this.place
+    const { site } = this[$.place]
     site.cutTally ??= (place) => new RemovableCounterState(place)
     if (site.standalone) site.types ??= types
     this.#places = new NodePlaces(site)
     this.#standings = new Standings(site)
     // Slots hold nothing, so they are no deeper than the tree.
-    this.#order = new SiblingOrder({ ...this.placeOf(ROOT, this.place.removable), depth: this.place.depth })
+    this.#order = new SiblingOrder({ ...this[$.placeOf](ROOT, this[$.place].removable), depth: this[$.place].depth })
   }
 
-  /** The plain data of a node without its children. */
-  protected abstract recordJson(record: Container): JsonValue
+  /** The plain data of a node without its children. @internal */
+  protected abstract [$.recordJson](record: Container): JsonValue
 
-  /** Who stands below whom. */
-  protected get shape(): TreeShape {
+  /** Who stands below whom. @internal */
+  protected get [$.shape](): TreeShape {
     if (this.#stale.size > 0) this.#catchUp()
     this.#shape ??= this.#newShape()
     return this.#shape
@@ -82,7 +82,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
       this.#shape = undefined
       return
     }
-    const { site } = this.place
+    const { site } = this[$.place]
     const { patches } = site
     site.patches = undefined
     this.#rearrange(stale)
@@ -139,8 +139,8 @@ export abstract class TreeState extends CausalContainer implements Parent {
     return this.#standings.settle(placements.keys(), { of: (id) => placements.get(id) ?? [], parentOf: () => ROOT })
   }
 
-  /** Performs an operation, and then finds out where the nodes that it changes stand. */
-  protected settling<T>(operation: () => T): T {
+  /** Performs an operation, and then finds out where the nodes that it changes stand. @internal */
+  protected [$.settling]<T>(operation: () => T): T {
     if (this.#changed !== undefined) return operation()
     const changed = new Set<string>()
     this.#changed = changed
@@ -154,7 +154,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
 
   #settle(changed: ReadonlySet<string>): void {
     if (this.#shape === undefined || changed.size === 0) return
-    if (this.place.site.patches !== undefined) this.#rearrange(changed)
+    if (this[$.place].site.patches !== undefined) this.#rearrange(changed)
     else for (const id of changed) this.#stale.add(id)
   }
 
@@ -170,7 +170,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
   /** Adds a node to the shape, or removes it where neither its content nor a place of it is left. Answers whether it is there. */
   #noteExistence(id: string, shape: TreeShape): boolean {
     const node = shape.node(id)
-    const exists = this.isPresent(id) || this.#places.of(id).length > 0
+    const exists = this[$.isPresent](id) || this.#places.of(id).length > 0
     if (!exists) shape.drop(node)
     return exists
   }
@@ -196,7 +196,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
 
   /** Adds a node if it stands elsewhere than before, or appears or disappears. */
   #addMove(moves: Map<TreeNode, Standing>, node: TreeNode, parent: TreeNode, slot: number): void {
-    const isPresent = this.isPresent(node.id)
+    const isPresent = this[$.isPresent](node.id)
     if (node.parent === parent && node.slot === slot) {
       // A node that shows because of its children does not change when it becomes present.
       if (isPresent && node.shows) node.isPresent = true
@@ -206,63 +206,64 @@ export abstract class TreeState extends CausalContainer implements Parent {
   }
 
   #insertion(path: Path, parent: TreeNode, index: number): Patch {
-    return { type: 'insert', path, index, value: [this.nodeJson(parent.children[index] as TreeNode)] }
+    return { type: 'insert', path, index, value: [this[$.nodeJson](parent.children[index] as TreeNode)] }
   }
 
   /** Adds a patch of the children of a node that shows. */
   #tell(parent: TreeNode, patch: (path: Path) => Patch): void {
-    if (this.place.site.patches === undefined) return
+    if (this[$.place].site.patches === undefined) return
     const steps = this.#stepsTo(parent)
     if (steps !== undefined) emit(this, (path) => patch([...path, ...steps, ...(steps.length > 0 ? [CHILDREN] : [])]))
   }
 
   /** Indices, with `children` between them, that lead to a node that shows. */
   #stepsTo(node: TreeNode): Path | undefined {
-    return this.shape.indicesOf(node)?.flatMap((index, i) => (i === 0 ? [index] : [CHILDREN, index]))
+    return this[$.shape].indicesOf(node)?.flatMap((index, i) => (i === 0 ? [index] : [CHILDREN, index]))
   }
 
-  /** A node with everything below it, as plain data. */
-  protected nodeJson({ id, children }: TreeNode): JsonValue {
-    const record = this.recordOf(id)
-    const fields = record === undefined ? {} : (this.recordJson(record) as object)
-    return { id, ...fields, [CHILDREN]: children.map((child) => this.nodeJson(child)) }
+  /** A node with everything below it, as plain data. @internal */
+  protected [$.nodeJson]({ id, children }: TreeNode): JsonValue {
+    const record = this[$.recordOf](id)
+    const fields = record === undefined ? {} : (this[$.recordJson](record) as object)
+    return { id, ...fields, [CHILDREN]: children.map((child) => this[$.nodeJson](child)) }
   }
 
   /** The content of all nodes that were not purged. @internal */
-  *records(): Generator<{ readonly record: Container; readonly shows: boolean }> {
-    for (const { id, shows } of this.shape.all()) {
-      const record = this.recordOf(id)
+  *[$.records](): Generator<{ readonly record: Container; readonly shows: boolean }> {
+    for (const { id, shows } of this[$.shape].all()) {
+      const record = this[$.recordOf](id)
       if (record !== undefined) yield { record, shows }
     }
   }
 
-  /** The content of a node, deleted or not. */
-  protected recordOf(id: string): Container | undefined {
+  /** The content of a node, deleted or not. @internal */
+  protected [$.recordOf](id: string): Container | undefined {
     return this.#records.get(id, tags.struct)?.child
   }
 
-  protected isPresent(id: string): boolean {
+  /** @internal */
+  protected [$.isPresent](id: string): boolean {
     return (this.#records.get(id, tags.struct)?.state.dot ?? 0) !== 0
   }
 
-  /** Adds the content of a node, which is not present yet, and has no place. */
-  protected addRecord(id: string, record: Container): void {
-    this.#records.add(new Slot(id, tags.struct, this.place.site.made++, record))
+  /** Adds the content of a node, which is not present yet, and has no place. @internal */
+  protected [$.addRecord](id: string, record: Container): void {
+    this.#records.add(new Slot(id, tags.struct, this[$.place].site.made++, record))
   }
 
-  /** Puts a node below another one, as its last child or before one of them, whatever else is known of it. Only within `settling`. */
-  protected putAnywhere(id: string, parent: TreeNode, before?: TreeNode): void {
+  /** Puts a node below another one, as its last child or before one of them, whatever else is known of it. Only within `settling`. @internal */
+  protected [$.putAnywhere](id: string, parent: TreeNode, before?: TreeNode): void {
     this.#write(id, parent, this.#newSlot(parent, before))
     this.#changed?.add(id)
   }
 
-  /** Makes a node with `write`, which writes its content. */
-  protected makeNode(id: string, parent: TreeNode, before: TreeNode | undefined, write: () => void): void {
-    const { shape } = this
+  /** Makes a node with `write`, which writes its content. @internal */
+  protected [$.makeNode](id: string, parent: TreeNode, before: TreeNode | undefined, write: () => void): void {
+    const shape = this[$.shape]
     // Others may have put something below a node of this id, or moved it.
     if (this.#missing.has(id) || this.#changed !== undefined || shape.get(id) !== undefined) {
-      this.settling(() => {
-        this.putAnywhere(id, parent, before)
+      this[$.settling](() => {
+        this[$.putAnywhere](id, parent, before)
         write()
       })
       return
@@ -281,11 +282,11 @@ export abstract class TreeState extends CausalContainer implements Parent {
     shape.link(node, parent, slot, before === undefined && this.#isOrdered(parent))
   }
 
-  /** Moves a node that shows below another one, which is not below it. @param beside a slot that the new one shall follow. */
-  protected moveNode(node: TreeNode, parent: TreeNode, before?: TreeNode, beside?: number): void {
+  /** Moves a node that shows below another one, which is not below it. @param beside a slot that the new one shall follow. @internal */
+  protected [$.moveNode](node: TreeNode, parent: TreeNode, before?: TreeNode, beside?: number): void {
     const slot = beside === undefined ? this.#newSlot(parent, before) : this.#order.addBehind(beside)
     this.#write(node.id, parent, slot)
-    const { shape } = this
+    const shape = this[$.shape]
     shape.cut(node)
     shape.link(node, parent, slot, before === undefined && beside === undefined && this.#isOrdered(parent))
   }
@@ -302,17 +303,18 @@ export abstract class TreeState extends CausalContainer implements Parent {
 
   /** Writes the place of a node. */
   #write(id: string, parent: TreeNode, slot: number): void {
-    this.touch()
+    this[$.touch]()
     this.#places.put(id, parent.id, slot)
   }
 
   /**
    * Writes again where nodes stand that gave way to concurrent moves. Otherwise the next move could open their circle another way, and they would jump
    * although nobody has moved them.
+   * @internal
    */
-  protected confirmPlaces(): void {
+  protected [$.confirmPlaces](): void {
     for (const id of this.#standings.yielding) {
-      const node = this.shape.node(id)
+      const node = this[$.shape].node(id)
       if (node.parent === undefined) continue
       node.slot = this.#order.addBehind(node.slot)
       this.#write(id, node.parent, node.slot)
@@ -320,137 +322,143 @@ export abstract class TreeState extends CausalContainer implements Parent {
     this.#standings.clear()
   }
 
-  /** Refuses a parent that is too deep for another node below it. */
-  protected checkDepth(parent: TreeNode): void {
-    let depth = 0
-    for (let at = parent; at.parent !== undefined; at = at.parent) depth += 1
-    if (depth >= limits.treeDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.treeDepthMax')
-  }
-
   /**
    * Takes the presence of a node away, as far as the author of the change in progress has seen it. Its content stays. Does not make keys above the tree
    * present, which may be about to be removed.
+   * @internal
    */
-  protected conceal(id: string): void {
+  protected [$.conceal](id: string): void {
     const slot = this.#records.get(id, tags.struct)
     if (slot === undefined || slot.state.dot === 0) return
-    slot.state.remove(this.place.site)
+    slot.state.remove(this[$.place].site)
     // The next edit must make the node present again.
-    if (slot.child !== undefined) slot.child.stamp = 0
+    if (slot.child !== undefined) slot.child[$.stamp] = 0
     this.#records.enqueue(slot)
     this.#changed?.add(id)
   }
 
-  /** Whether a node was deleted itself, and not only with one above it. */
-  protected isDeletedItself(id: string): boolean {
-    return !this.isPresent(id) && this.#places.isDeleted(id)
+  /** Whether a node was deleted itself, and not only with one above it. @internal */
+  protected [$.isDeletedItself](id: string): boolean {
+    return !this[$.isPresent](id) && this.#places.isDeleted(id)
   }
 
-  /** Records that a node was deleted itself, or is there again. */
-  protected markDeleted(id: string, isDeleted: boolean): void {
+  /** Records that a node was deleted itself, or is there again. @internal */
+  protected [$.markDeleted](id: string, isDeleted: boolean): void {
     this.#places.markDeleted(id, isDeleted)
   }
 
-  /** Removes the content and the places of a node. */
-  protected erase(id: string): void {
-    this.conceal(id)
+  /** Removes the content and the places of a node. @internal */
+  protected [$.erase](id: string): void {
+    this[$.conceal](id)
     const slot = this.#records.get(id, tags.struct)
     if (slot !== undefined) {
-      slot.child?.reset()
+      slot.child?.[$.reset]()
       this.#records.enqueue(slot)
     }
     this.#places.forget(id)
     this.#shape = undefined
   }
 
-  childTouched(child: Container): void {
+  /** @internal */
+  [$.childTouched](child: Container): void {
     if (child === this.#order) {
-      child.queued = true
+      child[$.queued] = true
       return
     }
-    const { site } = this.place
-    const slot = this.#records.get(child.place.step as string, child.tag) as Slot
+    const { site } = this[$.place]
+    const slot = this.#records.get(child[$.place].step as string, child[$.tag]) as Slot
     const wasPresent = slot.state.dot !== 0
     // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
     const isRenewed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
     if (!isRenewed) slot.state.set(site, null, undefined, 'unseen')
     this.#records.enqueue(slot)
-    if (!wasPresent) this.settling(() => this.#changed?.add(slot.key))
+    if (!wasPresent) this[$.settling](() => this.#changed?.add(slot.key))
   }
 
-  showsChild(child: Container): boolean {
+  /** @internal */
+  [$.showsChild](child: Container): boolean {
     if (child === this.#order) return false
-    const node = this.shape.get(child.place.step as string)
+    const node = this[$.shape].get(child[$.place].step as string)
     return node?.parent !== undefined && node.shows
   }
 
-  /** Of a deleted node the path leads nowhere. */
-  childPath(step: string | number): Path {
-    const node = this.shape.get(`${step}`)
+  /** Of a deleted node the path leads nowhere. @internal */
+  [$.childPath](step: string | number): Path {
+    const node = this[$.shape].get(`${step}`)
     return [...this.path(), ...((node && this.#stepsTo(node)) ?? [-1])]
   }
 
-  override visitTags(visit: (dot: number) => void): void {
+  /** @internal */
+  override [$.visitTags](visit: (dot: number) => void): void {
     this.#places.writes.visitTags(visit)
     this.#records.visitTags(visit)
   }
 
-  override visitAuthors(visit: (actor: number) => void): void {
-    for (const { id } of this.shape.all()) if (this.isPresent(id)) this.recordOf(id)?.visitAuthors(visit)
+  /** @internal */
+  override [$.visitAuthors](visit: (actor: number) => void): void {
+    for (const { id } of this[$.shape].all()) if (this[$.isPresent](id)) this[$.recordOf](id)?.[$.visitAuthors](visit)
   }
 
-  mentions(actor: number): boolean {
-    const { site } = this.place
+  /** @internal */
+  [$.mentions](actor: number): boolean {
+    const { site } = this[$.place]
     return (
-      this.#places.writes.mentions(site, actor) || this.#records.mentions(site, actor) || this.#order.mentions(actor)
+      this.#places.writes.mentions(site, actor) || this.#records.mentions(site, actor) || this.#order[$.mentions](actor)
     )
   }
 
-  isBottom(): boolean {
-    const { site } = this.place
-    return this.#places.writes.isBottom(site) && this.#records.isBottom(site) && this.#order.isBottom()
+  /** @internal */
+  [$.isBottom](): boolean {
+    const { site } = this[$.place]
+    return this.#places.writes.isBottom(site) && this.#records.isBottom(site) && this.#order[$.isBottom]()
   }
 
-  override tidy(): void {
-    this.#records.tidy(this.place.site)
+  /** @internal */
+  override [$.tidy](): void {
+    this.#records.tidy(this[$.place].site)
   }
 
-  clear(): void {
+  /** @internal */
+  [$.clear](): void {
     this.#places.clear()
-    this.#records.clear(this.place.site.madeMax)
-    this.#order.clear()
-    this.#order.queued = false
+    this.#records.clear(this[$.place].site.madeMax)
+    this.#order[$.clear]()
+    this.#order[$.queued] = false
     this.#shape = undefined
   }
 
-  reset(): void {
-    const ids = Array.from(this.shape.all(), ({ id }) => id)
-    this.settling(() => {
-      for (const id of ids) this.conceal(id)
+  /** @internal */
+  [$.reset](): void {
+    const ids = Array.from(this[$.shape].all(), ({ id }) => id)
+    this[$.settling](() => {
+      for (const id of ids) this[$.conceal](id)
     })
     // The slots stay: concurrent moves refer to them.
-    for (const id of ids) this.erase(id)
+    for (const id of ids) this[$.erase](id)
   }
 
-  writePending(out: Encoder): void {
+  /** @internal */
+  [$.writePending](out: Encoder): void {
     this.#places.writes.writePending(out)
     this.#records.writePending(out)
-    this.#order.writePart(out, this.#order.queued, 'writePending')
-    this.#order.queued = false
+    this.#order.writePart(out, this.#order[$.queued], $.writePending)
+    this.#order[$.queued] = false
   }
 
-  writeState(out: Encoder): void {
+  /** @internal */
+  [$.writeState](out: Encoder): void {
     this.#places.writes.writeState(out)
     this.#records.writeState(out)
-    this.#order.writePart(out, !this.#order.isBottom(), 'writeState')
+    this.#order.writePart(out, !this.#order[$.isBottom](), $.writeState)
   }
 
-  /** Records may have fields of types that are not known here. */
-  pass(): boolean {
+  /** Records may have fields of types that are not known here. @internal */
+  [$.pass](): boolean {
     return false
   }
 
-  read(input: Decoder): Apply {
+  /** @internal */
+  [$.read](input: Decoder): Apply {
     const places = readWrites(input)
     const { fresh, steps } = this.#records.read(
       input,
@@ -461,15 +469,15 @@ export abstract class TreeState extends CausalContainer implements Parent {
     const order = this.#order.readPart(input)
     return () => {
       // Subscribers hear of the difference to what is here now.
-      if (this.place.site.patches !== undefined) this.#shape = this.shape
-      this.settling(() => {
+      if (this[$.place].site.patches !== undefined) this.#shape = this[$.shape]
+      this[$.settling](() => {
         this.#places.writes.join(input, places, this.#shape && ((key) => this.#placeChanges(key)))
         for (const slot of fresh) this.#records.add(slot)
         for (const step of steps) step()
         order?.()
       })
       // Slots may arrive later than what stands there.
-      if (this.place.site.standalone) this.#shape = undefined
+      if (this[$.place].site.standalone) this.#shape = undefined
     }
   }
 
@@ -481,13 +489,13 @@ export abstract class TreeState extends CausalContainer implements Parent {
   #arriving({ reader }: Decoder, key: string, tag: number): Slot | undefined {
     if (tag !== tags.struct) reader.invalid('unknown kind')
     if (!isNodeId(key)) reader.invalid('out of range')
-    const child = this.place.site.types?.(tag, this.placeOf(key, true))
-    return child === undefined ? undefined : new Slot(key, tag, this.place.site.made++, child)
+    const child = this[$.place].site.types?.(tag, this[$.placeOf](key, true))
+    return child === undefined ? undefined : new Slot(key, tag, this[$.place].site.made++, child)
   }
 
   #readRecord(input: Decoder, slot: Slot): Apply {
     const delta = readRegister(input)
-    const apply = slot.child?.read(input)
+    const apply = slot.child?.[$.read](input)
     return () => {
       const wasPresent = slot.state.dot !== 0
       slot.state.join(input, delta, 'unseen')

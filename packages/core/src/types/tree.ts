@@ -12,6 +12,7 @@ import { refuse } from '../errors.ts'
 import { type Container, type Inverse, isShared, noteInverse, type Place, type TypeTable } from '../kernel/container.ts'
 import { findElementId, formatElementId } from '../kernel/element-id.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import * as $ from '../kernel/members.ts'
 import { type ContainerCopy, copyOf, isKeptByUndo } from '../kernel/shared-edit-marks.ts'
 import { jsonBy, type Spec, typesOf } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
@@ -61,7 +62,7 @@ export class Tree<N = Struct> extends TreeState {
   constructor(at: Actor | Place, nodes: Spec<N> = RECORD as Spec<never>, types: TypeTable = typesOf(nodes)) {
     super(at, types)
     this.#nodes = nodes
-    this.#newId = newIds(this.place.site)
+    this.#newId = newIds(this[$.place].site)
   }
 
   /** Loads what `encode` wrote; the actor continues it. */
@@ -70,7 +71,7 @@ export class Tree<N = Struct> extends TreeState {
   }
 
   /** Sets the type of the nodes of a tree that was received without it. @internal */
-  bind(nodes: Spec<N>, write?: typeof fill): this {
+  [$.bind](nodes: Spec<N>, write?: typeof fill): this {
     this.#nodes = nodes
     this.#fill ??= write
     return this
@@ -85,15 +86,15 @@ export class Tree<N = Struct> extends TreeState {
   create(values?: InitialValues<N>, { id: name, ...place }: NewNode = {}): N {
     const { parent, before } = this.#target(place)
     if (name !== undefined) this.#checkNew(name)
-    const { site } = this.place
+    const { site } = this[$.place]
     const { inverses } = site
     const id = name ?? this.#newId()
     const made = this.#recordFor(id)
     // Undo takes away the node as a whole.
     site.inverses = undefined
     try {
-      this.makeNode(id, parent, before, () => {
-        made.touch()
+      this[$.makeNode](id, parent, before, () => {
+        made[$.touch]()
         this.#fillNew(id, made, values as JsonValue | undefined)
       })
     } finally {
@@ -111,10 +112,10 @@ export class Tree<N = Struct> extends TreeState {
 
   /** The content of a node, made now if there is none. */
   #recordFor(id: string): Container {
-    const known = this.recordOf(id)
+    const known = this[$.recordOf](id)
     if (known !== undefined) return known
-    const made = this.#nodes.create(this.placeOf(id, true))
-    this.addRecord(id, made)
+    const made = this.#nodes.create(this[$.placeOf](id, true))
+    this[$.addRecord](id, made)
     return made
   }
 
@@ -125,7 +126,7 @@ export class Tree<N = Struct> extends TreeState {
       this.#fill(made, this.#nodes, values, 'node')
     } catch (error) {
       // If the application catches this within the change, nothing of the node remains.
-      this.erase(id)
+      this[$.erase](id)
       throw error
     }
   }
@@ -136,7 +137,7 @@ export class Tree<N = Struct> extends TreeState {
     moved?: TreeNode,
   ): { readonly parent: TreeNode; readonly before: TreeNode | undefined } {
     const sibling = before === undefined ? undefined : this.#node(before)
-    const parent = id === undefined ? (sibling?.parent ?? this.shape.root) : this.#node(id)
+    const parent = id === undefined ? (sibling?.parent ?? this[$.shape].root) : this.#node(id)
     if (sibling !== undefined && sibling.parent !== parent) {
       refuse('CORE_POSITION_INVALID', `"${before}" has another parent`)
     }
@@ -161,12 +162,12 @@ export class Tree<N = Struct> extends TreeState {
 
   /** A node that shows, or that others have deleted since the author of the change in progress saw it. */
   #known(id: string): TreeNode | undefined {
-    const node = this.place.site.observes === undefined ? undefined : this.shape.get(id)
+    const node = this[$.place].site.observes === undefined ? undefined : this[$.shape].get(id)
     return this.#shown(id) ?? (node?.parent === undefined ? undefined : node)
   }
 
   #shown(id: string): TreeNode | undefined {
-    const node = this.shape.get(id)
+    const node = this[$.shape].get(id)
     return node?.parent !== undefined && node.shows ? node : undefined
   }
 
@@ -178,20 +179,20 @@ export class Tree<N = Struct> extends TreeState {
     const node = this.#node(id)
     if (place.before === id) return
     const { parent, before } = this.#target(place, node)
-    this.confirmPlaces()
+    this[$.confirmPlaces]()
     this.#moveTo(node, parent, before)
-    this.recordOf(id)?.touch()
+    this[$.recordOf](id)?.[$.touch]()
   }
 
   #moveTo(node: TreeNode, parent: TreeNode, before?: TreeNode, beside?: number): void {
     const former = node.parent as TreeNode
     const left = node.slot
-    this.moveNode(node, parent, before, beside)
+    this[$.moveNode](node, parent, before, beside)
     this.#noteMove(node, former, left)
   }
 
   #noteMove({ id, slot }: TreeNode, former: TreeNode, left: number): void {
-    const { site } = this.place
+    const { site } = this[$.place]
     if (site.inverses === undefined) return
     noteInverse(this, 'move', id, formatElementId(site, slot), former.id, formatElementId(site, left))
   }
@@ -201,29 +202,29 @@ export class Tree<N = Struct> extends TreeState {
     const node = this.#shown(id)
     if (node === undefined) return false
     this.#take(
-      Array.from(this.#below(node), ({ id: each }) => each).filter((each) => this.isPresent(each) || each === id),
+      Array.from(this.#below(node), ({ id: each }) => each).filter((each) => this[$.isPresent](each) || each === id),
     )
     return true
   }
 
   /** @param ids the uppermost first. */
   #take(ids: readonly string[]): void {
-    this.touch()
-    this.settling(() => {
+    this[$.touch]()
+    this[$.settling](() => {
       for (const id of ids) {
-        this.conceal(id)
-        this.markDeleted(id, id === ids[0])
+        this[$.conceal](id)
+        this[$.markDeleted](id, id === ids[0])
       }
     })
     noteInverse(this, 'bring', ids)
   }
 
   #bring(ids: readonly string[]): void {
-    this.touch()
-    this.settling(() => {
+    this[$.touch]()
+    this[$.settling](() => {
       for (const id of ids) {
-        this.recordOf(id)?.touch()
-        this.markDeleted(id, false)
+        this[$.recordOf](id)?.[$.touch]()
+        this[$.markDeleted](id, false)
       }
     })
     noteInverse(this, 'take', ids)
@@ -231,16 +232,16 @@ export class Tree<N = Struct> extends TreeState {
 
   /** Deleted nodes, without those that were deleted with one above them. `restore` brings them back. O(n). */
   deleted(): N[] {
-    return Array.from(this.shape.all())
-      .filter((node) => !node.shows && this.isDeletedItself(node.id))
+    return Array.from(this[$.shape].all())
+      .filter((node) => !node.shows && this[$.isDeletedItself](node.id))
       .map((node) => this.#handle(node))
   }
 
   /** Brings a deleted node back, with everything that was deleted with it. O(n). @returns whether it was deleted. */
   restore(id: string): boolean {
-    const node = this.shape.get(id)
+    const node = this[$.shape].get(id)
     if (node === undefined || node.shows || id === ROOT) return false
-    this.#bring([id, ...this.#hiddenBelow(id, (other) => !this.isDeletedItself(other))])
+    this.#bring([id, ...this.#hiddenBelow(id, (other) => !this[$.isDeletedItself](other))])
     return true
   }
 
@@ -249,13 +250,13 @@ export class Tree<N = Struct> extends TreeState {
    * deleted.
    */
   purge(id: string): boolean {
-    const node = this.shape.get(id)
+    const node = this[$.shape].get(id)
     if (node === undefined || node.shows || id === ROOT) return false
-    const { site } = this.place
+    const { site } = this[$.place]
     const { inverses } = site
-    this.touch()
+    this[$.touch]()
     site.inverses = undefined
-    for (const each of [id, ...this.#hiddenBelow(id, () => true)]) this.erase(each)
+    for (const each of [id, ...this.#hiddenBelow(id, () => true)]) this[$.erase](each)
     site.inverses = inverses
     return true
   }
@@ -263,7 +264,7 @@ export class Tree<N = Struct> extends TreeState {
   /** Deleted nodes below a deleted one, as far as they pass a test. */
   #hiddenBelow(top: string, passes: (id: string) => boolean): string[] {
     const below = new Map<string, string[]>()
-    for (const { id, parent, shows } of this.shape.all())
+    for (const { id, parent, shows } of this[$.shape].all())
       if (parent !== undefined && !shows) pushTo(below, parent.id, id)
     const found: string[] = []
     const waiting = [top]
@@ -275,65 +276,67 @@ export class Tree<N = Struct> extends TreeState {
     return found
   }
 
-  override revert(inverse: Inverse): void {
+  /** @internal */
+  override [$.revert](inverse: Inverse): void {
     const [does, ...needs] = inverse
     if (does === 'take') this.#take(needs[0] as string[])
     else if (does === 'bring') this.#bring(needs[0] as string[])
     else if (does === 'move') this.#moveBack(needs as [string, string, string, string])
-    else if (this.spared(inverse).length === 0) this.#take(needs as string[])
+    else if (this[$.spared](inverse).length === 0) this.#take(needs as string[])
   }
 
   /** Nodes that undo keeps because others have edited them since. @internal */
-  spared([does, ...needs]: Inverse): readonly string[] {
+  [$.spared]([does, ...needs]: Inverse): readonly string[] {
     if (does !== 'unmake') return []
-    const record = this.recordOf(needs[0] as string)
+    const record = this[$.recordOf](needs[0] as string)
     return record !== undefined && (isShared(record) || isKeptByUndo(record)) ? (needs as string[]) : []
   }
 
   /** Puts a node back where it stood, unless it was moved again. */
   #moveBack([id, put, parent, left]: [string, string, string, string]): void {
-    const { site } = this.place
-    const node = this.shape.get(id)
-    const above = this.shape.get(parent)
-    if (node === undefined || above === undefined || this.shape.isAbove(node, above)) return
+    const { site } = this[$.place]
+    const node = this[$.shape].get(id)
+    const above = this[$.shape].get(parent)
+    if (node === undefined || above === undefined || this[$.shape].isAbove(node, above)) return
     if (node.slot !== findElementId(site, put)) return
-    this.confirmPlaces()
+    this[$.confirmPlaces]()
     this.#moveTo(node, above, undefined, findElementId(site, left) ?? 0)
   }
 
-  /** Per node that shows its id, its parent and its content, each after its parent. */
-  copy(): JsonValue {
-    const nodes = Array.from(this.#below(this.shape.root)).slice(1)
+  /** Per node that shows its id, its parent and its content, each after its parent. @internal */
+  [$.copy](): JsonValue {
+    const nodes = Array.from(this.#below(this[$.shape].root)).slice(1)
     return nodes.map(({ id, parent }) => [id, parent?.id ?? ROOT, ...copyOf(this.#recordFor(id))])
   }
 
-  paste(copied: JsonValue): void {
-    this.settling(() => {
+  /** @internal */
+  [$.paste](copied: JsonValue): void {
+    this[$.settling](() => {
       for (const [id, parent, , content] of copied as [string, string, ...ContainerCopy][]) {
         const record = this.#recordFor(id)
-        const above = this.shape.node(parent)
-        this.putAnywhere(id, above)
-        record.touch()
-        record.paste(content)
+        const above = this[$.shape].node(parent)
+        this[$.putAnywhere](id, above)
+        record[$.touch]()
+        record[$.paste](content)
       }
     })
   }
 
   /** The content of a node by its id, or by its index at the top. @internal */
-  override find(step: string | number): Container | undefined {
-    const node = typeof step === 'number' ? this.shape.root.children[step] : this.#shown(step)
-    return node && this.recordOf(node.id)
+  override [$.find](step: string | number): Container | undefined {
+    const node = typeof step === 'number' ? this[$.shape].root.children[step] : this.#shown(step)
+    return node && this[$.recordOf](node.id)
   }
 
   /** The container at an index below a node. @internal */
-  childBelow(node: Container, index: string | number | undefined): Container | undefined {
-    const child = this.#shown(node.place.step as string)?.children[index as number]
-    return child && this.recordOf(child.id)
+  [$.childBelow](node: Container, index: string | number | undefined): Container | undefined {
+    const child = this.#shown(node[$.place].step as string)?.children[index as number]
+    return child && this[$.recordOf](child.id)
   }
 
   /** Deleted nodes, too, as undo may have to write in them. @internal */
-  override childAt(step: string): Container | undefined {
-    return this.recordOf(step)
+  override [$.childAt](step: string): Container | undefined {
+    return this[$.recordOf](step)
   }
 
   /** A node and everything that shows below it, in order. */
@@ -361,7 +364,7 @@ export class Tree<N = Struct> extends TreeState {
 
   /** The nodes below another one, or those at the top. Throws `CORE_POSITION_INVALID` for a node that is not in the tree. */
   children(id?: string): N[] {
-    return (id === undefined ? this.shape.root : this.#node(id)).children.map((child) => this.#handle(child))
+    return (id === undefined ? this[$.shape].root : this.#node(id)).children.map((child) => this.#handle(child))
   }
 
   /** The node above another one; undefined at the top. Throws `CORE_POSITION_INVALID` for a node that is not in the tree. */
@@ -380,20 +383,21 @@ export class Tree<N = Struct> extends TreeState {
   /** Number of nodes. O(n). */
   get size(): number {
     let size = -1
-    for (const _ of this.#below(this.shape.root)) size += 1
+    for (const _ of this.#below(this[$.shape].root)) size += 1
     return size
   }
 
   /** All nodes, each before those below it. */
   *[Symbol.iterator](): IterableIterator<N> {
-    for (const node of this.#below(this.shape.root)) if (node.id !== ROOT) yield this.#handle(node)
+    for (const node of this.#below(this[$.shape].root)) if (node.id !== ROOT) yield this.#handle(node)
   }
 
   toJSON(): NodeJson<N>[] {
-    return this.shape.root.children.map((child) => this.nodeJson(child)) as unknown as NodeJson<N>[]
+    return this[$.shape].root.children.map((child) => this[$.nodeJson](child)) as unknown as NodeJson<N>[]
   }
 
-  protected recordJson(record: Container): JsonValue {
+  /** @internal */
+  protected [$.recordJson](record: Container): JsonValue {
     return jsonBy(this.#nodes, record)
   }
 }

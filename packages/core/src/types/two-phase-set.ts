@@ -15,10 +15,12 @@ import type { Apply } from '../kernel/contract.ts'
 import { Elems, readElems } from '../kernel/elems.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { GrowingSet } from '../kernel/growing-set.ts'
+import * as $ from '../kernel/members.ts'
 import * as tags from './tag-numbers.ts'
 
 export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> {
-  readonly tag: number = tags.twoPhaseSet
+  /** @internal */
+  readonly [$.tag]: number = tags.twoPhaseSet
   #removed = new Elems<T>()
 
   /** Loads what `encode` wrote; the actor continues it. */
@@ -26,16 +28,16 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     return loadEncoded(new TwoPhaseSet<T>(actor), bytes)
   }
 
-  /** Makes `add` throw `CORE_PRECONDITION_FAILED` for an element that was removed: it cannot come back. */
-  protected override requireAddable(elem: T): void {
+  /** Makes `add` throw `CORE_PRECONDITION_FAILED` for an element that was removed: it cannot come back. @internal */
+  protected override [$.requireAddable](elem: T): void {
     if (this.wasRemoved(elem)) refuse('CORE_PRECONDITION_FAILED', 'removed for ever')
   }
 
   /** Removes an element for ever. O(1). Answers false, and does nothing, when it is not in the set. */
   remove(elem: T): boolean {
     if (!this.has(elem)) return false
-    this.touch()
-    this.place.site.mark()
+    this[$.touch]()
+    this[$.place].site.mark()
     this.#remove(normalizeJson(elem), true)
     return true
   }
@@ -44,12 +46,13 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     const key = valueKey(elem)
     if (this.#removed.has(key)) return
     // An addition that no delta has listed yet is listed as a removal.
-    this.#removed.add(key, elem, local || this.elems.isPending(key))
-    if (this.elems.delete(key)) emit(this, (path) => ({ type: 'remove', path, elem }))
+    this.#removed.add(key, elem, local || this[$.elems].isPending(key))
+    if (this[$.elems].delete(key)) emit(this, (path) => ({ type: 'remove', path, elem }))
   }
 
-  protected override insert(elem: T, local: boolean): void {
-    if (!this.wasRemoved(elem)) super.insert(elem, local)
+  /** @internal */
+  protected override [$.insert](elem: T, local: boolean): void {
+    if (!this.wasRemoved(elem)) super[$.insert](elem, local)
   }
 
   /** True for an element that was in the set and never can be again. */
@@ -57,22 +60,26 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     return this.#removed.has(valueKey(elem))
   }
 
-  override isBottom(): boolean {
-    return super.isBottom() && this.#removed.size === 0
+  /** @internal */
+  override [$.isBottom](): boolean {
+    return super[$.isBottom]() && this.#removed.size === 0
   }
 
-  override writePending(out: Encoder): void {
-    super.writePending(out)
+  /** @internal */
+  override [$.writePending](out: Encoder): void {
+    super[$.writePending](out)
     this.#removed.writePending(out)
   }
 
-  override writeState(out: Encoder): void {
-    super.writeState(out)
+  /** @internal */
+  override [$.writeState](out: Encoder): void {
+    super[$.writeState](out)
     this.#removed.writeState(out)
   }
 
-  override read(input: Decoder): Apply {
-    const applyAdded = super.read(input)
+  /** @internal */
+  override [$.read](input: Decoder): Apply {
+    const applyAdded = super[$.read](input)
     const removed = readElems<T>(input)
     return () => {
       applyAdded()
@@ -80,8 +87,9 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     }
   }
 
-  override clear(): void {
-    super.clear()
+  /** @internal */
+  override [$.clear](): void {
+    super[$.clear]()
     this.#removed = new Elems()
   }
 }

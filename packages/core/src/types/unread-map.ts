@@ -2,6 +2,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import type { Container, Decoder } from '../kernel/container.ts'
 import { childJson, passPart } from '../kernel/lazy-container.ts'
+import * as $ from '../kernel/members.ts'
 import { readPart } from '../kernel/parts.ts'
 import { readRegister } from '../kernel/register-block.ts'
 import { skipWrites } from '../kernel/skip-writes.ts'
@@ -51,7 +52,7 @@ function readOthers(input: Decoder, map: Container): Member[] {
   for (let left = reader.count(4); left > 0; left -= 1) {
     const key = reader.string(limits.keyBytesMax)
     const tag = reader.byte()
-    const value = readPart(input, { read: () => readOther(input, map, tag) })
+    const value = readPart(input, { [$.read]: () => readOther(input, map, tag) })
     if (value !== undefined) members.push([key, value])
   }
   return members

@@ -27,6 +27,7 @@ import {
   TwoPhaseSet,
   text,
 } from '../../src/index.ts'
+import * as $ from '../../src/kernel/members.ts'
 import { testActor } from './actors.ts'
 import type { Random } from './random.ts'
 
@@ -181,7 +182,7 @@ export const kinds: readonly Kind[] = [
     open: (actor) => new Tree(actor, undefined, allTypes),
     decode: (bytes, actor) => Tree.decode(bytes, actor, undefined, allTypes),
     step: (value, random) => {
-      const ids = Array.from(value, ({ place }) => String(place.step))
+      const ids = Array.from(value, ({ [$.place]: place }) => String(place.step))
       const [id, parent] = [random.pick([...ids, undefined]), random.pick([...ids, undefined])]
       const choice = random.int(5)
       if (id === undefined || choice < 2)

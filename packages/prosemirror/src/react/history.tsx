@@ -1,5 +1,6 @@
 /** The history of a text in React: who changed it and when, what it was like before, and how to go back. */
 import type { RichText } from '@joinery/core'
+import { textPathOf } from '@joinery/core/internal'
 import type { Schema } from 'prosemirror-model'
 import type { Plugin } from 'prosemirror-state'
 import { type ReactElement, type ReactNode, useState } from 'react'
@@ -59,7 +60,7 @@ function History<R, V extends EarlierVersion>(props: RichTextHistoryProps<R, V>)
   } = props
   const { entries, next, isUnreachable, loadOlder } = useHistory(doc)
   const [shown, setShown] = useState<PastChange>()
-  const [field] = select(doc.root).parts.text.path()
+  const [field] = textPathOf(select(doc.root))
   const restore = (then: V, message: string): void => {
     // Undo then takes back the restoration, and nothing else.
     doc.undo?.stopGrouping()

@@ -1,5 +1,6 @@
 /** The changes that a request makes to the value of a document, for callers that have the value before it. */
 import type { Doc, JsonValue } from '@joinery/core'
+import { idRunsOf } from '@joinery/core/internal'
 import { documentValue } from '@joinery/sync'
 import { sequenceOf } from '../documents/ids.ts'
 import { diffJson } from '../documents/json-patch.ts'
@@ -28,7 +29,7 @@ export function recordChanges<R>(doc: Doc, type: DocumentType, run: () => R): Re
       if (patch.type === 'delete') changes.push({ op: 'splice', path: '', index: patch.index, count: patch.count })
       else if (patch.type === 'insert' && isWhole) {
         const { index, value } = patch
-        const idRuns = sequence.idRuns(index, (value as string | readonly JsonValue[]).length)
+        const idRuns = idRunsOf(sequence, index, (value as string | readonly JsonValue[]).length)
         changes.push({ op: 'splice', path: '', index, count: 0, value, idRuns })
       } else isWhole = false
     }

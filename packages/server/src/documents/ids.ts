@@ -1,5 +1,6 @@
 /** Ids of the elements of lists and texts. */
 import { type Doc, Rga, Text } from '@joinery/core'
+import { idRunsOf } from '@joinery/core/internal'
 import { rootOf } from '@joinery/sync'
 import type { DocumentType, IdRun } from '../types.ts'
 
@@ -14,7 +15,7 @@ export function sequenceOf(doc: Doc, type: DocumentType): Rga | Text | undefined
 /** Ids of the elements of a list or text; nothing for other types. */
 export function idsOf(doc: Doc, type: DocumentType): { readonly idRuns?: readonly IdRun[] } {
   const sequence = sequenceOf(doc, type)
-  return sequence === undefined ? {} : { idRuns: sequence.idRuns() }
+  return sequence === undefined ? {} : { idRuns: idRunsOf(sequence) }
 }
 
 /** The ids of runs, one by one. */

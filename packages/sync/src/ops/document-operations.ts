@@ -20,6 +20,7 @@ import {
   type TypeName,
   tags,
 } from '@joinery/core'
+import { childOf, tagOf } from '@joinery/core/internal'
 import { applyOperation, mapErrors, type OperationContext } from './apply-operation.ts'
 import { type DocumentType, invalid, type Operation, type OperationType, operationType } from './operation.ts'
 import { writeValue } from './write-value.ts'
@@ -118,7 +119,7 @@ function openField(doc: Doc, step: JsonValue, type: OperationType | undefined): 
 }
 
 function typeAt(container: Container | undefined): TypeName {
-  return (container === undefined ? undefined : names.get(container.tag)) ?? 'ormap'
+  return (container === undefined ? undefined : names.get(tagOf(container))) ?? 'ormap'
 }
 
 function openStep(
@@ -127,10 +128,11 @@ function openStep(
   type: OperationType | undefined,
   context: OperationContext,
 ): Container {
-  if (at instanceof Struct && typeof step === 'string') return at.field(step, specOf(type ?? typeAt(at.find(step))))
-  if (at instanceof OrMap && typeof step === 'string') return at.open(step, specOf(type ?? typeAt(at.find(step))))
+  if (at instanceof Struct && typeof step === 'string') return at.field(step, specOf(type ?? typeAt(childOf(at, step))))
+  if (at instanceof OrMap && typeof step === 'string') return at.open(step, specOf(type ?? typeAt(childOf(at, step))))
   if (at instanceof Rga) return openElement(at, step, context)
-  if (at instanceof Tree && typeof step === 'string') return at.find(step) ?? invalid(`no node ${JSON.stringify(step)}`)
+  if (at instanceof Tree && typeof step === 'string')
+    return childOf(at, step) ?? invalid(`no node ${JSON.stringify(step)}`)
   return invalid(`nothing can be below ${JSON.stringify(step)}`)
 }
 
@@ -139,6 +141,6 @@ function openElement(at: Rga, step: JsonValue, context: OperationContext): Conta
   // Refuses an id that was never here, which may be worth another attempt later.
   if (typeof id === 'string') at.resolveCursor(`<${id}`)
   const index = typeof id === 'number' ? id : typeof id === 'string' ? at.indexOf(id) : undefined
-  const element = index === undefined ? undefined : at.find(index)
+  const element = index === undefined ? undefined : childOf(at, index)
   return element ?? invalid(`no container at ${JSON.stringify(step)}`)
 }

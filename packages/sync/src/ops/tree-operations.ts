@@ -9,6 +9,7 @@ import {
   specOf,
   type Tree,
 } from '@joinery/core'
+import { childOf } from '@joinery/core/internal'
 import {
   invalid,
   kindOf,
@@ -33,7 +34,7 @@ export function applyTreeOperation(tree: Tree, op: Operation, stamp: StampContex
     const id = optional(op, 'id')
     const node = tree.create(undefined, { ...placeIn(op), ...(id !== undefined && { id }) })
     setFields(node, fieldsOf(op.values ?? {}), stamp)
-    return { ...op, id: String(node.place.step) }
+    return { ...op, id: node.id }
   }
   const id = text(op, 'id')
   if (kind === 'update') {
@@ -117,7 +118,7 @@ export function writeTree(
   }
   writeBelow(undefined, value)
   for (const node of [...tree]) {
-    const id = String(node.place.step)
+    const id = node.id
     if (!wanted.has(id)) tree.delete(id)
   }
 }
@@ -125,9 +126,9 @@ export function writeTree(
 /** Puts a node where it shall stand, unless it does. Answers its id. */
 function putNode(tree: Tree, id: string | undefined, place: NodePlace): string {
   if (id === undefined || !tree.has(id)) {
-    return String(tree.create(undefined, { ...place, ...(id !== undefined && { id }) }).place.step)
+    return tree.create(undefined, { ...place, ...(id !== undefined && { id }) }).id
   }
-  const siblings = tree.children(place.parent).map((node) => String(node.place.step))
+  const siblings = tree.children(place.parent).map((node) => node.id)
   const at = siblings.indexOf(id)
   if (at < 0 || siblings[at + 1] !== place.before) tree.move(id, place)
   return id
@@ -140,9 +141,9 @@ function writeFields(
   write: (target: Container, value: JsonValue) => void,
 ): void {
   for (const [name, value] of Object.entries(node.toJSON() as Fields)) {
-    if (!Object.hasOwn(fields, name)) node.find(name)?.observedReset()
+    if (!Object.hasOwn(fields, name)) childOf(node, name)?.observedReset()
     else if (JSON.stringify(value) !== JSON.stringify(normalizeJson(fields[name]))) {
-      write(node.find(name) as Container, fields[name] as JsonValue)
+      write(childOf(node, name) as Container, fields[name] as JsonValue)
     }
   }
   const known = node.toJSON() as Fields
