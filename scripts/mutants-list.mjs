@@ -162,7 +162,7 @@ export const mutants = [
   {
     name: 'hidden-values-tell-subscribers',
     file: `${core}/kernel/container.ts`,
-    find: 'if (patches !== undefined && container.shows())',
+    find: 'if (patches !== undefined && container[$.shows]())',
     replace: 'if (patches !== undefined)',
     tests: [...documents, 'packages/core/test/document/patches.test.ts'],
     only: 'patches|document rga of struct',
