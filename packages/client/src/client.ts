@@ -31,6 +31,7 @@ import { StorageManager } from './local/storage.ts'
 import { storageError } from './local/storage-error.ts'
 import { usableStorage } from './local/usable-storage.ts'
 import { exposeParts } from './parts.ts'
+import type { StorageProvider } from './storage-provider.ts'
 
 /**
  * Makes a client, which connects by itself. Throws `CLIENT_ARGUMENT`. Later failures, also of opening the storage, are in `status`.
@@ -99,6 +100,10 @@ class LiveClient implements Client {
       get scope() {
         return user.scope
       },
+      get person() {
+        return user.person
+      },
+      storageName: (storage as StorageProvider | undefined)?.name,
       nodeId,
       session: this.#connections.first.session,
       sessionAfter: (full) => this.#connections.after(full),

@@ -23,6 +23,9 @@ export interface ClientContext {
   readonly tenant: string
   /** Names what the storage has of this tenant for the person who uses the device now. */
   readonly scope: string
+  /** Who uses the device, as the server said last; undefined until it has named anybody. */
+  readonly person: string | undefined
+  readonly storageName: string | undefined
   readonly nodeId: string
   /** Over the first connection. */
   readonly session: SyncSession

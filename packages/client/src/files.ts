@@ -14,13 +14,13 @@ import { checkFile, harmlessType, hashOf } from './files/content.ts'
 import { Downloads } from './files/downloads.ts'
 import { defaultFileLimits, type FileLimits } from './files/limits.ts'
 import { missingDocument } from './files/missing-document.ts'
+import { FileOwner } from './files/owner.ts'
 import { type FileKey, type FileStorage, memoryFileStorage, nameOfKey } from './files/storage.ts'
 import { Transfer } from './files/transfer.ts'
 import { trimFiles } from './files/trim.ts'
 import type { DocumentOfFile, FileDetails, Files, FilesOptions, FileValue, ReadOptions } from './files/types.ts'
 import { UploadQueue } from './files/uploads.ts'
 import { storageError } from './local/storage-error.ts'
-import { usableStorage } from './local/usable-storage.ts'
 import { type ClientParts, partsOf } from './parts.ts'
 
 export type { FileDetails, Files, FilesOptions, FileValue, ReadOptions, Upload, Uploads } from './files/types.ts'
@@ -56,6 +56,7 @@ class ClientFiles implements Files {
   readonly #parts: ClientParts
   readonly #limits: FileLimits
   readonly #storage: FileStorage
+  readonly #owner: FileOwner
   readonly #transfer: Transfer
   readonly #downloads: Downloads
   readonly #endStatus: () => void
@@ -68,22 +69,23 @@ class ClientFiles implements Files {
     const { context } = this.#parts
     this.#limits = { ...defaultFileLimits, ...limits }
     this.#storage = storage ?? ('indexedDB' in globalThis ? browserFileStorage('joinery-files') : memoryFileStorage())
+    this.#owner = new FileOwner(context, this.#storage, storage === undefined)
     this.#transfer = new Transfer(client, this.#parts, this.#limits)
     this.#downloads = new Downloads(this.#transfer)
     this.uploads = new UploadQueue({
       storage: this.#storage,
       transfer: this.#transfer,
-      scope: () => this.#scope(),
+      owner: this.#owner,
       storeId: () => context.session.welcome?.storeId,
       missingDocument: (file) => missingDocument(this.#parts, this.#transfer, file),
       onStorageError: context.onStorageError,
     })
     let known: unknown
     const watch = (): void => {
-      const next = JSON.stringify([context.scope, context.session.welcome?.storeId])
+      const next = JSON.stringify([context.person, context.session.welcome?.storeId])
       if (next === known) return
       known = next
-      void this.uploads.changed()
+      void this.#refresh()
     }
     // Another person may have signed in, or the server was restored from a backup.
     this.#endStatus = client.onStatus(watch)
@@ -104,7 +106,7 @@ class ClientFiles implements Files {
     const { name = '' } = blob as Partial<File>
     const hash = await hashOf(blob)
     const file = { hash, size: blob.size, type: blob.type || 'application/octet-stream', name, ...details }
-    const key = { scope: await this.#scope(), document: idOf(document), hash }
+    const key = { scope: await this.#owner.scope(), document: idOf(document), hash }
     const addedMs = this.#parts.context.host.nowMs()
     try {
       await this.#storage.put({ ...key, file, usedMs: addedMs, upload: { addedMs } }, blob)
@@ -119,20 +121,23 @@ class ClientFiles implements Files {
   async read(document: DocumentOfFile, value: FileValue, options: ReadOptions = {}): Promise<Blob> {
     this.#requireOpen()
     const file = checkFile(value)
-    const key = { scope: await this.#scope(), document: idOf(document), hash: file.hash }
-    const content = (await this.#kept(key)) ?? (await this.#download(key, file, options))
+    const key = { scope: await this.#owner.scope(), document: idOf(document), hash: file.hash }
+    const content =
+      (await this.#kept(key)) ?? (await this.#keptBefore(key)) ?? (await this.#download(key, file, options))
     return content.slice(0, content.size, harmlessType(file))
   }
 
   async url(document: DocumentOfFile, value: FileValue, options?: ReadOptions): Promise<string> {
-    const name = JSON.stringify([idOf(document), value?.hash, value?.type])
+    const name = JSON.stringify([await this.#owner.scope(), idOf(document), value?.hash, value?.type])
     const content = this.#urls.has(name) ? undefined : await this.read(document, value, options)
     const url = this.#urls.get(name) ?? URL.createObjectURL(content as Blob)
     this.#urls.set(name, url)
     return url
   }
 
-  saved(): Promise<void> {
+  async saved(): Promise<void> {
+    await this.#refresh()
+    if (this.#owner.isUndecided) this.#requireOpen()
     return this.uploads.saved()
   }
 
@@ -149,11 +154,13 @@ class ClientFiles implements Files {
     if (this.isClosed) throw new ClientError('CLIENT_CLOSED', 'the files were closed')
   }
 
-  /** The storage of the client knows who used the device last. Clients with storages of their own have names of their own. */
-  async #scope(): Promise<string> {
-    const { context } = this.#parts
-    await usableStorage(context)
-    return JSON.stringify([context.nodeId, context.scope])
+  /** Updates the queue, until it is known whose all unsent files are. */
+  async #refresh(): Promise<void> {
+    for (let attempts = 1; !this.isClosed; attempts += 1) {
+      await this.uploads.changed()
+      if (!this.#owner.isUndecided) return
+      await this.#transfer.rest(attempts)
+    }
   }
 
   /** Without a storage that can be read, the server has the file. */
@@ -164,6 +171,15 @@ class ClientFiles implements Files {
     })
     if (content !== undefined) this.#note(key)
     return content
+  }
+
+  async #keptBefore(key: FileKey): Promise<Blob | undefined> {
+    // The own scope comes last again, since the file may be moving there.
+    for (const scope of [...(await this.#owner.formerScopes(key.document)), key.scope]) {
+      const content = await this.#kept({ ...key, scope })
+      if (content !== undefined) return content
+    }
+    return undefined
   }
 
   /** Remembers that a file was used, unless that is known to the hour. */
@@ -186,6 +202,8 @@ class ClientFiles implements Files {
     const content = await this.#downloads.read(key, file, options)
     const usedMs = this.#parts.context.host.nowMs()
     const keep = async (): Promise<void> => {
+      // It may have been downloaded with the permissions of somebody who signed in meanwhile.
+      if ((await this.#owner.scope()) !== key.scope) return
       await this.#storage.put({ ...key, file, usedMs }, content)
       await trimFiles(this.#storage, this.#limits.keptBytesMax)
     }

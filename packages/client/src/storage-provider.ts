@@ -6,6 +6,8 @@ import type { ParkedEdit } from './local/records.ts'
 
 /** Opens the storage when it is needed, and again when it was taken away, as browsers do: `browserStorage` of `@joinery/client/browser`. */
 export interface StorageProvider {
+  /** Tells this storage from others of the same device. Clients with different names do not share files. */
+  readonly name?: string | undefined
   /** Undefined where the platform does not let anything be kept; rejects where it does and that cannot be read. */
   open(): Promise<Store | undefined>
   /**

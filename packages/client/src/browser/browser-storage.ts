@@ -36,7 +36,7 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
   }
   // A page without access to storage has no access to these either: using them throws.
   if (locks === undefined || Channel === undefined || globalThis.origin === 'null') {
-    return { open: () => orNothing(openIndexedDb(options)), writeAhead: localWriteAhead(name, async () => true) }
+    return { name, open: () => orNothing(openIndexedDb(options)), writeAhead: localWriteAhead(name, async () => true) }
   }
   const own = pageLocks(locks)
   const bus = new Bus(name, { locks: own.locks, BroadcastChannel: Channel })
@@ -72,6 +72,7 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
   const earlier = earlierTabs(bus, () => formatOf(platform?.indexedDB ?? indexedDB, name), answerMsMax)
   return {
     ...sharedStorage(bus, openStore, answerMsMax, earlier),
+    name,
     shelf: tabShelf(name),
     writeAhead: localWriteAhead(name, isGone),
   }

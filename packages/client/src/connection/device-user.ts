@@ -24,6 +24,10 @@ export class DeviceUser {
     this.#tenant = tenant
   }
 
+  get person(): string | undefined {
+    return this.#users?.last
+  }
+
   /** Names what the storage has for this person, in place of the tenant. No tenant has a line break in its name. */
   get scope(): string {
     const { first, last } = this.#users ?? {}

@@ -3,6 +3,7 @@ import { ClientError } from '@joinery/http-client/common'
 import type { Received } from '@joinery/http-client/file-requests'
 import { Watched } from '../listeners.ts'
 import { storageError } from '../local/storage-error.ts'
+import type { FileOwner, OwnFiles } from './owner.ts'
 import { sendAgain } from './send-again.ts'
 import { type FileStorage, type KeptFile, nameOfKey, type PendingUpload, type TabNote } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'
@@ -23,7 +24,7 @@ export interface UploadQueueOptions {
   readonly storage: FileStorage
   readonly transfer: Transfer
   /** Names the person who uses the device now. Files of others wait until they are back. */
-  readonly scope: () => Promise<string>
+  readonly owner: FileOwner
   /** The store of the server; undefined before the first connection. */
   readonly storeId: () => string | undefined
   /** Returns why a file has to wait for its document, if it has to. Throws `CLIENT_REFUSED` if that will not arrive. */
@@ -72,27 +73,27 @@ export class UploadQueue implements Uploads {
   /** What is kept has changed, here or in another tab. */
   async changed(): Promise<void> {
     const { transfer } = this.#options
-    const scope = await this.#options.scope()
     const kept = await this.#read()
     if (transfer.isClosed) return
     // A storage that cannot be read now may be readable later.
     if (kept === undefined) return transfer.rest(FAILURES).then(() => this.changed())
-    this.#pending = kept
-      .filter((each): each is Pending => each.upload !== undefined && each.scope === scope)
+    this.#pending = kept.files
+      .filter((each): each is Pending => each.upload !== undefined)
       .sort((a, b) => a.upload.addedMs - b.upload.addedMs)
     const names = new Set(this.#pending.map(nameOfKey))
     for (const name of this.#sent.keys()) if (!names.has(name)) this.#sent.delete(name)
     for (const name of this.#held.keys()) if (!names.has(name)) this.#held.delete(name)
     this.#show()
-    this.#queueUp(scope)
+    this.#queueUp(kept.scope)
     void this.#send()
   }
 
   /** Undefined while the storage fails. */
-  async #read(): Promise<readonly KeptFile[] | undefined> {
-    const { storage, storeId, transfer, onStorageError } = this.#options
+  async #read(): Promise<OwnFiles | undefined> {
+    const { storage, owner, storeId, transfer, onStorageError } = this.#options
     try {
-      const kept = await sendAgain(storage, await storage.list(), storeId())
+      const { scope, files } = await owner.claim()
+      const kept = { scope, files: await sendAgain(storage, files, storeId()) }
       if (this.#isUnreadable) onStorageError(undefined)
       this.#isUnreadable = false
       return kept
@@ -138,9 +139,11 @@ export class UploadQueue implements Uploads {
   /** Resolves when nothing waits that waits now. */
   async saved(): Promise<void> {
     await this.changed()
-    const mine = new Set(this.#pending.map(nameOfKey))
+    // The scope of a file changes when the first person signs in.
+    const nameOf = (file: KeptFile): string => nameOfKey({ ...file, scope: '' })
+    const mine = new Set(this.#pending.map(nameOf))
     for (;;) {
-      const left = this.#pending.filter((each) => mine.has(nameOfKey(each)))
+      const left = this.#pending.filter((each) => mine.has(nameOf(each)))
       if (left.length === 0) return
       const refused = left.find(({ upload }) => upload.refusal !== undefined)
       if (refused !== undefined) throw refusedError(refused.upload)
@@ -267,29 +270,28 @@ export class UploadQueue implements Uploads {
   }
 
   async #sendAll(next: Pending, content: Blob): Promise<Received> {
-    const { transfer } = this.#options
+    const { transfer, owner } = this.#options
     const address = { document: next.document, hash: next.hash, size: content.size }
-    const ask = (): Promise<Received> =>
-      transfer.request(0, ({ sendPart }, options) => sendPart(address, undefined, options))
+    const send = (part?: { readonly from: number; readonly content: Blob }): Promise<Received> =>
+      transfer.request(part?.content.size ?? 0, async ({ sendPart }, options) => {
+        if ((await owner.scope()) !== next.scope) throw new ClientError('CLIENT_OFFLINE', 'somebody else is signed in')
+        return sendPart(address, part, options)
+      })
     let damaged = 0
-    let state = await ask()
+    let state = await send()
     while (!state.complete) {
       if (transfer.isClosed) throw new ClientError('CLIENT_CLOSED', 'the files were closed')
-      if ((await this.#options.scope()) !== next.scope)
-        throw new ClientError('CLIENT_OFFLINE', 'somebody else is signed in')
       this.#progress(next, state.received)
       const from = state.received
       const part = content.slice(from, from + transfer.partBytes)
       try {
-        state = await transfer.request(part.size, ({ sendPart }, options) =>
-          sendPart(address, { from, content: part }, options),
-        )
+        state = await send({ from, content: part })
       } catch (error) {
         const code = refusalOf(error)?.problem?.code
         // Another device sends the same file, or has sent something else.
         damaged += Number(code === 'FILE_DIFFERS')
         if ((code !== 'FILE_DIFFERS' && code !== 'UPLOAD_ELSEWHERE') || damaged > DAMAGED_MAX) throw error
-        state = await ask()
+        state = await send()
       }
     }
     return state

@@ -1,0 +1,103 @@
+/**
+ * Whose files are whose. All clients of an origin keep their files in one database, so each file has a scope that names
+ * the device, the tenant, the client's storage and the person.
+ */
+import type { ClientContext } from '../context.ts'
+import { usableStorage } from '../local/usable-storage.ts'
+import { hasCopyOf, wasAddedHere } from './earlier-files.ts'
+import { type FileStorage, type KeptFile, nameOfKey } from './storage.ts'
+
+export interface OwnFiles {
+  readonly scope: string
+  readonly files: readonly KeptFile[]
+}
+
+export class FileOwner {
+  readonly #context: ClientContext
+  readonly #storage: FileStorage
+  readonly #isShared: boolean
+  /** Files of earlier releases that somebody else has added, by scope and key. */
+  readonly #foreign = new Set<string>()
+  #claimed: Promise<unknown> = Promise.resolve()
+  /** Whether only the server can tell who added some unsent file, and has not answered yet. */
+  isUndecided = false
+
+  /** @param isShared whether other clients keep their files in the same storage. */
+  constructor(context: ClientContext, storage: FileStorage, isShared: boolean) {
+    this.#context = context
+    this.#storage = storage
+    this.#isShared = isShared
+  }
+
+  /** The scope of the person who uses the device now. The client's storage knows who used it last. */
+  async scope(): Promise<string> {
+    await usableStorage(this.#context)
+    return this.#scopeOf(this.#context.person)
+  }
+
+  /** Other scopes from which this person may read the files of a document. */
+  async formerScopes(document: string): Promise<readonly string[]> {
+    const { nodeId, tenant } = this.#context
+    const scopes = this.#ownScopes()
+    return (await hasCopyOf(this.#context, document)) ? [...scopes, JSON.stringify([nodeId, tenant])] : scopes
+  }
+
+  /** Moves the files that this person has added under another scope into their own. Returns the files of that scope. */
+  claim(): Promise<OwnFiles> {
+    const done = this.#claimed.then(() => this.#claim())
+    this.#claimed = done.catch(() => {
+      // The caller gets the error from `done`.
+    })
+    return done
+  }
+
+  async #claim(): Promise<OwnFiles> {
+    const scope = await this.scope()
+    const own = new Map<string, KeptFile>()
+    let isUndecided = false
+    for (const file of await this.#storage.list()) {
+      const isOwn = file.scope === scope || (await this.#wasAdded(file, scope))
+      isUndecided ||= isOwn === undefined
+      if (scope !== this.#scopeOf(this.#context.person)) return this.#claim()
+      if (!isOwn) continue
+      const moved = { ...file, scope }
+      if (file.scope !== scope) {
+        await this.#storage.put(moved, await this.#storage.content(file))
+        await this.#storage.remove(file)
+      }
+      if (file.scope !== scope || !own.has(nameOfKey(moved))) own.set(nameOfKey(moved), moved)
+    }
+    this.isUndecided = isUndecided
+    return { scope, files: [...own.values()] }
+  }
+
+  /** Whether this person added a file of another scope. Undefined if that cannot be told yet. */
+  async #wasAdded(file: KeptFile, scope: string): Promise<boolean | undefined> {
+    const { nodeId, tenant, person, session } = this.#context
+    // Downloads stay where they are.
+    if (file.upload === undefined && file.storeId === undefined) return false
+    if (this.#ownScopes().includes(file.scope)) return true
+    // Without a storage, only the server knows who is back.
+    const isOfThisClient = file.scope.startsWith(this.#scopeOf(undefined).replace(/null]$/, ''))
+    if (isOfThisClient && file.upload !== undefined && person === undefined && !session.online) return undefined
+    const name = scope + nameOfKey(file)
+    if (!this.#isShared || file.scope !== JSON.stringify([nodeId, tenant]) || this.#foreign.has(name)) return false
+    const isOwn = await wasAddedHere(this.#context, file)
+    if (isOwn === false) this.#foreign.add(name)
+    return isOwn
+  }
+
+  /** Scopes that belong to this person for certain: from before anybody signed in, and those of earlier releases. */
+  #ownScopes(): string[] {
+    const { nodeId, tenant, scope, person } = this.#context
+    const scopes = [JSON.stringify([nodeId, `${tenant}\n${person}`])]
+    if (scope === tenant && person !== undefined) scopes.push(this.#scopeOf(undefined))
+    if (scope === tenant && !this.#isShared) scopes.push(JSON.stringify([nodeId, tenant]))
+    return scopes
+  }
+
+  #scopeOf(person: string | undefined): string {
+    const { nodeId, tenant, storageName = null } = this.#context
+    return JSON.stringify([nodeId, tenant, storageName, person ?? null])
+  }
+}
