@@ -2,7 +2,7 @@
 import { filesPlace, hasFiles, setFilesPlace } from '@joinery/server'
 import { type FilesUrl, filesBeside, formatFilesUrl, openFileStore, parseFilesUrl } from '@joinery/storage/files'
 import type { StoreUrl } from '@joinery/storage/url'
-import type { Store } from '@joinery/sync'
+import { DamagedRecordError, type Store } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { Environment } from './environment.ts'
 
@@ -18,9 +18,15 @@ export async function rememberFilesPlace(
   { url, filesUrl, logger, variables }: ServedFiles,
 ): Promise<void> {
   const [usual, place] = [formatFilesUrl(filesBeside(url)), formatFilesUrl(filesUrl)]
-  const before = (await filesPlace(store)) ?? usual
+  const before = await filesPlace(store).then(
+    (known) => known ?? usual,
+    (error: unknown) => {
+      if (!(error instanceof DamagedRecordError)) throw error
+      logger.warn({ to: place }, 'the record of where files are kept was damaged, and is written again')
+    },
+  )
   if (before === place) return
-  if (await mayHaveFiles(before, variables)) {
+  if (before !== undefined && (await mayHaveFiles(before, variables))) {
     logger.warn({ from: before, to: place }, 'files were kept in another place: joinery copy-files copies them')
   }
   await setFilesPlace(store, place === usual ? undefined : place)

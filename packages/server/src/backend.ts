@@ -2,12 +2,13 @@
 
 import { HybridClock } from '@joinery/core'
 import { boundedLog, shownFailure } from '@joinery/http'
-import type { FileStore, SessionLimits, Store } from '@joinery/sync'
+import type { DamagedRecordError, FileStore, SessionLimits, Store } from '@joinery/sync'
 import type { Logger } from 'pino'
 import { openSignOuts } from './access/sign-outs.ts'
 import { createDocumentService } from './api/service.ts'
 import type { AuditLog } from './audit/audit.ts'
 import { AuditBacklog } from './audit/audit-backlog.ts'
+import { withReplacedSettings } from './damage/settings.ts'
 import { watchedStore } from './damage/watched-store.ts'
 import type { DocumentService } from './document-service.ts'
 import type { ServiceLimits } from './documents/limits.ts'
@@ -70,13 +71,20 @@ const SEARCH_MS = 600_000
 export async function openBackend(options: BackendOptions): Promise<Backend> {
   const { store, logger, metrics, random, nowMs, policy, limits, sessionLimits, files, network } = options
   const audit = options.audit && new AuditBacklog(options.audit, { logger, nowMs })
-  const keys = await openKeyRing({ store, random, now: nowMs, audit })
-  const actor = await serverActor({ store, clock: new HybridClock(nowMs), epoch: () => random(EPOCH_BYTES) })
   const log = boundedLog({ logger, now: nowMs, limits: defaultServerLimits, onLeftOut: metrics.logLineLeftOut })
-  const signOuts = await openSignOuts({ store, random, nowMs })
   const onWarning = (message: string, cause: unknown): void => log.failed(cause, {}, message)
-  const rules = await openRuleBook({ store, random, onWarning })
-  const watched = watchedStore(store, (error) => onWarning(`${error.message}; joinery verify says what to do`, error))
+  const onDamaged = (error: DamagedRecordError): void => {
+    metrics.damaged?.(error.record.type)
+    onWarning(`${error.message}; joinery verify says what to do`, error)
+  }
+  const settings = withReplacedSettings(store, nowMs, onDamaged)
+  const keys = await openKeyRing({ store: settings, random, now: nowMs, audit })
+  const actor = await serverActor({ store: settings, clock: new HybridClock(nowMs), epoch: () => random(EPOCH_BYTES) })
+  const signOuts = await openSignOuts({ store: settings, random, nowMs })
+  const rules = await openRuleBook({ store: settings, random, onWarning })
+  const watched = watchedStore(settings, (error) =>
+    onWarning(`${error.message}; joinery verify says what to do`, error),
+  )
   const quotas = await openQuotas({ store: watched, random, nowMs, onWarning })
   const webhooks = await openWebhooks({ ...options, store: watched, onWarning, onDelivery: metrics.delivered })
   const instance = store.identity.seat ?? store.identity.storeId
@@ -92,7 +100,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
     store,
     observer: metrics,
     actor,
-    servers: await serverActors(store),
+    servers: await serverActors(settings),
     newIncarnation: () => Buffer.from(random(INCARNATION_BYTES)).toString('base64url'),
     nowMs,
     ...(policy && { policy }),
@@ -103,7 +111,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
     ...(network && { network }),
     onWarning,
   })
-  await network?.open(store)
+  await network?.open(settings)
   const purge = setInterval(() => purgeReceipts(options), PURGE_MS).unref()
   const search = setInterval(() => collectFiles(service, logger), SEARCH_MS).unref()
   const stopRefresh = refreshShared(options, { rules, 'sign-outs': signOuts, limits: quotas, webhooks })

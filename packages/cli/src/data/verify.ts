@@ -3,7 +3,7 @@ import { type FileHandle, open } from 'node:fs/promises'
 import { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from '@joinery/server/internal'
 import type { Scope } from '@joinery/storage/archive'
 import type { StoreUrl } from '@joinery/storage/url'
-import { DamagedStoreError, requireFinished } from '@joinery/sync'
+import { type DamagedRecord, DamagedStoreError, requireFinished } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { printLine } from '../output.ts'
@@ -35,11 +35,11 @@ const KINDS = {
   ],
   grants: [
     'its content is intact, its grants are lost',
-    'After the repair a document without its grants is closed: grant its roles again.',
+    'After the repair a document without its grants is closed: reopen it with joinery access reopen, and grant its roles again.',
   ],
   changes: [
     'changes are lost',
-    'Lost changes come back when an owner opens the document on a device that has them. If no device has them, save what is readable with --extract FILE, then accept the loss with --repair.',
+    'A running server that has the document in memory repairs it now: run joinery verify again. Otherwise lost changes come back when an owner opens the document on a device that has them. If no device has them, save what is readable with --extract FILE, then accept the loss with --repair.',
   ],
   everything: [
     'nothing of it is readable',
@@ -48,7 +48,7 @@ const KINDS = {
   receipt: ['repeating its request fails', 'A damaged receipt is removed when it expires.'],
   value: [
     'it cannot be read',
-    'For a damaged setting, make a backup and restore it into a new store. The restore says what to set again before users connect.',
+    'Servers treat a damaged setting as one that lets nobody in. Replace it with --repair, then set it again. If it stays damaged, make a backup and restore it into a new store.',
   ],
   missing: [
     'it was uploaded, and is missing from its place',
@@ -68,6 +68,20 @@ const KINDS = {
   ],
 } as const
 
+/** What has become of a damaged setting, by the beginning of its name. */
+const REPLACED = [
+  ['rules/', 'the list of rules is empty now; set the rules again, including those for fields'],
+  ['key/', 'the key is removed; create another one with joinery keys create'],
+  ['sign-out/', 'all tokens issued until now are revoked'],
+  ['limits/', 'the tenant is blocked, or the limits for all tenants are removed; set them again with joinery limits'],
+  ['own/webhooks/', 'the webhook is removed; add it again'],
+  ['own/', 'it is removed; servers write it again'],
+  ['future-token/', 'nothing is lost'],
+] as const
+
+const UNKNOWN_SETTING =
+  'its name is damaged; tokens may be revoked, and tenants without rules closed. Check rules and keys'
+
 type Kind = keyof typeof KINDS
 
 /** Prints each damage, and remembers the kinds that remain. */
@@ -82,6 +96,12 @@ class Findings {
   add(kind: Kind, name: string, json: object, isRepaired = false): void {
     this.#print(printable(`${isRepaired ? 'repaired' : 'damaged'} ${name}: ${KINDS[kind][0]}`), json)
     if (!isRepaired) this.#remaining.push(kind)
+  }
+
+  addReplaced(record: DamagedRecord): void {
+    const advice = REPLACED.find(([prefix]) => record.id.startsWith(prefix))?.[1] ?? UNKNOWN_SETTING
+    const text = `repaired ${describeRecord(record)}: ${record.id.endsWith('-changed') ? 'nothing is lost' : advice}`
+    this.#print(printable(text), { damaged: 'value', id: record.id, isRepaired: true })
   }
 
   addMissing({ steps, isAccepted }: NonNullable<Verified['missing']>): void {
@@ -147,6 +167,7 @@ async function verifyOpened(
   const onFinding = async ({ record, lost, value, isRepaired = false }: Finding): Promise<void> => {
     const { type, tenant, id } = record
     if (value !== undefined) await extracted?.appendFile(`${JSON.stringify({ tenant, id, lost, value })}\n`)
+    if (type === 'value' && isRepaired) return findings.addReplaced(record)
     const kind = lost ?? (type === 'value' ? type : 'receipt')
     findings.add(kind, describeRecord(record), { damaged: type, tenant, id, lost, isRepaired }, isRepaired)
   }

@@ -126,6 +126,7 @@ interface Parts {
   readonly offered: Offered
   readonly history: DocumentHistory
   readonly files: FileService | undefined
+  readonly damage: DamagedDocuments
   /** Ends background work. */
   readonly stop: () => void
 }
@@ -194,10 +195,11 @@ function assemble(options: DocumentServiceOptions): Parts {
   const editors = editorsOf(options, { ...context, gate, committer, compactor, registry, reader })
   const unwatchRules = permissions.rules.watch((tenant) => registry.reviewAccess(tenant))
   const everyMs = limits.residentIdleMsMax / SWEEPS
-  const endSweeps = sweepEach([registry, pastStates, transfers, compactor], { scheduler, everyMs })
+  const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], { scheduler, everyMs })
   const unwatch = followOtherServers({ store: watched, registry, turns, peers, tracer, onWarning })
+  const unwatchDamage = damage.watch()
   const stop = (): void => {
-    for (const end of [endSweeps, unwatch, unwatchRules]) end()
+    for (const end of [endSweeps, unwatch, unwatchRules, unwatchDamage]) end()
     for (const each of Object.values(lists)) each.stop()
   }
   const history = documentHistory({ store, loader, gate, permissions })
@@ -205,7 +207,7 @@ function assemble(options: DocumentServiceOptions): Parts {
   const parts = { mutex, registry, compactor, committer, live, reader, writer: writesOf(writer, peers), peers }
   const { directories, collections } = lists
   const offered = { ...editors, lists: directories, collections, ...forTenants(options, { permissions, gate }) }
-  return { ...parts, offered: { ...offered, [DAMAGE]: damage }, history, files, stop }
+  return { ...parts, offered: { ...offered, [DAMAGE]: damage }, history, files, damage, stop }
 }
 
 function compactorOf(
@@ -332,8 +334,8 @@ export function createDocumentService(
   options: DocumentServiceOptions,
 ): DocumentService & { readonly live: ReleasedLiveDocuments } {
   const { store, nowMs, observer } = options
-  const { mutex, registry, compactor, committer, live, reader, writer, offered, history, files, peers, stop } =
-    assemble(options)
+  const parts = assemble(options)
+  const { mutex, registry, compactor, committer, live, reader, writer, offered, history, files, peers, stop } = parts
   let storeLost: StoreError | undefined
   void store.lost?.then((reason) => {
     storeLost = reason
@@ -390,6 +392,7 @@ export function createDocumentService(
       stop()
       await drainLive()
       await compactor.finish()
+      await parts.damage.sweep()
       await files?.close()
       await Promise.all([options.quotas?.close(), options.webhooks?.close(), options.tracer?.close()])
     },

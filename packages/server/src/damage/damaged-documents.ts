@@ -27,10 +27,12 @@ import { denial } from '../permissions/permission.ts'
 import type { Gate } from '../policy/gate.ts'
 import { judge } from '../policy/judge.ts'
 import type { Caller } from '../types.ts'
+import { announceDamage, onDamageAnnounced } from './announce.ts'
 import { bringBack } from './brought-back.ts'
+import { copyOf, isUsable, type LastCopy, salvageWith } from './last-copy.ts'
 import { type Remains, readRemains } from './remains.ts'
-import { type Repair, repair } from './repair.ts'
-import { missingOf, type Salvage, salvage } from './salvage.ts'
+import { CLOSED, type Repair, repair } from './repair.ts'
+import { missingOf } from './salvage.ts'
 import { DAMAGED, standIn } from './stand-in.ts'
 import { unlessDamaged } from './watched-store.ts'
 
@@ -48,7 +50,12 @@ export interface DamagedDocumentsOptions
 
 interface Damage {
   readonly error: DamagedRecordError
+  readonly key: DocumentKey
   readonly turn: RecoveryTurn
+  /** Kept until the store has its content. */
+  copy?: LastCopy | undefined
+  /** Whether an examination waits for the lock of the document, or is in progress. */
+  isQueued?: boolean
   /** Absent until the document was examined. */
   found?: Found | undefined
 }
@@ -78,27 +85,64 @@ export class DamagedDocuments {
     this.#options = options
   }
 
-  /** Logs and counts damage that a read has met, and examines its document in the background. */
+  /** Logs and counts damage that a read has met, examines its document in the background, and tells other servers. */
   noticed(error: DamagedRecordError): void {
-    const { observer, onWarning, registry } = this.#options
     const { record } = error
-    const key =
-      record.type === 'value' || record.type === 'receipt' ? undefined : { tenant: record.tenant, id: record.id }
-    const known = key && this.#damaged.get(nameOf(key))
-    if (known === undefined) {
-      observer?.damaged?.(record.type)
-      onWarning?.(`${error.message}; joinery verify says what to do`, error)
+    if (record.type === 'value' || record.type === 'receipt') this.#report(error)
+    else this.#note(error, { tenant: record.tenant, id: record.id }, () => announceDamage(this.#options.store, record))
+  }
+
+  /** Does the same for damage that other processes have met, until the returned function is called. */
+  watch(): () => void {
+    return onDamageAnnounced(this.#options.store, (error) => {
+      this.#note(error, { tenant: error.record.tenant ?? '', id: error.record.id })
+    })
+  }
+
+  #report(error: DamagedRecordError): void {
+    this.#options.observer?.damaged?.(error.record.type)
+    this.#options.onWarning?.(`${error.message}; joinery verify says what to do`, error)
+  }
+
+  #note(error: DamagedRecordError, key: DocumentKey, announce?: () => Promise<void>): void {
+    const known = this.#damaged.get(nameOf(key))
+    if (known === undefined) this.#report(error)
+    else if (known.isQueued || (known.found !== undefined && !this.#isStale(known))) return
+    const damage = known ?? this.#remember({ error, key, turn: new RecoveryTurn() })
+    // Now, because the request that has met the damage is about to drop the document from memory.
+    damage.copy ??= copyOf(this.#options.registry.peek(key))
+    void this.#examineSoon(damage, announce)
+  }
+
+  #remember(damage: Damage): Damage {
+    if (this.#damaged.size >= DAMAGED_MAX) {
+      const oldest = [...this.#damaged.values()].find(({ copy }) => copy === undefined)
+      if (oldest !== undefined) this.#damaged.delete(nameOf(oldest.key))
     }
-    if (key === undefined || (known !== undefined && !this.#isStale(known))) return
-    if (this.#damaged.size >= DAMAGED_MAX) this.#damaged.delete(this.#damaged.keys().next().value as string)
-    this.#damaged.set(nameOf(key), { error, turn: new RecoveryTurn(), ...known, found: undefined })
-    registry
-      .locked(key, () => this.#examine(key))
-      .catch((cause: unknown) => {
-        // The next read notices it again.
-        this.#damaged.delete(nameOf(key))
-        onWarning?.(`${shown(key)} is damaged, and could not be examined`, cause)
-      })
+    this.#damaged.set(nameOf(damage.key), damage)
+    return damage
+  }
+
+  /** @param announce is called if this server cannot repair the document. */
+  async #examineSoon(damage: Damage, announce?: () => Promise<void>): Promise<void> {
+    const { registry, onWarning } = this.#options
+    const { key } = damage
+    damage.isQueued = true
+    damage.found = undefined
+    try {
+      await registry.locked(key, () => this.#examine(key))
+      if (this.#damaged.has(nameOf(key))) await announce?.()
+    } catch (cause) {
+      onWarning?.(`${shown(key)} is damaged, and could not be examined`, cause)
+    } finally {
+      damage.isQueued = false
+    }
+  }
+
+  /** Tries again to store the copies that only this server has. */
+  async sweep(): Promise<void> {
+    const unsaved = [...this.#damaged.values()].filter(({ copy }) => copy !== undefined)
+    for (const damage of unsaved) await this.#examineSoon(damage)
   }
 
   #isStale({ found }: Damage): boolean {
@@ -111,9 +155,11 @@ export class DamagedDocuments {
     const damage = this.#damaged.get(nameOf(key))
     if (damage === undefined) return
     await this.#withRemains(key, async (remains) => {
-      const { content, knownHead } = this.#inMemory(remains) ?? { content: salvage(remains), knownHead: undefined }
+      const how = this.#bestOf(remains)
+      const { content } = how
       const isComplete = content === undefined || content.isComplete
-      if (isComplete && (await this.#repair(remains, { content, knownHead, node: REPAIR_NODE }))) return
+      if (isComplete && (await this.#repair(remains, { ...how, node: REPAIR_NODE }))) return
+      await this.#saveCopy(damage, remains)
       const known = new Map(content?.doc.version().entries())
       damage.found = { atMs: nowMs(), head: remains.head, known, missing: content ? missingOf(content) : new Map() }
       registry.drop(key)
@@ -121,15 +167,28 @@ export class DamagedDocuments {
     })
   }
 
-  /** The document as this server had loaded it before the damage, if that is still its last version. */
-  #inMemory({ key, head, version }: Remains): { content: Salvage; knownHead: DocumentHead } | undefined {
+  /** The most that the store and this server's memory have of a document. The caller holds its lock. */
+  #bestOf(remains: Remains) {
     const { registry, store } = this.#options
-    const loaded = registry.peek(key)
+    const damage = this.#damaged.get(nameOf(remains.key))
+    const copy = copyOf(registry.peek(remains.key)) ?? damage?.copy
+    if (damage !== undefined) damage.copy = copy
     // Without the head, only the one owner of a store knows that nothing was written since.
-    const isLast = head === undefined ? store.watch === undefined : loaded?.head.version === version
-    if (loaded?.doc === undefined || !isLast) return undefined
-    const { doc, arrivals } = loaded
-    return { content: { doc, arrivals, blocked: [], isComplete: true }, knownHead: loaded.head }
+    const isLast = store.watch === undefined && copy !== undefined && copy.head.version >= remains.version
+    const knownHead = isLast ? copy.head : undefined
+    return { content: salvageWith(remains, copy), knownHead, knownVersion: copy?.head.version }
+  }
+
+  /** Stores a copy that lacks later changes as the snapshot of its version. The log stays as it is. */
+  async #saveCopy(damage: Damage, remains: Remains): Promise<void> {
+    const { copy } = damage
+    const { key, head } = remains
+    if (copy !== undefined && isUsable(copy, remains)) {
+      // The store accepts no snapshot without a head, or in place of a newer one.
+      if (head === undefined || copy.head.version < head.snapshotVersion) return
+      await this.#options.store.compact(key, copy.snapshot, head.compactedVersion)
+    }
+    damage.copy = undefined
   }
 
   /** Runs a task if the document is still damaged, in the write turn of this server. */
@@ -149,11 +208,11 @@ export class DamagedDocuments {
   async #repair(remains: Remains, how: Omit<Repair, 'nowMs'>): Promise<boolean> {
     const { store, registry, nowMs, observer, directories, webhooks, quotas, onWarning } = this.#options
     const { key } = remains
-    registry.drop(key)
     const head = await repair(store, remains, { ...how, nowMs: nowMs() })
     if (head === undefined) return false
+    registry.drop(key)
     const isClosed = remains.head === undefined && how.knownHead === undefined && !head.deleted
-    const message = `${shown(key)} is repaired${isClosed ? '; its grants were lost, so it grants nothing' : ''}`
+    const message = `${shown(key)} is repaired${isClosed ? '; its grants were lost, so it is closed: see joinery access closed' : ''}`
     onWarning?.(message, this.#damaged.get(nameOf(key))?.error)
     this.#damaged.delete(nameOf(key))
     observer?.repaired?.()
@@ -169,8 +228,7 @@ export class DamagedDocuments {
     return this.#options.registry.locked(key, async () => {
       let isIntact = true
       await this.#withRemains(key, async (remains) => {
-        const how = this.#inMemory(remains) ?? { content: salvage(remains) }
-        isIntact = await this.#repair(remains, { ...how, node: REPAIR_NODE })
+        isIntact = await this.#repair(remains, { ...this.#bestOf(remains), node: REPAIR_NODE })
       })
       return isIntact
     })
@@ -187,7 +245,7 @@ export class DamagedDocuments {
     const damage = this.#damaged.size === 0 ? undefined : await this.#current(key)
     if (damage === undefined) return undefined
     const { head } = damage.found ?? {}
-    const permission = permissions.of(caller, key.id, head === undefined ? {} : grantsOf(head))
+    const permission = permissions.of(caller, key.id, head === undefined ? CLOSED : grantsOf(head))
     const reason = head && denial(permission, 'reader')
     if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
     // Clients with an older version of the protocol cannot bring anything back.
@@ -205,7 +263,8 @@ export class DamagedDocuments {
     const damage = this.#damaged.get(nameOf(key))
     if (damage === undefined) return undefined
     const head = await unlessDamaged(this.#options.store.head(key))
-    if (this.#isStale(damage) || head?.version !== damage.found?.head?.version) await this.#examine(key)
+    const { found } = damage
+    if (found === undefined || this.#isStale(damage) || head?.version !== found.head?.version) await this.#examine(key)
     return this.#damaged.get(nameOf(key))
   }
 
@@ -220,15 +279,16 @@ export class DamagedDocuments {
     if (denied !== undefined) throw denied
     const complete = async (remains: Remains): Promise<void> => {
       const { head } = remains
-      const content = salvage(remains)
+      const how = this.#bestOf(remains)
+      const { content } = how
       if (content === undefined) return
       // It contains changes of others, and the server has to trust the device about them.
-      const reason = denial(permissions.of(principal, key.id, head === undefined ? {} : grantsOf(head)), 'owner')
+      const reason = denial(permissions.of(principal, key.id, head === undefined ? CLOSED : grantsOf(head)), 'owner')
       if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
       const type = head === undefined ? 'doc' : documentAttributes(head).type
       const timeMaxMicros = (nowMs() + limits.clockDriftMsMax) * 1000
       const arrived = bringBack(content, payload, { type, timeMaxMicros, version: remains.version + 1 })
-      if (arrived !== undefined) await this.#repair(remains, { content, arrived, node: principal.node })
+      if (arrived !== undefined) await this.#repair(remains, { ...how, arrived, node: principal.node })
     }
     await registry.locked(key, () => this.#withRemains(key, complete))
   }

@@ -61,7 +61,10 @@ interface Context {
 }
 
 /** Without rules a tenant is open, without keys the server is, and without a sign-out its tokens work again. */
-function replaceLostSettings(values: Map<string, string>, { damage, tenants, nowMs }: Context) {
+export function replaceLostSettings(
+  values: Map<string, string>,
+  { damage, tenants, nowMs }: Context,
+): Omit<LeftOut, keyof Damage> {
   const lost = damage.records.filter(({ type }) => type === 'value').map(({ id }) => id)
   const isPlausible = (name: string) =>
     name.startsWith(RULES) ? tenants.has(name.slice(RULES.length)) : PLAUSIBLE_NAME.test(name)

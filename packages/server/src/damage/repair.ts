@@ -21,8 +21,15 @@ import {
   writeEntryAttributes,
 } from '../documents/attributes.ts'
 import { writeSnapshotAttributes } from '../documents/snapshot-attributes.ts'
+import type { Grants } from '../permissions/permissions.ts'
+import { RULES } from '../permissions/who.ts'
 import { isDeleted, type Remains } from './remains.ts'
 import type { Salvage } from './salvage.ts'
+
+/**
+ * The grants of a document whose head is damaged. It may have been closed, so the tenant's rules do not count either.
+ */
+export const CLOSED: Grants = { [RULES]: 'none' }
 
 export interface Repair {
   /** The content from now on; absent if the document is deleted, or nothing is left of it. */
@@ -34,6 +41,8 @@ export interface Repair {
   readonly nowMs: number
   /** An intact copy of a damaged head. */
   readonly knownHead?: DocumentHead | undefined
+  /** A version that the document is known to have reached. */
+  readonly knownVersion?: number | undefined
 }
 
 /** Returns the new head; undefined if too little is left to make one. Throws errors of the store. */
@@ -41,7 +50,7 @@ export async function repair(store: Store, remains: Remains, how: Repair): Promi
   const { content } = how
   if (content === undefined) return isDeleted(remains) ? repairDeleted(store, remains, how) : undefined
   const { key, head = how.knownHead, lastLost } = remains
-  const repairedAt = head?.version ?? remains.version
+  const repairedAt = head?.version ?? Math.max(remains.version, how.knownVersion ?? 0)
   const described = head === undefined ? closedAttributes(remains, content.doc) : documentAttributes(head)
   // A device may have brought back only a part, and a damaged head may have recorded an earlier loss.
   const isLossless = content.isComplete && head !== undefined
@@ -75,7 +84,7 @@ async function repairDeleted(store: Store, remains: Remains, how: Repair): Promi
     version: tombstone.version,
     incarnation: tombstone.incarnation,
     deleted: true,
-    attributes: writeDocumentAttributes({ type: 'doc', base: 0, access: {} }),
+    attributes: writeDocumentAttributes({ type: 'doc', base: 0, access: CLOSED }),
     snapshotVersion: 0,
     compactedVersion: tombstone.version,
   }
@@ -95,9 +104,9 @@ function logEntry({ key, version, incarnation }: DocumentHead, { change, attribu
   return { key, version, position: 2, incarnation, change, attributes }
 }
 
-/** The grants were in the head. Without them the document grants nothing, where no grants at all would open it. */
+/** The document is closed as after a restore, until an owner of all documents reopens it. */
 function closedAttributes({ tombstone }: Remains, doc: Doc): DocumentAttributes {
-  return { type: typeOf(doc), base: tombstone?.version ?? 0, access: {} }
+  return { type: typeOf(doc), base: tombstone?.version ?? 0, access: CLOSED, suspended: CLOSED }
 }
 
 /** A document of one type has one root field, which has that type. */

@@ -1,4 +1,5 @@
 /** Reads everything in a store, and describes what is damaged. */
+import { setTimeout as delay } from 'node:timers/promises'
 import { readStore, type Scope } from '@joinery/storage/archive'
 import {
   type DamagedRecord,
@@ -10,11 +11,14 @@ import {
 } from '@joinery/sync'
 import { missingStepsValue } from '@joinery/sync/internal'
 import { documentAttributes } from '../documents/attributes.ts'
+import { announceDamage } from './announce.ts'
 import { REPAIR_NODE } from './damaged-documents.ts'
 import { missingWrites } from './missing-writes.ts'
 import { isDeleted, type Remains, readRemains } from './remains.ts'
 import { repair, typeOf } from './repair.ts'
 import { salvage } from './salvage.ts'
+import { repairSettings } from './settings.ts'
+import { unlessDamaged } from './watched-store.ts'
 
 export interface Finding {
   readonly record: DamagedRecord
@@ -48,9 +52,13 @@ export interface VerifyOptions {
   readonly signal?: AbortSignal | undefined
 }
 
+/** Servers on a shared store get this long for each repair from memory, before the loss is accepted. */
+const SERVERS_WAIT_MS = 5_000
+const POLL_MS = 100
+
 /** Throws errors of the store and of `readStore`, except those about a damaged record. */
 export async function verifyStore(store: Store, options: VerifyOptions): Promise<Verified> {
-  const { scope, signal, onFinding, onProgress } = options
+  const { scope, signal, onProgress } = options
   const counts = { document: 0, receipt: 0, value: 0 }
   const damaged: DamagedRecord[] = []
   const onDamaged = ({ record }: DamagedRecordError): void => void damaged.push(record)
@@ -58,13 +66,48 @@ export async function verifyStore(store: Store, options: VerifyOptions): Promise
     counts[type] += 1
     if (type === 'document') onProgress?.(counts.document)
   }
-  for (const record of damaged) await onFinding(await findingOf(store, record, options))
+  await reportFindings(store, damaged, options)
   const intact = { documents: counts.document, receipts: counts.receipt, values: counts.value }
   const steps = await missingWrites(store)
   if (steps === undefined) return intact
   const isAccepted = options.repair !== undefined && scope.tenant === undefined
   if (isAccepted) await store.setValue(missingStepsValue, undefined)
   return { ...intact, missing: { steps, isAccepted } }
+}
+
+async function reportFindings(store: Store, damaged: readonly DamagedRecord[], options: VerifyOptions): Promise<void> {
+  const repairs = options.repair !== undefined
+  if (repairs) await leaveToServers(store, damaged, options.signal)
+  const repairsSettings = repairs && damaged.some(({ type }) => type === 'value')
+  const unrepaired = repairsSettings ? await repairSettings(store, Date.now()) : undefined
+  for (const record of damaged) {
+    const isReplaced = record.type === 'value' && unrepaired?.has(record.id) === false
+    await options.onFinding(isReplaced ? { record, isRepaired: true } : await findingOf(store, record, options))
+  }
+  if (!repairs) for (const record of ofDocuments(damaged)) await announceDamage(store, record)
+}
+
+const ofDocuments = (records: readonly DamagedRecord[]) =>
+  records.flatMap((record) => (record.type === 'value' || record.type === 'receipt' ? [] : [record]))
+
+/** A running server may have a document intact in memory. Waits for as long as servers keep repairing documents. */
+async function leaveToServers(store: Store, damaged: readonly DamagedRecord[], signal?: AbortSignal): Promise<void> {
+  if (store.watch === undefined) return
+  const versionOf = async (key: DocumentKey) => (await unlessDamaged(store.head(key)))?.version
+  const waiting = new Map<DocumentKey, number | undefined>()
+  for (const record of ofDocuments(damaged)) {
+    const key = { tenant: record.tenant, id: record.id }
+    waiting.set(key, await versionOf(key))
+    await announceDamage(store, record)
+  }
+  for (let quietMs = 0; waiting.size > 0 && quietMs < SERVERS_WAIT_MS; quietMs += POLL_MS) {
+    await delay(POLL_MS, undefined, { signal })
+    for (const [key, before] of waiting) {
+      if ((await versionOf(key)) === before || (await readRemains(store, key)) !== undefined) continue
+      waiting.delete(key)
+      quietMs = 0
+    }
+  }
 }
 
 async function findingOf(store: Store, record: DamagedRecord, options: VerifyOptions): Promise<Finding> {
@@ -98,7 +141,12 @@ function describe(record: DamagedRecord, remains: Remains, extracts: boolean): F
 
 /** Repairs a document with what is left of it, in a store that this process has to itself or shares with servers. */
 export async function acceptLoss(store: Store, key: DocumentKey, nowMs: number): Promise<boolean> {
-  const remains = await readRemains(store, key)
-  if (remains === undefined) return true
-  return (await repair(store, remains, { content: salvage(remains), node: REPAIR_NODE, nowMs })) !== undefined
+  const endTurn = await store.turn?.(key)
+  try {
+    const remains = await readRemains(store, key)
+    if (remains === undefined) return true
+    return (await repair(store, remains, { content: salvage(remains), node: REPAIR_NODE, nowMs })) !== undefined
+  } finally {
+    endTurn?.()
+  }
 }

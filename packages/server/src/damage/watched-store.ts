@@ -13,7 +13,7 @@ export function watchedStore(store: Store, onDamaged: OnDamaged): Store {
       options.onDamaged?.(error)
     },
   })
-  const watched: Partial<Store> = {
+  return overriding(store, {
     commit: (commit) => store.commit(commit).catch(report),
     head: (key) => store.head(key).catch(report),
     log: (key, options) => store.log(key, options).catch(report),
@@ -23,11 +23,14 @@ export function watchedStore(store: Store, onDamaged: OnDamaged): Store {
     value: (name) => store.value(name).catch(report),
     documents: (tenant, options) => store.documents(tenant, skipping(options)),
     tenantLog: (tenant, options) => store.tenantLog(tenant, skipping(options)),
-  }
-  // A proxy, because which methods a store has differs from store to store.
-  return new Proxy(watched as Store, {
+  })
+}
+
+/** A store with some methods replaced. It is a proxy, because which methods a store has differs from store to store. */
+export function overriding(store: Store, methods: Partial<Store>): Store {
+  return new Proxy(methods as Store, {
     get(_, name) {
-      if (Object.hasOwn(watched, name)) return Reflect.get(watched, name)
+      if (Object.hasOwn(methods, name)) return Reflect.get(methods, name)
       const member: unknown = Reflect.get(store, name)
       return typeof member === 'function' ? member.bind(store) : member
     },

@@ -5,7 +5,7 @@
 import { includesRole, type Principal, type Role } from '@joinery/sync'
 import { matchesPattern } from './document-pattern.ts'
 import { BY_DEFAULT, EVERYTHING, OUT_OF_SCOPE, type Permission, type PermissionSource } from './permission.ts'
-import { noRules, type TenantRule, type TenantRules } from './tenant-rules.ts'
+import { noRules, type TenantRule, type TenantRules, unknownRules } from './tenant-rules.ts'
 import { isDescribed, namesOf, ownNameOf, RULES } from './who.ts'
 
 /** Roles that a document grants, by name. */
@@ -113,6 +113,8 @@ function decide(
   for (const who of names) if (grants && Object.hasOwn(grants, who)) consider(grants[who] as Role, { by: 'grant', who })
   const giving = grants?.[RULES] === undefined ? matching : matching.filter(isForAdministrators)
   for (const rule of giving) consider(rule.role, { by: 'rule', rule })
+  if (rules === unknownRules && includesRole(strongest, 'reader') && !includesRole(strongest, 'owner'))
+    strongest = 'reader'
   return { role: strongest, fields: fieldsOf(matching), source }
 }
 

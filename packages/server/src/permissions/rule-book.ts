@@ -1,7 +1,7 @@
 /** The rules of all tenants: kept in the store, one value per tenant, and held in memory. */
 import { ServerError } from '../errors.ts'
 import { SharedValues, type SharedValuesOptions } from '../values/shared-values.ts'
-import type { RuleKey, TenantRule, TenantRules } from './tenant-rules.ts'
+import { type RuleKey, type TenantRule, type TenantRules, unknownRules } from './tenant-rules.ts'
 
 export interface RuleBook extends TenantRules {
   /** Replaces the rule for the same documents and people, or adds one. Throws `LIMIT_EXCEEDED`. */
@@ -15,6 +15,9 @@ export interface RuleBook extends TenantRules {
 export interface RuleBookOptions extends Pick<SharedValuesOptions, 'store' | 'random'> {
   readonly onWarning?: (message: string, cause: unknown) => void
 }
+
+/** Read in place of rules whose record is damaged. It is never stored. */
+export const lostRules = 'lost'
 
 const RULES_MAX = 1_000
 
@@ -30,7 +33,7 @@ class StoredRules implements RuleBook {
         this.#rules.set(tenant, parse(this.#values.all.get(tenant)))
       } catch (cause) {
         // Without a list the tenant would be open to everybody, and the previous list may allow too much.
-        this.#rules.set(tenant, [])
+        this.#rules.set(tenant, unknownRules)
         options.onWarning?.(`the rules of tenant ${JSON.stringify(tenant)} cannot be read, and allow nothing`, cause)
       }
     })
@@ -53,6 +56,7 @@ class StoredRules implements RuleBook {
     await this.#values.change(tenant, (before) => {
       const others = parse(before).filter((other) => !isSame(other, rule))
       isThere = others.length < parse(before).length
+      if (before === lostRules) return '[]'
       // An empty list is kept: without rules, everybody could do everything again.
       return isThere ? JSON.stringify(others) : before
     })
@@ -68,7 +72,8 @@ class StoredRules implements RuleBook {
   }
 }
 
-const parse = (text = '[]'): readonly TenantRule[] => JSON.parse(text) as readonly TenantRule[]
+const parse = (text = '[]'): readonly TenantRule[] =>
+  text === lostRules ? unknownRules : (JSON.parse(text) as readonly TenantRule[])
 
 const isSame = (a: RuleKey, b: RuleKey): boolean => a.documents === b.documents && a.who === b.who
 

@@ -23,3 +23,6 @@ export interface TenantRules {
 }
 
 export const noRules: TenantRules = { of: () => undefined, watch: () => () => {} }
+
+/** In place of rules that cannot be read. They may have restricted any field, so only owners write. */
+export const unknownRules: readonly TenantRule[] = []

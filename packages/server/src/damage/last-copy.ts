@@ -1,0 +1,38 @@
+/** A damaged document as a server had it in memory. It may be the only intact copy. */
+import type { DocumentHead, StoredSnapshot } from '@joinery/sync'
+import { documentAttributes } from '../documents/attributes.ts'
+import type { LoadedDocument } from '../documents/loaded-document.ts'
+import { writeSnapshotAttributes } from '../documents/snapshot-attributes.ts'
+import type { Remains } from './remains.ts'
+import { type Salvage, salvage } from './salvage.ts'
+
+export interface LastCopy {
+  readonly head: DocumentHead
+  /** It also contains a write that was in progress. So it is used only if the stored records are not enough. */
+  readonly snapshot: StoredSnapshot
+}
+
+/** Copies a document, because the next write may change it, and a failure or eviction may drop it. */
+export function copyOf(loaded: LoadedDocument | undefined): LastCopy | undefined {
+  if (loaded?.doc === undefined) return undefined
+  const { head, doc, arrivals } = loaded
+  const attributes = writeSnapshotAttributes(doc, arrivals)
+  return { head, snapshot: { version: head.version, incarnation: head.incarnation, bytes: doc.snapshot(), attributes } }
+}
+
+/** Whether a copy is of this state of the document or an earlier one, and has more than the stored snapshot. */
+export function isUsable({ head: copied }: LastCopy, { head, tombstone, snapshot }: Remains): boolean {
+  if (copied.version <= Math.max(tombstone?.version ?? 0, snapshot?.version ?? 0)) return false
+  if (head === undefined) return true
+  const hasSameLoss = documentAttributes(head).lossAt === documentAttributes(copied).lossAt
+  return !head.deleted && head.incarnation === copied.incarnation && copied.version <= head.version && hasSameLoss
+}
+
+/** The document from its stored records if they are enough, or else from the copy and the intact changes after it. */
+export function salvageWith(remains: Remains, copy: LastCopy | undefined): Salvage | undefined {
+  const stored = salvage(remains)
+  if (copy === undefined || !isUsable(copy, remains)) return stored
+  if (stored?.isComplete && copy.head.version <= remains.version) return stored
+  const lastLost = Math.max(remains.lastLost, remains.head?.compactedVersion ?? 0)
+  return salvage({ ...remains, snapshot: copy.snapshot, lastLost })
+}

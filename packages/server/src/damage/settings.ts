@@ -1,0 +1,103 @@
+/**
+ * Damaged settings. Each has a replacement that lets nobody in. Servers use it in memory and leave the record as it
+ * is; `joinery verify --repair` stores it.
+ */
+import { randomUUID } from 'node:crypto'
+import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store, unfinishedValue } from '@joinery/sync'
+import { lostRules } from '../permissions/rule-book.ts'
+import { announceChange } from '../values/announce.ts'
+import { replaceLostSettings } from './left-out.ts'
+import { overriding } from './watched-store.ts'
+
+/** Values that change with every change of a kind of setting. Their content means nothing. */
+const MARKERS = ['keys', 'rules', 'limits', 'sign-outs', `${ownValuePrefix}webhooks`].map((kind) => `${kind}-changed`)
+
+/** Stands for a value that counts only by being there, or by being different. */
+const PRESENT = 'damaged'
+
+const BLOCKED = JSON.stringify({ connections: 0, operationsPerSecond: 0 })
+
+type Values = Map<string, string>
+
+/** Undefined where it is safe to do without the value. */
+function replacementOf(name: string): string | undefined {
+  if (MARKERS.includes(name) || name === unfinishedValue) return PRESENT
+  // The tenant may have been blocked. The limits for all tenants have no name after the slash.
+  if (/^limits\/./s.test(name)) return BLOCKED
+  return /^future-token\/[^/]+\/(\d+)\//.exec(name)?.[1]
+}
+
+/** Returns the values that take the place of lost ones. */
+async function replacementsOf(store: Store, lost: readonly string[], intact: Values, nowMs: number): Promise<Values> {
+  const values = new Map(intact)
+  for (const name of lost) {
+    const replacement = replacementOf(name)
+    if (replacement !== undefined) values.set(name, replacement)
+  }
+  const unreplaced = lost.filter((name) => !values.has(name) && !name.startsWith(ownValuePrefix))
+  if (unreplaced.length > 0) {
+    const damage = { records: unreplaced.map((id) => ({ type: 'value', id }) as const) }
+    replaceLostSettings(values, { damage, tenants: await tenantsOf(store), nowMs })
+  }
+  return new Map([...values].filter(([name, value]) => intact.get(name) !== value))
+}
+
+async function tenantsOf(store: Store): Promise<ReadonlySet<string>> {
+  const tenants = new Set<string>()
+  let cursor: string | undefined
+  do {
+    const page = await store.tenants({ limit: 1_000, ...(cursor !== undefined && { cursor }) })
+    for (const tenant of page.items) tenants.add(tenant)
+    cursor = page.cursor
+  } while (cursor !== undefined)
+  return tenants
+}
+
+async function readValues(store: Store, prefix: string) {
+  const errors: DamagedRecordError[] = []
+  const found = await store.values(prefix, (error) => void errors.push(error))
+  return { errors, intact: new Map(found.map(({ name, value }) => [name, value])) }
+}
+
+const namesOf = (errors: readonly DamagedRecordError[]): string[] => errors.map(({ record }) => record.id)
+
+/** A store that returns replacements for damaged values, and reports each of them once. */
+export function withReplacedSettings(store: Store, nowMs: () => number, onDamaged: OnDamaged): Store {
+  const reported = new Set<string>()
+  /** A lost sign-out is from before this time. */
+  let noticedMs = 0
+  const replace = async (errors: readonly DamagedRecordError[], intact: Values): Promise<Values> => {
+    for (const error of errors.filter(({ record }) => !reported.has(record.id))) {
+      reported.add(error.record.id)
+      noticedMs = nowMs()
+      onDamaged(error)
+    }
+    const replacements = await replacementsOf(store, namesOf(errors), intact, noticedMs)
+    for (const name of replacements.keys()) if (name.startsWith('rules/')) replacements.set(name, lostRules)
+    return replacements
+  }
+  return overriding(store, {
+    value: (name) =>
+      store.value(name).catch(async (error: unknown) => {
+        if (!(error instanceof DamagedRecordError)) throw error
+        return (await replace([error], new Map())).get(name)
+      }),
+    async values(prefix) {
+      const { errors, intact } = await readValues(store, prefix)
+      const all = new Map([...intact, ...(await replace(errors, intact))])
+      return [...all].filter(([name]) => name.startsWith(prefix)).map(([name, value]) => ({ name, value }))
+    },
+  })
+}
+
+/** Stores the replacements of all damaged values. Returns the names that are still damaged. */
+export async function repairSettings(store: Store, nowMs: number): Promise<ReadonlySet<string>> {
+  const { errors, intact } = await readValues(store, '')
+  const replacements = await replacementsOf(store, namesOf(errors), intact, nowMs)
+  // In this order, so that an interrupted repair leaves nothing open.
+  for (const [name, value] of replacements) await store.setValue(name, value)
+  for (const name of namesOf(errors)) if (!replacements.has(name)) await store.setValue(name, undefined)
+  for (const name of MARKERS) if (intact.has(name) || replacements.has(name)) await store.setValue(name, randomUUID())
+  await announceChange(store)
+  return new Set(namesOf((await readValues(store, '')).errors))
+}
