@@ -12,6 +12,8 @@ import type { VersionVector } from '../causality/version-vector.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
+import { Handle } from '../kernel/handle.ts'
+import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
 import { SELF } from '../kernel/site.ts'
 import { jsonBy, type Spec } from '../kernel/spec.ts'
@@ -36,7 +38,7 @@ import { Replica } from './replica.ts'
 import { type FieldSpecs, type Fields, type JsonOf, type Schema, struct, typesIn } from './schema.ts'
 import { UndoManager, type UndoOptions } from './undo-manager.ts'
 
-export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> {
+export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends Handle {
   // Copied, because an object of options can have another hidden class for each document, which makes engines compile `change` again.
   readonly #actor: Actor
   readonly #schema: Schema<S> | undefined
@@ -48,6 +50,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   #undo: UndoManager | undefined
 
   constructor(options: NewDocOptions<S>) {
+    super()
     const { actor, schema, incarnation, types = typesIn(schema), history = false } = options
     checkIncarnation(incarnation)
     this.#actor = actor
@@ -71,11 +74,11 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     parts: Uint8Array | readonly Uint8Array[],
     options: DocOptions<S>,
   ): SchemaDoc<S> {
-    return new SchemaDoc<S>({ ...options, incarnation: '' }).resume(parts)
+    return new SchemaDoc<S>({ ...options, incarnation: '' })[$.resume](parts)
   }
 
   /** Loads stored parts into a new document. @internal */
-  resume(parts: Uint8Array | readonly Uint8Array[]): this {
+  [$.resume](parts: Uint8Array | readonly Uint8Array[]): this {
     const site = this.#site
     site.resuming = true
     for (const part of 'byteLength' in parts ? [parts] : parts) this.apply(part)
@@ -113,12 +116,15 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     return findContainer(this.#replica.root, path, this.#schema, type)
   }
 
+  /** Makes one atomic change, and returns what `mutate` returned, such as the id of a new record. */
+  change<R>(mutate: (root: Fields<S>) => R, options: ChangeOptions & { readonly result: true }): R
   /**
-   * Makes one atomic change and answers its bytes; undefined when `mutate` changed nothing. When `mutate` throws, the document stays as it
+   * Makes one atomic change and returns its bytes; undefined when `mutate` changed nothing. When `mutate` throws, the document stays as it
    * was. Throws `CORE_LIMIT_EXCEEDED` for a change above `limits.changeBytesMax`.
    * The change ends when `mutate` returns: edits after an `await` throw `CORE_NOT_IN_CHANGE`.
    */
-  change<R>(mutate: (root: Fields<S>) => R, options: ChangeOptions = NO_NOTE): Uint8Array | undefined {
+  change<R>(mutate: (root: Fields<S>) => R, options?: ChangeOptions): Uint8Array | undefined
+  change(mutate: (root: Fields<S>) => unknown, options: ChangeOptions & { readonly result?: true } = NO_NOTE): unknown {
     const site = this.#site
     if (site.open) refuse('CORE_PRECONDITION_FAILED', 'a change inside a change')
     if (options !== NO_NOTE) {
@@ -128,12 +134,13 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     const writer = this.#writer ?? this.#makeWriter()
     const patches = this.#replica.events.record(this.#site)
     let written = false
+    let result: unknown
     const effects: Effect[] | undefined = this.#undo && []
     site.inverses = effects
     try {
       if (options.timeMicros !== undefined) site.startAt(options.timeMicros)
       site.open = true
-      mutate(this.root)
+      result = mutate(this.root)
       if (options.evenIfEmpty) site.mark()
       written = site.last >= site.first
       if (written) writer.write(options)
@@ -149,13 +156,15 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
       site.twin = undefined
       site.patches = undefined
     }
+    let bytes: Uint8Array | undefined
     if (written) {
-      if (effects !== undefined) this.#undo?.note(effects)
-      return this.#commit(writer, patches)
+      if (effects !== undefined) this.#undo?.[$.note](effects)
+      bytes = this.#commit(writer, patches)
+    } else {
+      writer.drop()
+      site.next()
     }
-    writer.drop()
-    site.next()
-    return undefined
+    return options.result ? result : bytes
   }
 
   /** From now on signs local changes, and checks those of others. */

@@ -2,6 +2,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
+import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import { requireResettable, type Spec } from '../kernel/spec.ts'
 import { fill } from '../types/fill.ts'
@@ -52,15 +53,15 @@ export function graph<N extends FieldSpecs, E extends FieldSpecs = Record<never,
   types: GraphTypes<N, E>,
   options: GraphOptions = {},
 ): Spec<Graph<StructFields<N>, StructFields<E>>> {
-  type Handle = Graph<StructFields<N>, StructFields<E>>
+  type Made = Graph<StructFields<N>, StructFields<E>>
   const { node, edge = struct({}) as unknown as StructSpec<E> } = types
   for (const spec of [node, edge]) requireResettable(spec)
   const parts = { nodes: orMap(node as Spec), edges: orMap(edge as Spec) }
   const stored = struct(parts)
-  const handle = (container: Container): Handle => {
+  const handle = (container: Container): Made => {
     const field = (name: keyof typeof parts): OrMap =>
       parts[name].handle((container as Struct).field(name, parts[name])) as OrMap
-    return new Graph({ nodes: field('nodes'), edges: field('edges'), node, edge, options }) as Handle
+    return new Graph({ nodes: field('nodes'), edges: field('edges'), node, edge, options }) as Made
   }
   return { ...stored, handle, json: (container) => handle(container).toJSON() as unknown as JsonValue }
 }
@@ -80,13 +81,14 @@ const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made
  * @typeParam N the handle of a node's content.
  * @typeParam E the handle of an edge's content.
  */
-export class Graph<N, E> {
+export class Graph<N, E> extends Handle {
   readonly #parts: Parts
   readonly #index: EdgeIndex
   readonly #newId: () => string
 
   /** Schemas make it. @internal */
   constructor(parts: Parts) {
+    super()
     const { nodes, edges, options } = parts
     this.#parts = parts
     this.#index = EdgeIndex.of(nodes, edges, options.acyclic === true)
@@ -147,6 +149,12 @@ export class Graph<N, E> {
     return nodes.remove(id)
   }
 
+  /** Deletes all nodes and edges. What others add at the same time stays. */
+  clear(): void {
+    this.#parts.edges.clear()
+    this.#parts.nodes.clear()
+  }
+
   /** Deletes an edge. @returns whether it was there. */
   disconnect(edge: string): boolean {
     return this.#parts.edges.remove(edge)
@@ -160,6 +168,11 @@ export class Graph<N, E> {
   byId(id: string): N | undefined {
     const { nodes, node } = this.#parts
     return nodes.has(id) ? (nodes.open(id, node) as N) : undefined
+  }
+
+  /** The same as `byId`. */
+  get(id: string): N | undefined {
+    return this.byId(id)
   }
 
   /** The edge with an id; undefined where there is none, and where it is hidden. */

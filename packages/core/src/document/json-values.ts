@@ -2,10 +2,11 @@
  * Documents without a schema: any JSON, which merges. It is stored as maps, lists and texts, so every tool that
  * reads these types reads it.
  */
-import { difference, isSameJson, textDifference } from '../codec/difference.ts'
+import { difference, isSameJson } from '../codec/difference.ts'
 import { isPlain, type JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
+import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import type { FillingSpec, Spec } from '../kernel/spec.ts'
@@ -40,10 +41,11 @@ export function json<T extends object = JsonObject>(): Spec<Json<T>> {
  * An object of any JSON values. Paths are keys of objects and indices of arrays. What several people write merges by key, and arrays keep what each has
  * added. @typeParam T of the whole object.
  */
-export class Json<T extends object = JsonObject> {
+export class Json<T extends object = JsonObject> extends Handle {
   readonly #root: OrMap
 
   constructor(root: OrMap) {
+    super()
     this.#root = root
   }
 
@@ -82,6 +84,16 @@ export class Json<T extends object = JsonObject> {
     if (parent[$.tag] === tags.ormap) (parent as OrMap).remove(`${last}`)
     else (parent as Rga).delete(last as number)
     return true
+  }
+
+  /** Whether there is a value at a path. */
+  has(path: Path): boolean {
+    return this.get(path) !== undefined
+  }
+
+  /** Removes all keys. What others write at the same time stays. */
+  clear(): void {
+    this.#root.clear()
   }
 
   /** Inserts values into the array at a path, which is made where there is none. */
@@ -212,7 +224,7 @@ function writeAt(parent: Container, step: string | number, value: JsonValue): vo
 function writeInto(container: Container, value: JsonValue): void {
   if (container[$.tag] === tags.ormap) writeMembers(container as OrMap, value as JsonObject)
   else if (container[$.tag] === tags.rga) writeItems(container as Rga, value as JsonArray)
-  else writeText(container as Text, value as string)
+  else (container as Text).set(value as string)
 }
 
 function writeMembers(map: OrMap, members: JsonObject): void {
@@ -228,13 +240,6 @@ function writeItems(into: Rga, items: JsonArray): void {
   for (let i = 0; i < Math.min(old, fresh); i += 1) writeAt(into, start + i, items[start + i] as JsonValue)
   if (old > fresh) into.delete(start + fresh, old - fresh)
   insertAll(into, start + old, items.slice(start + old, start + fresh))
-}
-
-function writeText(into: Text, value: string): void {
-  const present = into.toString()
-  const { start, end } = textDifference(present, value)
-  if (present.length > start + end) into.delete(start, present.length - start - end)
-  if (value.length > start + end) into.insert(start, value.slice(start, value.length - end))
 }
 
 /** Plain values that follow each other go in together. */

@@ -8,6 +8,7 @@
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
+import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import { type HandleOf, requireResettable, type Spec } from '../kernel/spec.ts'
 import type { Unless } from '../mistakes.ts'
@@ -247,32 +248,44 @@ export function defineSchema<S extends FieldSpecs>(fields: S): Schema<S> {
   return struct(fields)
 }
 
-/** A class with a getter per field, shared by all handles of a schema. The struct is private, so that fields may have any name. */
+/**
+ * A class with a getter per field, shared by all handles of a schema. The struct is private, so that fields may have
+ * any name.
+ */
 function viewOf(fields: FieldSpecs): ViewClass {
-  class View {
+  class View extends Handle {
     readonly #struct: Struct
     readonly #handles: unknown[] = []
+    /** A function, because proxies that wrap every object which they return leave functions alone. */
+    readonly [$.self] = (): View => this
 
     constructor(struct: Struct) {
+      super()
       this.#struct = struct
     }
 
     /** The plain data of the struct, so that `JSON.stringify` takes it. */
     toJSON(): JsonValue {
-      return this.#struct[$.jsonOf](fields)
+      return View.#unwrap(this).#struct[$.jsonOf](fields)
     }
 
     /** Fields are defined on the prototype, too, so one of this name replaces it. */
     get id(): string {
-      return this.#struct.id
+      return View.#unwrap(this).#struct.id
+    }
+
+    /** The view behind a proxy, which has no access to private fields. */
+    static #unwrap(view: Pick<View, typeof $.self>): View {
+      return #struct in view ? view : view[$.self]()
     }
 
     static getter(name: string, spec: Spec, index: number): PropertyDescriptor & ThisType<View> {
       return {
         enumerable: true,
         get() {
-          this.#handles[index] ??= spec.handle(this.#struct.field(name, spec))
-          return this.#handles[index]
+          const view = View.#unwrap(this)
+          view.#handles[index] ??= spec.handle(view.#struct.field(name, spec))
+          return view.#handles[index]
         },
       }
     }

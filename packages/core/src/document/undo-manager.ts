@@ -159,7 +159,7 @@ export class UndoManager {
   }
 
   /** Records a change. @internal */
-  note(noted: readonly Effect[]): void {
+  [$.note](noted: readonly Effect[]): void {
     const isNew = this.#mode === 'new'
     const manner = isNew ? this.#manner?.() : 'joined'
     if (noted.length === 0 || manner === 'never') return

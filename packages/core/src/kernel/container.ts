@@ -15,6 +15,7 @@ import type { Claim, Decoder as DecoderOf, Encoder as EncoderOf, Frame } from '.
 import type { Apply, Encodable } from './contract.ts'
 import type { CounterState } from './counter-state.ts'
 import { encodeDelta, encodeState, joinEncoded } from './frame.ts'
+import { Handle } from './handle.ts'
 import * as $ from './members.ts'
 import type { Patch, Path } from './patch.ts'
 import { Site } from './site.ts'
@@ -75,7 +76,7 @@ export type Decoder = DecoderOf<ContainerSite>
 /** The claim of a block without dots. */
 const NOTHING: Claim = { has: () => false, covers: () => false }
 
-export abstract class Container implements Encodable {
+export abstract class Container extends Handle implements Encodable {
   /** @internal */
   readonly [$.place]: Place;
   /** The change in which this container was last touched. @internal */
@@ -86,6 +87,7 @@ export abstract class Container implements Encodable {
   readonly [$.born]: number
 
   constructor(at: Actor | Place) {
+    super()
     this[$.place] =
       'site' in at ? at : { site: new ContainerSite(at, true), parent: undefined, step: '', removable: false, depth: 0 }
     this[$.born] = this[$.place].site.made++
@@ -97,7 +99,7 @@ export abstract class Container implements Encodable {
   /** Number of the type in encoded blocks. @internal */
   abstract readonly [$.tag]: number
   /** The value as plain JSON. */
-  abstract toJSON(): JsonValue
+  abstract override toJSON(): JsonValue
   /** Whether there is nothing to encode. @internal */
   abstract [$.isBottom](): boolean
   /** Writes the changes since the last delta, and forgets them. @internal */

@@ -100,6 +100,18 @@ export abstract class ElementIds extends CausalContainer {
     return shows ? this[$.sequence].positionOf(actor, counter) : undefined
   }
 
+  /** Deletes everything. What others insert at the same time stays. */
+  clear(): void {
+    if (this.length > 0) this.observedReset()
+  }
+
+  /** A position as `slice` takes it: negative ones count from the end, and none is outside. @internal */
+  protected [$.clamped](position: number): number {
+    const { length } = this
+    const whole = Math.trunc(position) || 0
+    return whole < 0 ? Math.max(0, length + whole) : Math.min(whole, length)
+  }
+
   /** @internal */
   protected [$.checkRange](index: number, count: number): void {
     if (

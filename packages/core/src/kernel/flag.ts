@@ -21,6 +21,11 @@ export abstract class Flag extends Register {
     this[$.write](false)
   }
 
+  /** Enables or disables the flag. */
+  set(value: boolean): void {
+    this[$.write](Boolean(value))
+  }
+
   toJSON(): boolean {
     return this.value
   }

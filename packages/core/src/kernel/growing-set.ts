@@ -44,6 +44,16 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
     return this[$.elems].values()
   }
 
+  /** The same as `values`, as in a `Set`. */
+  keys(): IterableIterator<T> {
+    return this.values()
+  }
+
+  /** Calls a function for each element that the set has when the call begins. */
+  forEach(visit: (elem: T) => void): void {
+    new Set(this).forEach(visit)
+  }
+
   [Symbol.iterator](): IterableIterator<T> {
     return this.values()
   }

@@ -143,6 +143,12 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
     return item instanceof Nested ? this.#childJson(this[$.dotAt](index), item) : item
   }
 
+  /** The plain data of the element at an index. @internal */
+  protected [$.jsonAt](index: number): J {
+    const item = this[$.items].get(index)
+    return (item instanceof Nested ? this.#childJson(this[$.dotAt](index), item) : item) as J
+  }
+
   #childJson(dot: number, item: Nested): JsonValue {
     const child = this[$.child](dot, item)
     return child === undefined ? null : jsonBy(this[$.elements], child)

@@ -9,6 +9,7 @@
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
+import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import { BlockWriter, type WriteOptions } from './block-writer.ts'
 import { type Block, EMBED, type Marks, type NodeHead, type Wrapper } from './blocks.ts'
@@ -44,7 +45,7 @@ export type RichDocument = { readonly type: 'doc'; readonly content: readonly Ri
 const MARKS: Readonly<Record<string, MarkKind>> = { link: 'ends', code: 'ends', comment: 'overlaps' }
 const INLINE: readonly string[] = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']
 
-export class RichText {
+export class RichText extends Handle {
   readonly #parts: RichParts
   readonly #index: RichIndex
   readonly #formats: FormatWriter
@@ -54,6 +55,7 @@ export class RichText {
 
   /** Schemas make it. @internal */
   constructor(parts: RichParts, options: RichTextOptions = {}) {
+    super()
     const { text, formats, newId } = parts
     this.#parts = parts
     this.#kinds = { ...MARKS, ...options.marks }
@@ -84,7 +86,7 @@ export class RichText {
   }
 
   /** The plain text, a line for each block. Suggestions are left out until they are accepted. */
-  toString(): string {
+  override toString(): string {
     return this.#settled()
       .map(({ runs }) => runs.map(({ text, embed }) => (embed === undefined ? text : '')).join(''))
       .join('\n')
@@ -203,6 +205,11 @@ export class RichText {
       (type) => this.isOverlapping(type),
     )
     this.#blocks.write(0, this.#index.size, blocks)
+  }
+
+  /** Deletes everything. What others write at the same time stays. */
+  clear(): void {
+    this.set({})
   }
 
   /** The same for some of the blocks, for editors. */

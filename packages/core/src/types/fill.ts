@@ -19,9 +19,13 @@ interface Target extends Container {
   open(key: string, spec: Spec<Container>): Container
 }
 
-/** The same of a tree, whose nodes are bare containers until it is bound to a schema. */
+/** The same of a tree. */
 interface Nodes {
-  create(values: undefined, place: { readonly id: string | undefined; readonly parent: string | undefined }): Container
+  [$.find](id: string): Container | undefined
+  create(
+    values: undefined,
+    place: { readonly id: string | undefined; readonly parent: string | undefined },
+  ): { readonly id: string }
 }
 
 type Members = Readonly<Record<string, JsonValue | undefined>>
@@ -74,9 +78,9 @@ function fillList(to: Target, type: Spec | undefined, values: readonly JsonValue
 
 function fillNodes(to: Nodes, type: Spec, nodes: readonly Members[], parent?: string): void {
   for (const { id, children, ...values } of nodes) {
-    const made = to.create(undefined, { id: id as string | undefined, parent })
-    fill(made, type, values as JsonValue, 'node')
-    fillNodes(to, type, (children ?? []) as readonly Members[], made[$.place].step as string)
+    const made = to.create(undefined, { id: id as string | undefined, parent }).id
+    fill(to[$.find](made) as Container, type, values as JsonValue, 'node')
+    fillNodes(to, type, (children ?? []) as readonly Members[], made)
   }
 }
 

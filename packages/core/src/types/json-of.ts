@@ -1,5 +1,6 @@
 /** Types of the plain data that `toJSON()` returns for what lists, maps and structs hold. */
 import type { JsonValue } from '../codec/json.ts'
+import type { Container } from '../kernel/container.ts'
 import type { LwwRegister } from './lww-register.ts'
 
 /** An element of a list: the plain data of a container, or the value itself. */
@@ -13,6 +14,33 @@ type AsType<E> = E extends JsonValue ? E : E extends object ? { [K in keyof E]: 
 
 /** A field of a struct, or the value of a key. Registers that were never written are left out here; elsewhere they are null. */
 export type MemberJson<H> = H extends LwwRegister<infer T> ? T : ElementJson<H>
+
+/** What a map returns for a key: a plain value, or the handle of a container. */
+export type MapValue<H> = unknown extends H ? JsonValue : H extends LwwRegister<infer T> ? T : H
+
+/** An element of a list in `toJSON({ ids: true })`. */
+export type ElementWithId<E> = [E] extends [RecordHandle]
+  ? RecordWithId<E>
+  : { id: string; value: [E] extends [Container] ? NestedIds<E, ElementJson<E>> : ElementJson<E> }
+
+type RecordHandle = { readonly id: unknown; toJSON(): unknown }
+
+/** A field named `id` takes the place of the id once it holds something. */
+type RecordWithId<H> =
+  NestedIds<H, ElementJson<H>> extends infer J
+    ? 'id' extends keyof J
+      ? Omit<J, 'id'> & { id: string | NonNullable<J['id']> }
+      : J & { id: string }
+    : never
+
+/** The plain data `J` of a handle, with ids in the records of its lists. */
+type NestedIds<H, J> = H extends { idAt: unknown; get(index: number): infer E | undefined }
+  ? ([E] extends [RecordHandle] ? RecordWithId<E> : NestedIds<E, ElementJson<E>>)[]
+  : H extends { setLww: unknown; get(key: string): infer V | undefined }
+    ? Record<string, NestedIds<V, J[keyof J]>>
+    : H extends RecordHandle
+      ? { [K in keyof J]: K extends keyof H ? NestedIds<H[K], J[K]> : J[K] }
+      : J
 
 /** A plain value under a key, written by `setLww`. */
 export type PlainJson<H> = H extends LwwRegister<infer T> ? T : JsonValue

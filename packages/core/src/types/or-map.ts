@@ -30,7 +30,8 @@ import {
 } from '../kernel/shared-edit-marks.ts'
 import { requireResettable, type Spec, specIn } from '../kernel/spec.ts'
 import { checkStamp, type Stamp } from '../kernel/writes.ts'
-import type { MemberJson, PlainJson } from './json-of.ts'
+import { fill } from './fill.ts'
+import type { MapValue, MemberJson, PlainJson } from './json-of.ts'
 import { KeyedValues } from './keyed-values.ts'
 import { NOTHING } from './presences.ts'
 import type { Slot } from './slots.ts'
@@ -68,6 +69,46 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
   [$.bind](values: Spec<H> | undefined): this {
     this[$.values] ??= values
     return this
+  }
+
+  /** The value under a key: a plain value, or the handle of a container in a map of containers. Undefined if absent. */
+  get(key: string): MapValue<H> | undefined {
+    if (!this.has(key)) return undefined
+    const tag = this[$.presences].shown(key)
+    const isHandle = tag !== tags.lww && tag === this[$.values]?.tag
+    return (isHandle ? this.open(key) : this[$.json](key, tag)) as MapValue<H>
+  }
+
+  /**
+   * Replaces the value under a key, and returns the map. A map of containers takes plain data as `toJSON` returns it;
+   * what others write under the key at the same time is merged with it. Throws `CORE_VALUE_INVALID`.
+   */
+  set(key: string, value: unknown extends H ? V : MemberJson<H>): this {
+    const spec = this[$.values]
+    if (spec !== undefined && spec.tag !== tags.lww) this.#replace(key, spec, value)
+    else {
+      this.setLww(key, value as V)
+      for (const { tag, state } of this[$.slots].of(key)) if (state.dot !== 0) this.#removeNoted(key, tag)
+    }
+    return this
+  }
+
+  #replace(key: string, spec: Spec, value: JsonValue): void {
+    this[$.requireOpen]()
+    const made = this[$.container](key, spec)
+    const former = this[$.find](key)
+    const copied = former && copyOf(former)
+    this.remove(key)
+    // So that the key is there even if the value has no content.
+    made[$.touch]()
+    try {
+      fill(made, spec, value, key)
+    } catch (error) {
+      // If the application catches this within the change, the key has its former value.
+      this.remove(key)
+      if (copied !== undefined) this.#paste(key, copied)
+      throw error
+    }
   }
 
   /** Writes a plain value under a key; the last write wins. O(1). Throws `CORE_VALUE_INVALID`. */
@@ -131,6 +172,29 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
     return this[$.hidesRests] ? keys.filter((key) => !this[$.isRest](key)) : keys
   }
 
+  /** The values, in the order of `keys`. */
+  values(): IterableIterator<MapValue<H>> {
+    return this.#asMap().values()
+  }
+
+  /** Pairs of a key and its value, in the order of `keys`. */
+  entries(): IterableIterator<[string, MapValue<H>]> {
+    return this.#asMap().entries()
+  }
+
+  [Symbol.iterator](): IterableIterator<[string, MapValue<H>]> {
+    return this.entries()
+  }
+
+  /** Calls a function for each key that the map has when the call begins. */
+  forEach(visit: (value: MapValue<H>, key: string) => void): void {
+    this.#asMap().forEach(visit)
+  }
+
+  #asMap(): Map<string, MapValue<H>> {
+    return new Map(this.keys().map((key) => [key, this.get(key) as MapValue<H>]))
+  }
+
   get size(): number {
     return this[$.slots].isEmpty ? this[$.plain].size : this.keys().length
   }
@@ -149,6 +213,16 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
     this[$.touch]()
     this.#removeNoted(key)
     return true
+  }
+
+  /** The same as `remove`. */
+  delete(key: string): boolean {
+    return this.remove(key)
+  }
+
+  /** Removes all keys. What others write at the same time stays. */
+  clear(): void {
+    for (const key of this[$.presences].keys()) this.remove(key)
   }
 
   /** Removes one value, for undo. Values of other types under the key stay. @internal */

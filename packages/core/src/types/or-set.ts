@@ -80,6 +80,16 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     return true
   }
 
+  /** The same as `remove`. */
+  delete(elem: T): boolean {
+    return this.remove(elem)
+  }
+
+  /** Removes all elements. What others add at the same time stays. */
+  clear(): void {
+    if (this.size > 0) this.observedReset()
+  }
+
   /** @internal */
   [$.reset](): void {
     for (const row of this.#table.rows()) this.#removeSeen(row)
@@ -171,6 +181,16 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   /** The elements, in an order of this replica. */
   values(): IterableIterator<T> {
     return this.#table.elems()
+  }
+
+  /** The same as `values`, as in a `Set`. */
+  keys(): IterableIterator<T> {
+    return this.values()
+  }
+
+  /** Calls a function for each element that the set has when the call begins. */
+  forEach(visit: (elem: T) => void): void {
+    new Set(this).forEach(visit)
   }
 
   [Symbol.iterator](): IterableIterator<T> {

@@ -12,23 +12,24 @@
 import type { Actor } from '../causality/actor.ts'
 import { type JsonValue, normalizeAll } from '../codec/json.ts'
 import { CoreError, refuse } from '../errors.ts'
+import { ArrayMethods } from '../kernel/array-methods.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { lookUpElementId } from '../kernel/element-id.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { type Item, Nested } from '../kernel/items.ts'
-import { ListContent } from '../kernel/list-content.ts'
 import * as $ from '../kernel/members.ts'
 import { type Spec, typesOf } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import type { fill } from './fill.ts'
-import type { ElementJson, InitialValues } from './json-of.ts'
+import type { ElementJson, ElementWithId, InitialValues } from './json-of.ts'
+import type { Struct } from './struct.ts'
 import * as tags from './tag-numbers.ts'
 
 /**
  * @typeParam E what `get` answers: a JSON value, or the handle of a container.
  * @typeParam V what may be inserted: a JSON value, or the plain data of a container.
  */
-export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJson<E>> {
+export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, ElementJson<E>> {
   /** @internal */
   readonly [$.tag]: number = tags.rga
   /** Writes initial values. Schemas bring it along, so that bundles without lists of records do not hold it. */
@@ -241,4 +242,32 @@ export class Rga<E = JsonValue, V = JsonValue> extends ListContent<E, ElementJso
     if (from === undefined || to === undefined) refuse('CORE_POSITION_INVALID', 'no such element')
     this.move(from, to > from ? to - 1 : to)
   }
+
+  /**
+   * The plain data with ids. Records get a member `id`, also in the lists inside them. Other elements of this list
+   * become `{ id, value }`.
+   */
+  override toJSON(options: { readonly ids: true }): ElementWithId<E>[]
+  /** The plain data. */
+  override toJSON(): ElementJson<E>[]
+  override toJSON(options?: { readonly ids: true }): unknown[] {
+    const json = super.toJSON()
+    if (!options?.ids) return json
+    return json.map((item, i) => {
+      const element = this[$.find](i)
+      const value = withIds(element, item)
+      return element?.[$.tag] === tags.struct ? value : { id: this.idAt(i), value }
+    })
+  }
+}
+
+/** Adds their ids to the records of lists, at any depth of the plain data of a container. */
+function withIds(container: Container | undefined, json: JsonValue): JsonValue {
+  const tag = container?.[$.tag]
+  const below = (step: string | number, value: JsonValue): JsonValue => withIds(container?.[$.find]?.(step), value)
+  if (tag === tags.rga) return (json as JsonValue[]).map((item, i) => below(i, item))
+  if (tag !== tags.struct && tag !== tags.ormap) return json
+  const members = Object.entries(json as object).map(([key, value]) => [key, below(key, value)])
+  const isRecord = tag === tags.struct && container?.[$.place].parent instanceof Rga
+  return Object.fromEntries(isRecord ? [['id', (container as Struct).id], ...members] : members)
 }

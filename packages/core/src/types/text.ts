@@ -8,6 +8,7 @@
  */
 
 import type { Actor } from '../causality/actor.ts'
+import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { Reader } from '../codec/reader.ts'
 import { isWellFormed, toWellFormed } from '../codec/utf8.ts'
@@ -98,6 +99,19 @@ export class Text extends Ordered<string> {
     this[$.deleteRange](position, count)
   }
 
+  /** Adds text at the end. */
+  append(text: string): void {
+    this.insert(this.length, text)
+  }
+
+  /** Replaces the whole text. The start and the end that stay the same are kept, with what others type in them. */
+  set(text: string): void {
+    this.#checkText(text)
+    const { start, end } = textDifference(this.toString(), text)
+    this.delete(start, this.length - start - end)
+    this.insert(start, text.slice(start, text.length - end))
+  }
+
   /** The index of a unit; undefined when it is deleted or unknown. O(log n). */
   positionOf(id: string): number | undefined {
     return this[$.placeOfId](id)
@@ -167,14 +181,7 @@ export class Text extends Ordered<string> {
   slice(from = 0, to: number = this.length): string {
     const whole = this.#wholeText()
     if (whole !== undefined) return whole.slice(from, to)
-    return this.#edited?.slice(this.#clamped(from), this.#clamped(to)) ?? ''
-  }
-
-  /** A position as `String.prototype.slice` takes it: negative ones count from the end, others are limited to the text. */
-  #clamped(position: number): number {
-    const { length } = this
-    const whole = Math.trunc(position) || 0
-    return whole < 0 ? Math.max(0, length + whole) : Math.min(whole, length)
+    return this.#edited?.slice(this[$.clamped](from), this[$.clamped](to)) ?? ''
   }
 
   /** The whole text. If concurrent edits have split a surrogate pair, U+FFFD replaces the rest of it. */

@@ -207,6 +207,11 @@ export class Tree<N = Struct> extends TreeState {
     return true
   }
 
+  /** Deletes all nodes. Nodes that others create, edit or move at the same time stay. */
+  clear(): void {
+    for (const { id } of this[$.shape].root.children.toReversed()) this.delete(id)
+  }
+
   /** @param ids the uppermost first. */
   #take(ids: readonly string[]): void {
     this[$.touch]()
@@ -352,6 +357,11 @@ export class Tree<N = Struct> extends TreeState {
   byId(id: string): N | undefined {
     const node = this.#known(id)
     return node && this.#handle(node)
+  }
+
+  /** The same as `byId`. */
+  get(id: string): N | undefined {
+    return this.byId(id)
   }
 
   #handle({ id }: TreeNode): N {

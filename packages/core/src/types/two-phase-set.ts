@@ -42,6 +42,11 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     return true
   }
 
+  /** The same as `remove`. */
+  delete(elem: T): boolean {
+    return this.remove(elem)
+  }
+
   #remove(elem: T, local: boolean): void {
     const key = valueKey(elem)
     if (this.#removed.has(key)) return

@@ -1,0 +1,123 @@
+/**
+ * The methods that a list shares with arrays. Callbacks get an element and its index. Methods that remove elements
+ * return their plain data, because the handle of a deleted record cannot be used any more.
+ */
+import type { JsonValue } from '../codec/json.ts'
+import { ListContent } from './list-content.ts'
+import * as $ from './members.ts'
+
+/**
+ * @typeParam E what the application gets of an element.
+ * @typeParam V what may be inserted.
+ * @typeParam J the plain data of an element.
+ */
+export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListContent<E, J> {
+  abstract get(index: number): E | undefined
+  abstract values(): IterableIterator<E>
+  abstract insertAll(index: number, values: readonly V[]): void
+  abstract delete(index: number, count?: number): void
+
+  /** The element at an index. A negative index counts from the end. */
+  at(index: number): E | undefined {
+    const whole = Math.trunc(index) || 0
+    return this.get(whole < 0 ? this.length + whole : whole)
+  }
+
+  /** The elements from an index to before another, as an array. Negative indices count from the end. */
+  slice(start = 0, end: number = this.length): E[] {
+    const from = this[$.clamped](start)
+    return Array.from({ length: this[$.clamped](end) - from }, (_, i) => this.get(from + i) as E)
+  }
+
+  /** Pairs of an index and its element. */
+  entries(): IterableIterator<[number, E]> {
+    return this.slice().entries()
+  }
+
+  /** Calls a function for each element that the list has when the call begins. */
+  forEach(visit: (element: E, index: number) => void): void {
+    this.slice().forEach(visit)
+  }
+
+  /** An array of what a function returns for each element. */
+  map<R>(convert: (element: E, index: number) => R): R[] {
+    return this.slice().map(convert)
+  }
+
+  /** An array of the elements that pass a test. */
+  filter<S extends E>(test: (element: E, index: number) => element is S): S[]
+  filter(test: (element: E, index: number) => unknown): E[]
+  filter(test: (element: E, index: number) => unknown): E[] {
+    return this.slice().filter(test)
+  }
+
+  /** Combines the elements into one value, from the first to the last. */
+  reduce(combine: (result: E, element: E, index: number) => E): E
+  reduce<R>(combine: (result: R, element: E, index: number) => R, initial: R): R
+  reduce(...args: [combine: (result: never, element: E, index: number) => unknown, initial?: unknown]): unknown {
+    return this.slice().reduce(...(args as [never]))
+  }
+
+  /** The index of the first element that passes a test, or -1. */
+  findIndex(test: (element: E, index: number) => unknown): number {
+    for (let i = 0; i < this.length; i += 1) if (test(this.get(i) as E, i)) return i
+    return -1
+  }
+
+  /** The first element that passes a test. */
+  find<S extends E>(test: (element: E, index: number) => element is S): S | undefined
+  find(test: (element: E, index: number) => unknown): E | undefined
+  find(test: (element: E, index: number) => unknown): E | undefined {
+    return this.get(this.findIndex(test))
+  }
+
+  /** Whether any element passes a test. */
+  some(test: (element: E, index: number) => unknown): boolean {
+    return this.findIndex(test) >= 0
+  }
+
+  /** Whether all elements pass a test. */
+  every(test: (element: E, index: number) => unknown): boolean {
+    return !this.some((element, index) => !test(element, index))
+  }
+
+  /** Whether the list has an element. Objects are compared by identity, as in an array. */
+  includes(element: E, start?: number): boolean {
+    return this.slice(start).includes(element)
+  }
+
+  /** Joins the elements into a string, as an array does. With bytes it merges a delta or state, as all types do. */
+  override join(separator?: string): string
+  override join(encoded: Uint8Array): void
+  override join(given?: string | Uint8Array): unknown {
+    return typeof given === 'object' ? super.join(given) : this.slice().join(given)
+  }
+
+  /** Deletes elements and inserts others in their place, as in an array. Returns the plain data of the deleted ones. */
+  splice(start: number, ...rest: [count?: number, ...values: V[]]): J[] {
+    const [count = 0, ...values] = rest.length === 0 && start !== undefined ? [this.length] : rest
+    const from = this[$.clamped](start)
+    const length = Math.min(count, this.length - from)
+    const deleted = Array.from({ length }, (_, i) => this[$.jsonAt](from + i))
+    // First, so that values which are refused leave the list as it was.
+    this.insertAll(from, values)
+    this.delete(from + values.length, deleted.length)
+    return deleted
+  }
+
+  /** Deletes the last element and returns its plain data. */
+  pop(): J | undefined {
+    return this.splice(-1)[0]
+  }
+
+  /** Deletes the first element and returns its plain data. */
+  shift(): J | undefined {
+    return this.splice(0, 1)[0]
+  }
+
+  /** Inserts values at the start and returns the new length. */
+  unshift(...values: V[]): number {
+    this.insertAll(0, values)
+    return this.length
+  }
+}
