@@ -2,6 +2,7 @@
 import { isUsableText } from '@joinery/http'
 import { type Role, roles } from '@joinery/sync'
 import type { JWTHeaderParameters, JWTPayload } from 'jose'
+import type { DefaultRole } from '../permissions/permissions.ts'
 import type { Admitted } from './access.ts'
 import { isEntra, isIssuer } from './issuer.ts'
 import { backdatedSecondsMax, clockToleranceSeconds, tokenLifeSecondsMax } from './token-life.ts'
@@ -16,7 +17,7 @@ export const nameBytesMax = 128
 /** Marks a logout token of OpenID Connect, whose `typ` is optional. */
 const LOGOUT_EVENT = 'http://schemas.openid.net/event/backchannel-logout'
 
-export type Person = Admitted & { readonly expiresAtMs: number }
+export type Person = Admitted & DefaultRole & { readonly expiresAtMs: number }
 
 /** Refuses tokens that name a person who is not signed in. Services sign them with the same keys as the others. */
 export function requireSession(claims: JWTPayload, { typ }: JWTHeaderParameters): void {
@@ -42,6 +43,7 @@ export function personOf(claims: JWTPayload, options: TokenOptions, nowMs: numbe
   }
   const groups = claimAt(claims, groupsClaim)
   const role = roleOf(claims, options)
+  const defaultRole = defaultRoleOf(claims, options)
   return {
     subject: `user:${requireName(userClaim, claimAt(claims, userClaim), ID_BYTES_MAX)}`,
     tenant: tenantOf(claims, options),
@@ -50,6 +52,7 @@ export function personOf(claims: JWTPayload, options: TokenOptions, nowMs: numbe
     ...((typeof jti === 'string' || typeof jti === 'number') && { token: `${jti}` }),
     ...(groups !== undefined && { groups: [groups].flat().filter((group) => isName(group, ID_BYTES_MAX)) }),
     ...(role !== undefined && { role }),
+    ...(defaultRole !== undefined && { defaultRole }),
   }
 }
 
@@ -111,6 +114,21 @@ function roleOf(claims: JWTPayload, { roleClaim }: TokenOptions): Role | undefin
   if (roleClaim === undefined) return roles.find((role) => role === claims.role)
   const found = [claimAt(claims, roleClaim)].flat()
   return roles.filter((role) => found.includes(role)).at(-1) ?? 'none'
+}
+
+/**
+ * A list in the default claim may belong to another application, so it never gives access. If it names only roles of
+ * Joinery, the strongest one limits what the person may do in open documents.
+ */
+function defaultRoleOf({ role: list }: JWTPayload, { roleClaim }: TokenOptions): Role | undefined {
+  if (roleClaim !== undefined || !Array.isArray(list) || !list.every((name) => roles.includes(name))) return undefined
+  return list.includes('owner') ? undefined : roles.filter((role) => list.includes(role)).at(-1)
+}
+
+/** Whether the default claim is a list that is ignored although it names a role of Joinery. */
+export function hasMixedRoles({ role: list }: JWTPayload, { roleClaim }: TokenOptions): boolean {
+  if (roleClaim !== undefined || !Array.isArray(list)) return false
+  return list.some((name) => roles.includes(name)) && !list.every((name) => roles.includes(name))
 }
 
 function requireName(claim: string, value: unknown, bytesMax: number): string {

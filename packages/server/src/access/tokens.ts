@@ -1,7 +1,15 @@
 /** Tokens of people: JSON Web Tokens that the sign-in service of an application has signed. */
 import { type JWTVerifyGetKey, type JWTVerifyResult, jwtVerify } from 'jose'
 import { ServerStartError } from '../start-error.ts'
-import { hasGroupOverage, isName, nameBytesMax, type Person, personOf, requireSession } from './claims.ts'
+import {
+  hasGroupOverage,
+  hasMixedRoles,
+  isName,
+  nameBytesMax,
+  type Person,
+  personOf,
+  requireSession,
+} from './claims.ts'
 import { isIssuer, isMultiTenant } from './issuer.ts'
 import { KeySet } from './key-set.ts'
 import { isUrl, NoSigningKeys, type PublishedKeys, readKeys, WrongKeySet } from './key-source.ts'
@@ -66,6 +74,10 @@ class VerifiedTokens implements Tokens {
     if (hasGroupOverage(payload, this.#options)) {
       const advice = 'Let the sign-in service include only the groups that are assigned to the application.'
       onWarning?.('a person has too many groups for a token: roles of groups do not apply to them', { advice })
+    }
+    if (hasMixedRoles(payload, this.#options)) {
+      const advice = 'Set --jwt-role-claim to "role" to use the list, or to "off" to ignore it without this warning.'
+      onWarning?.('the claim "role" lists roles of Joinery and other names: it is ignored', { advice })
     }
     if (payload.iat !== undefined) this.#checkClock(payload.iat * 1000 - nowMs())
     return person

@@ -17,6 +17,11 @@ export interface Reach {
   readonly patterns: readonly string[]
 }
 
+export interface DefaultRole {
+  /** Of a principal without `role`: their role in documents that are open to everybody, instead of `owner`. */
+  readonly defaultRole?: Role
+}
+
 interface Known {
   readonly grants: Grants | undefined
   readonly rules: readonly TenantRule[] | undefined
@@ -92,14 +97,16 @@ export class Permissions {
 const isForAdministrators = ({ documents, role }: TenantRule): boolean => documents === '*' && role === 'owner'
 
 function decide(
-  principal: Principal,
+  principal: Principal & DefaultRole,
   document: string,
   { grants, rules }: { readonly grants: Grants | undefined; readonly rules: readonly TenantRule[] | undefined },
 ): Permission {
-  const { role, documents } = principal
+  const { role, defaultRole, documents } = principal
   if (documents !== undefined && !documents.some((pattern) => matchesPattern(pattern, document))) return OUT_OF_SCOPE
   if (!isDescribed(principal)) return EVERYTHING
-  if (role === undefined && grants === undefined && rules === undefined) return BY_DEFAULT
+  if (role === undefined && grants === undefined && rules === undefined) {
+    return defaultRole === undefined ? BY_DEFAULT : { ...BY_DEFAULT, role: defaultRole, source: { by: 'credential' } }
+  }
   const names = namesOf(principal)
   const matching = (rules ?? []).filter((rule) => names.includes(rule.who) && matchesPattern(rule.documents, document))
   let strongest: Role = 'none'
