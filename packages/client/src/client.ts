@@ -136,6 +136,7 @@ class LiveClient implements Client {
       context: this.#context,
       listed: this.#listed,
       documents: this.#documents,
+      key: () => this.#connections.key,
       request: (send) => this.#request((_, options) => send(options)),
     })
     this.#forgetIdle().catch(() => {
@@ -144,11 +145,11 @@ class LiveClient implements Client {
     this.#endNetwork = onNetwork(() => this.connectNow())
   }
 
-  /** Tabs share each connection; a fragment of the address tells which. */
+  /** Tabs share each connection of a tenant; a fragment of the address tells which. */
   #openSocket(): ConnectionsOptions['openSocket'] {
-    const { openSocket } = this.#options
+    const { openSocket, tenant } = this.#options
     const shared = this.#storage.tabs?.shareSocket(openSocket ?? openPlatformSocket, () => this.#host.nowMs())
-    if (shared !== undefined) return (url, connection) => shared(connection === 0 ? url : `${url}#${connection}`)
+    if (shared !== undefined) return (url, connection) => shared(`${url}#${connection}/${encodeURI(tenant)}`)
     return openSocket && ((url) => openSocket(url))
   }
 
@@ -166,7 +167,8 @@ class LiveClient implements Client {
 
   /** Sends a request beside the sessions. */
   async #request<A>(send: (requests: DocumentRequests, options: DocumentRequestOptions) => Promise<A>): Promise<A> {
-    const { url, tenant, nodeId, auth, fetch = systemFetch } = this.#options
+    const { url, tenant, nodeId, fetch = systemFetch } = this.#options
+    const { auth } = this.#connections
     const requests = await loadLater(() => import('@joinery/http-client/document-requests'))
     const attempt = (): Promise<A> =>
       send(requests, {
@@ -264,7 +266,7 @@ class LiveClient implements Client {
     return {
       online: this.#connections.first.session.online,
       pending: this.#documents.pending,
-      lastError: this.#storage.error ?? this.#connections.first.connection.error,
+      lastError: this.#storage.error ?? this.#connections.credentials.error ?? this.#connections.first.connection.error,
       storage: this.#storage.status,
     }
   }

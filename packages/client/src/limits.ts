@@ -20,6 +20,8 @@ export const defaultLiveLimits = {
   connectRetryMsMin: 250,
   /** Longest such wait: a client that comes back online notices within this time. */
   connectRetryMsMax: 30_000,
+  /** A call of `auth` that takes longer is reported in the status and repeated. Its late answer still counts. */
+  authTimeoutMs: 30_000,
   /** Connections to the server. Each carries up to 1,000 documents by default; further documents use the next one. */
   connectionsMax: 16,
   /** Documents that are open at a time only to send edits from before they were closed: each is in memory as a whole. */

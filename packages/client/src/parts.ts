@@ -13,6 +13,8 @@ export interface ClientParts {
   /** The server says which documents the client may open. */
   readonly listed: Listeners<[Listed]>
   readonly documents: Documents
+  /** The key or token that requests are sent with. */
+  readonly key: () => string
   /** Sends a request in the name of the client. */
   readonly request: <A>(send: (options: DocumentRequestOptions) => Promise<A>) => Promise<A>
 }

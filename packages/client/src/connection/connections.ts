@@ -5,6 +5,7 @@ import type { WebSocketLike } from '@joinery/transport/websocket'
 import type { ClientOptions } from '../client-types.ts'
 import type { LiveLimits } from '../limits.ts'
 import { Connection } from './connection.ts'
+import { Credentials } from './credentials.ts'
 
 export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant' | 'nodeId' | 'auth' | 'compression'> {
   readonly host: Host
@@ -30,12 +31,18 @@ export class Connections {
   readonly #scheduler: Scheduler
   readonly #lines: Line[] = []
   readonly first: Line
+  readonly credentials: Credentials
+  /** The option, with a function that is repeated if it does not settle. */
+  readonly auth: ClientOptions['auth']
   /** The key that was used last. */
   key = ''
 
   constructor(options: ConnectionsOptions) {
     this.#options = options
     this.#scheduler = schedulerOf(options.host)
+    const { auth } = options
+    this.credentials = new Credentials(options)
+    this.auth = typeof auth === 'function' ? () => this.credentials.ask(auth) : auth
     this.first = this.#open()
   }
 
@@ -47,15 +54,17 @@ export class Connections {
   }
 
   now(): void {
+    this.credentials.again?.()
     for (const { connection } of this.#lines) connection.now()
   }
 
   close(): void {
+    this.credentials.stop()
     for (const { connection } of this.#lines) connection.close()
   }
 
   #open(): Line {
-    const { url, tenant, nodeId, auth, compression, host, limits, openSocket, onTime, onSubject, onChange, onListed } =
+    const { url, tenant, nodeId, compression, host, limits, openSocket, onTime, onSubject, onChange, onListed } =
       this.#options
     const scheduler = this.#scheduler
     const number = this.#lines.length
@@ -82,7 +91,7 @@ export class Connections {
       session,
       scheduler,
       openSocket: openSocket && ((at) => openSocket(at, number)),
-      auth,
+      auth: this.auth,
       host,
       limits,
       key: () => this.key,

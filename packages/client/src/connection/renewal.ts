@@ -69,7 +69,8 @@ export class Renewal {
     const { auth, session, onToken } = this.#options
     try {
       const key = await auth()
-      if (key === before || !session.online) return before
+      // An empty key means that the application has none, and the present one is still valid.
+      if (!key || key === before || !session.online) return before
       onToken(key)
       return key
     } catch {

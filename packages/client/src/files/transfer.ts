@@ -16,6 +16,9 @@ export class Transfer {
   readonly #parts: ClientParts
   readonly #limits: FileLimits
   readonly #ends = new Set<() => void>()
+  readonly #endStatus: () => void
+  /** The greeting of the present session, and the subject of the token that it began with. */
+  #session: { readonly welcome: unknown; readonly subject: unknown } | undefined
   partBytes: number
   isClosed = false
 
@@ -24,6 +27,14 @@ export class Transfer {
     this.#parts = parts
     this.#limits = limits
     this.partBytes = limits.partBytesFirst
+    this.#endStatus = client.onStatus(() => this.#sessionSubject())
+    this.#sessionSubject()
+  }
+
+  #sessionSubject(): unknown {
+    const { welcome } = this.#parts.context.session
+    if (this.#session?.welcome !== welcome) this.#session = { welcome, subject: subjectOf(this.#parts.key()) }
+    return this.#session?.subject
   }
 
   /** Sends one request. Adapts the size of later parts to the time that it takes. @param bytes of the part that travels. */
@@ -41,9 +52,13 @@ export class Transfer {
       this.partBytes = Math.min(partBytesMax, Math.max(partBytesMin, Math.round(this.partBytes * factor)))
     }
     try {
-      const answer = await this.#parts.request((options) =>
-        send(requests, { ...options, requestTimeoutMs: partTimeoutMs }),
-      )
+      const answer = await this.#parts.request((options) => {
+        // `auth` may return the token of the next person before the session of this one has ended.
+        if (subjectOf(options.apiKey) !== this.#sessionSubject()) {
+          throw new ClientError('CLIENT_OFFLINE', 'somebody else is signing in')
+        }
+        return send(requests, { ...options, requestTimeoutMs: partTimeoutMs })
+      })
       const tookMs = host.nowMs() - startedMs
       if (tookMs < PART_MS / 2 && bytes >= this.partBytes) resize(2)
       else if (tookMs > 2 * PART_MS) resize(0.5)
@@ -78,6 +93,7 @@ export class Transfer {
 
   close(): void {
     this.isClosed = true
+    this.#endStatus()
     for (const end of [...this.#ends]) end()
   }
 }
@@ -85,4 +101,14 @@ export class Transfer {
 /** Why the server would refuse a request again; undefined if it is worth another attempt. */
 export function refusalOf(error: unknown): ClientError | undefined {
   return error instanceof ClientError && error.code === 'CLIENT_REFUSED' ? error : undefined
+}
+
+/** The claim `sub` of a JSON Web Token; undefined for other credentials. */
+function subjectOf(credential = ''): unknown {
+  try {
+    return JSON.parse(atob((credential.split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/'))).sub
+  } catch {
+    // Not a JWT, so only the server can tell whose it is.
+    return undefined
+  }
 }

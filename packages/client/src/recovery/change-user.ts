@@ -32,7 +32,7 @@ export async function changeUser<S extends FieldSpecs>(options: ChangeUserOption
   subscription.leave(copy.state)
   copy.waiters.reject(closedError())
   if ((await usableStorage(options)) === undefined) {
-    return park(new SessionRefusal('permission_denied', 'somebody else changed this before you signed in'))
+    return park(new SessionRefusal('permission_denied', 'not sent before another person signed in'))
   }
   await copy.log?.flush().catch(() => {
     // This only rejects while the client is closing, and its status has the failure.

@@ -1,0 +1,63 @@
+/**
+ * Calls the application's `auth`. A call that does not settle is reported and repeated, but never given up: it may be
+ * waiting for a person to sign in.
+ */
+import { ClientError } from '@joinery/http-client/common'
+import type { AskKey } from '../client-types.ts'
+import type { ClientContext } from '../context.ts'
+
+/** Each wait for a call is twice as long as the one before, up to this multiple of the first. */
+const WAIT_FACTOR_MAX = 8
+
+interface CredentialsOptions extends Pick<ClientContext, 'host' | 'limits'> {
+  readonly onChange: () => void
+}
+
+export class Credentials {
+  readonly #options: CredentialsOptions
+  #answer: Promise<string> | undefined
+  #cancel: (() => void) | undefined
+  /** Calls `auth` again; present while an answer is overdue. */
+  again: (() => void) | undefined
+  /** Present while an answer is overdue. */
+  error: ClientError | undefined
+
+  constructor(options: CredentialsOptions) {
+    this.#options = options
+  }
+
+  /** Resolves with the first key that any call returns, or rejects if the first call does. Callers share one answer. */
+  ask(auth: AskKey): Promise<string> {
+    const { host, limits, onChange } = this.#options
+    const call = async (): Promise<string> => auth()
+    this.#answer ??= new Promise<string>((resolve, reject) => {
+      const again = (): void => {
+        call().then(resolve, () => {
+          // A library may refuse a second sign-in while one is open. The status already says that there is no key.
+        })
+      }
+      const wait = (factor: number): void => {
+        this.#cancel = host.setTimer(limits.authTimeoutMs * factor, () => {
+          this.error ??= new ClientError('CLIENT_UNAUTHENTICATED', '`auth` has not returned a key or token yet')
+          this.again = again
+          wait(Math.min(2 * factor, WAIT_FACTOR_MAX))
+          again()
+          onChange()
+        })
+      }
+      wait(1)
+      call().then(resolve, reject)
+    }).finally(() => {
+      this.stop()
+      this.#answer = undefined
+      this.error = undefined
+      onChange()
+    })
+    return this.#answer
+  }
+
+  stop(): void {
+    this.#cancel?.()
+    this.again = undefined
+  }
+}

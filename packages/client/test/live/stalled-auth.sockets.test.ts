@@ -1,0 +1,79 @@
+/** An `auth` that answers late, never, with nothing, or for somebody else. */
+import { expect, test, vi } from 'vitest'
+import { identityOf, startPeople } from '../../../server/test/live/people.ts'
+import { openFiles } from '../../src/files.ts'
+
+const limits = { authTimeoutMs: 20, connectRetryMsMin: 10, connectRetryMsMax: 20 }
+const never = (): Promise<string> => new Promise(() => {})
+
+/** A token that is due for renewal; `authenticate` below reads only its subject. */
+const token = (sub: string): string => `x.${btoa(JSON.stringify({ sub, iat: 0, exp: 1 }))}.x`
+
+async function start() {
+  const expired = new Set<string>()
+  const seen: string[] = []
+  const at = await startPeople({
+    files: 'memory:',
+    authenticate(_, { key = '' }) {
+      if (key === '' || expired.has(key)) return false
+      const { sub } = JSON.parse(atob(key.split('.')[1] ?? ''))
+      seen.push(sub)
+      return identityOf(sub)
+    },
+  })
+  return { at, expired, seen }
+}
+
+test('a call that never settles is reported and repeated', async () => {
+  const auth = vi.fn(never)
+  const client = (await startPeople()).client('ann', { auth, limits })
+  await expect.poll(() => client.status.lastError?.code).toBe('CLIENT_UNAUTHENTICATED')
+  const calls = auth.mock.calls.length
+  client.connectNow()
+  expect(auth).toHaveBeenCalledTimes(calls + 1)
+  auth.mockResolvedValue('ann')
+  await expect.poll(() => client.status).toMatchObject({ online: true, lastError: undefined })
+})
+
+test('a slow sign-in counts, although later calls are refused', async () => {
+  let signIn = (_: string): void => {}
+  const popup = new Promise<string>((resolve) => {
+    signIn = resolve
+  })
+  const auth = vi.fn(never).mockRejectedValue(new Error('a popup is open')).mockReturnValueOnce(popup)
+  const client = (await startPeople()).client('ann', { auth, limits })
+  await expect.poll(() => auth.mock.calls.length).toBeGreaterThan(2)
+  signIn('ann')
+  await expect.poll(() => client.status.online).toBe(true)
+})
+
+test.each([
+  ['never settles', never],
+  ['returns an empty key', async () => ''],
+])('a renewal that %s is repeated within the session', async (_, renew) => {
+  const { at } = await start()
+  const auth = vi.fn(renew).mockResolvedValueOnce(token('ann'))
+  const client = at.client('ann', { auth, limits })
+  await expect.poll(() => auth.mock.calls.length).toBeGreaterThan(3)
+  expect(client.status.online).toBe(true)
+  expect(at.logged.filter((line) => line.includes('session began'))).toHaveLength(1)
+})
+
+test('an upload goes on after a call that never settles, but not with the token of somebody else', async () => {
+  const { at, expired, seen } = await start()
+  const lasting = (sub: string, jti: number): string => `x.${btoa(JSON.stringify({ sub, jti }))}.x`
+  const auth = vi.fn(async () => lasting('ann', 1))
+  const client = at.client('ann', { auth, limits })
+  const files = openFiles(client, { limits: { retryMsMin: 10, retryMsMax: 20 } })
+  await expect.poll(() => client.status.online).toBe(true)
+  expired.add(lasting('ann', 1))
+  auth.mockResolvedValue(lasting('ann', 2)).mockImplementationOnce(never)
+  await files.add('plan', new Blob(['one']))
+  await files.saved()
+
+  expired.add(lasting('ann', 2))
+  auth.mockResolvedValue(lasting('ben', 3))
+  await files.add('plan', new Blob(['two']))
+  await expect.poll(() => files.uploads.list[0]?.error?.message).toContain('somebody else')
+  expect(seen).not.toContain('ben')
+})
