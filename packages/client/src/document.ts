@@ -291,10 +291,13 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   /** The same object for the same refusal. */
   #refusalError(): ClientError | undefined {
-    const { refusal, refusedCount, held } = this.#replica
-    const of = refusal ?? (refusedCount > 0 ? this.#replica.refused[0] : held)
+    const { refusal, refusedCount, held, access } = this.#replica
+    const of = refusal ?? (refusedCount > 0 ? this.#replica.refused[0] : (held ?? access?.lacking))
     if (of === undefined) return undefined
-    if (this.#error?.of !== of) this.#error = { of, is: typeof of === 'string' ? quotaError(of) : refusedError(of) }
+    if (this.#error?.of !== of) {
+      const reason = typeof of === 'string' ? { code: 'missing_dependencies', message: of } : of
+      this.#error = { of, is: of === held ? quotaError(held) : refusedError(reason) }
+    }
     return this.#error.is
   }
 

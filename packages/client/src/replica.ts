@@ -307,10 +307,11 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return next !== undefined
   }
 
-  /** What was refused for want of permission is sent again once there may be one. */
+  /** What was refused for want of permission, or of lost changes, is sent again once they may be there. */
   #permitted(access: AccessState): void {
+    const isBack = this.access?.lacking && !access.lacking
     this.#copy.permit(access)
-    if (this.refusal?.code !== 'permission_denied' || !mayWrite(access)) return
+    if (!isBack && (this.refusal?.code !== 'permission_denied' || !mayWrite(access))) return
     // Not from inside the session, which is in the middle of a frame.
     void Promise.resolve().then(() =>
       this.retry().catch(() => {
@@ -334,7 +335,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const { remote } = state
     if (state !== this.#copy.state || this.#closed || remote?.refusal !== refusal) return
     const isEvicted = refusal.code === 'permission_denied' && !remote.followable
-    if (isEvicted) this.#copy.permit({ role: 'none', fields: [], reason: refusal.message })
+    if (isEvicted) this.#copy.permit({ ...this.access, role: 'none', fields: [], reason: refusal.message })
     switch (actionFor(state, refusal.code, this.#attempts)) {
       case 'wait':
         this.#tryLater(state, remote)

@@ -105,7 +105,11 @@ export class Subscription<S extends FieldSpecs> {
       {
         onPeers,
         onAuthors: (authors) => this.#copy.named(authors),
-        onAccess: this.#events.onAccess,
+        onAccess: (access) => {
+          // A refusal of the snapshot does not hold for a later ownership.
+          if (access.role !== 'owner') this.#recovery.refusedBy = undefined
+          this.#events.onAccess(access)
+        },
         onStatus: this.#events.onStatus,
         onKnown: (last) => this.#copy.known(last),
         onStored: (changes) => {

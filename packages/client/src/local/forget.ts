@@ -80,7 +80,9 @@ export async function forgetIdleOfOthers(
 
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
   const drawn = context.drawActorId()
-  const { pending, parked, leftBehind } = await loadReplica(storage, { id, context, drawn, isTakingOver: false })
+  const { pending, parked, leftBehind, found } = await loadReplica(storage, { id, context, drawn, isTakingOver: false })
+  const lacking = found?.access?.lacking
+  if (lacking) refuse('CLIENT_UNSENT', lacking)
   const count = pending.length + parked.length + leftBehind.length
   if (count > 0) refuse('CLIENT_UNSENT', `${count} edits of "${id}" are not at the server`)
 }

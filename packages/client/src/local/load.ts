@@ -112,6 +112,7 @@ export async function unsentIn({ store }: OpenStorage, { scope, writeAhead }: Cl
     const id = documentOf(name)
     try {
       const record = readRecord(value)
+      if (record.access?.lacking) found.add(id)
       // Pending changes are never folded into the snapshot.
       const log = await readConsistently(store, documentKey(scope, id, record.generation), async (head) =>
         head.deleted ? [] : readLog(store, head, { after: head.snapshotVersion }),

@@ -7,7 +7,7 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   readonly #copy: { readonly state: ReplicaState<S> }
   readonly #session: Pick<SyncSession, 'storeId' | 'welcome'>
   /** The store that does not take it from this client. */
-  #refusedBy: string | undefined
+  refusedBy: string | undefined
 
   constructor(copy: { readonly state: ReplicaState<S> }, session: Pick<SyncSession, 'storeId' | 'welcome'>) {
     this.#copy = copy
@@ -19,12 +19,12 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
   }
 
   snapshot(): Uint8Array | undefined {
-    return this.#refusedBy === this.#session.storeId ? undefined : baseOf(this.#copy.state)?.[0]
+    return this.refusedBy === this.#session.storeId ? undefined : baseOf(this.#copy.state)?.[0]
   }
 
   history(): readonly Uint8Array[] | undefined {
     const { storeId, welcome } = this.#session
-    if (this.#refusedBy === storeId || (welcome?.version ?? 0) < protocolVersions.histories) return undefined
+    if (this.refusedBy === storeId || (welcome?.version ?? 0) < protocolVersions.histories) return undefined
     try {
       return this.#copy.state.doc.partsAt(this.version())
     } catch (error) {
@@ -36,6 +36,6 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
 
   /** The server refused it: it is not offered to that store again. */
   refused(): void {
-    this.#refusedBy = this.#session.storeId
+    this.refusedBy = this.#session.storeId
   }
 }

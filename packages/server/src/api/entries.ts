@@ -2,6 +2,7 @@
 import type { ChangeNote, Doc } from '@joinery/core'
 import { applyToDocument, type NewEntry, type OperationContext } from '@joinery/sync'
 import { writeEntryAttributes } from '../documents/attributes.ts'
+import { requireStoredActor } from '../documents/run-actor.ts'
 import type { Caller, DocumentType, Operation } from '../types.ts'
 import type { AuthorView } from './author-view.ts'
 
@@ -19,8 +20,8 @@ export function entryAttributes(caller: Caller, op: Operation, { nowMs }: Moment
   return writeEntryAttributes({ node: caller.node, time: new Date(nowMs).toISOString(), op, by })
 }
 
-function contextOf(caller: Caller, { nowMs, driftMsMax }: Moment, view?: AuthorView): OperationContext {
-  const context = { node: caller.node, nowMicros: nowMs * 1000, driftMsMax }
+function contextOf(caller: Caller, doc: Doc, { nowMs, driftMsMax }: Moment, view?: AuthorView): OperationContext {
+  const context = { node: caller.node, nowMicros: nowMs * 1000, driftMsMax, onRights: () => requireStoredActor(doc) }
   return view?.seenIds === undefined ? context : { ...context, seenIds: view.seenIds }
 }
 
@@ -36,7 +37,7 @@ export function entryOf(
   moment: Moment,
   mutate: (context: OperationContext) => void,
 ): NewEntry {
-  const change = doc.change(() => mutate(contextOf(caller, moment)), { evenIfEmpty: true, ...noteOf(moment) })
+  const change = doc.change(() => mutate(contextOf(caller, doc, moment)), { evenIfEmpty: true, ...noteOf(moment) })
   return { change: change as Uint8Array, attributes: entryAttributes(caller, op, moment) }
 }
 
@@ -51,7 +52,7 @@ export function entriesOf(
   let effective = op
   const options = { ...(view.observed && { observed: view.observed }), ...noteOf(moment) }
   const change = doc.change(() => {
-    effective = applyToDocument(doc, type, op, contextOf(caller, moment, view))
+    effective = applyToDocument(doc, type, op, contextOf(caller, doc, moment, view))
   }, options)
   return change === undefined ? [] : [{ change, attributes: entryAttributes(caller, effective, moment) }]
 }

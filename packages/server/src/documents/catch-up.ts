@@ -2,7 +2,7 @@
  * Compares a document with what a client has of it. What the client lacks is sent: changes if the log has them, else a snapshot, which may be slightly old;
  * the changes after it follow. A document that is not in memory is sent as it is stored. `isLacking` is the reverse: the server lacks something.
  */
-import { type ActorId, VersionVector } from '@joinery/core'
+import { type ActorId, readBundle as changesOf, openChange, VersionVector } from '@joinery/core'
 import {
   type CatchUp,
   type DocumentHead,
@@ -94,6 +94,42 @@ export class CatchUps {
     // Catching up from a version vector needs the loaded document anyway.
     const { doc } = found.opened ?? (await found.load()) ?? {}
     return doc !== undefined && from.entries.some(([actor, counter]) => doc.known(actorOf(actor)) < counter)
+  }
+
+  /**
+   * Whether a position means what it did when the client was there. It does not in a store that was set back and
+   * written to since: then the client has changes that are missing here, or lacks some from before its position.
+   * @param own the client's actor. The client may not have seen the acknowledgement of its last changes.
+   */
+  async isSameLog(from: From, own: string, found: FoundDocument): Promise<boolean> {
+    const { head } = found
+    if (from.by !== 'position' || from.entries === undefined || from.incarnation !== head.incarnation) return true
+    if (from.version > head.version) return false
+    const stored = await this.#counters(found)
+    if (from.entries.some(([actor, counter]) => counter > (stored.get(actor) ?? 0))) return false
+    const later = await this.#sincePosition(from.version, head)
+    // The client is sent the whole document.
+    if (later === undefined) return true
+    for (const change of later.payload.length === 0 ? [] : changesOf(later.payload).toReversed()) {
+      const { actor, first } = openChange(change).header
+      stored.set(actor, first - 1)
+    }
+    const has = new Map(from.entries)
+    return [...stored].every(([actor, counter]) => actor === own || (has.get(actor) ?? 0) >= counter)
+  }
+
+  /** The last stored dot of each actor. */
+  async #counters(found: FoundDocument): Promise<Map<string, number>> {
+    const { head, opened } = found
+    const isServed = opened === undefined && (this.#isServed(head) || (await this.#serve(head)) !== undefined)
+    if (isServed) return new Map([...(this.#served?.chain ?? [])].map(([actor, { known }]) => [actor, known]))
+    return new Map((opened ?? (await found.load()))?.doc?.version().entries())
+  }
+
+  /** The store was set back, so its versions will get other content. */
+  forget(): void {
+    this.#base = undefined
+    this.#served = undefined
   }
 
   async #sincePosition(after: number, head: DocumentHead): Promise<CatchUp | undefined> {

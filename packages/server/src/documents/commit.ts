@@ -26,6 +26,7 @@ import { canFollow, isConflict, takeIn } from './other-servers.ts'
 import { headAfter, type Outcome, type WriteTask } from './outcome.ts'
 import { answered, type Before, receiptFor, receiptLock, type ShortAnswer } from './receipts.ts'
 import type { DocumentRegistry } from './registry.ts'
+import { StoredActorNeeded } from './run-actor.ts'
 import { snapshotOf } from './since.ts'
 import type { Turns } from './turns.ts'
 
@@ -121,11 +122,15 @@ export class Committer {
         }
         return await this.#attempt(key, make, request)
       } catch (error) {
+        if (error instanceof StoredActorNeeded) {
+          registry.useStoredActor(key)
+          continue
+        }
         if (!isConflict(error)) throw error
         observer?.conflict()
         if (made?.isWhole !== true) made = undefined
-        if (made === undefined || losses + 1 === COMMIT_ATTEMPTS_MAX) registry.drop(key)
-        if (losses + 1 === COMMIT_ATTEMPTS_MAX) throw error
+        if (made === undefined || losses + 1 >= COMMIT_ATTEMPTS_MAX) registry.drop(key)
+        if (losses + 1 >= COMMIT_ATTEMPTS_MAX) throw error
       } finally {
         endTurn?.()
       }

@@ -144,6 +144,16 @@ export class LiveDocument implements HostedDocument {
     this.feed.jump(version)
   }
 
+  /** The store has an earlier version than before, or none. Clients subscribe again, and bring back what it lacks. */
+  setBack(head: DocumentHead | undefined): void {
+    this.catchUps.forget()
+    this.incarnation = head === undefined || head.deleted ? '' : head.incarnation
+    this.feed.end('unavailable', 'the store was set back: subscribe again')
+    this.values = undefined
+    if (head !== undefined) this.access.update(head)
+    this.feed.jump(head?.version ?? 0)
+  }
+
   /** Moves to another version of the document without the changes that led there. The caller holds its lock. */
   jump(head: DocumentHead): void {
     const { version, incarnation, deleted } = head

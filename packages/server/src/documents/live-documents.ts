@@ -23,6 +23,7 @@ import type { Compactor } from './compactor.ts'
 import { labelOf, nameOf } from './document-name.ts'
 import type { LiveDocument } from './live-document.ts'
 import type { FoundDocument } from './loaded-document.ts'
+import { whenBack } from './lost-changes.ts'
 import { isLostIncarnation } from './predecessors.ts'
 import type { DocumentRegistry } from './registry.ts'
 import { actorOf, asSessionRefusal } from './session-refusal.ts'
@@ -62,7 +63,7 @@ export class LiveDocuments implements SessionDocuments {
   /** Whether changes are refused because the server is stopping. */
   draining = false
   readonly #options: LiveDocumentsOptions
-  /** Documents of which a lost incarnation was logged. */
+  /** Losses that were logged. */
   readonly #reported = new Set<string>()
 
   constructor(options: LiveDocumentsOptions) {
@@ -147,45 +148,57 @@ export class LiveDocuments implements SessionDocuments {
     }
     try {
       const known = actor === '' || found === undefined ? UNKNOWN : await document.catchUps.known(actorOf(actor), found)
-      const isLacking = await this.#isLacking(document, found, wanted)
+      const lacking = await this.#lacking(document, found, wanted)
       const isLost = found !== undefined && isLostIncarnation(from, found.head, this.#options.storeId)
       // A client with only its own changes may just have begun the document at the same time as another one.
       const isOwnOnly = from.by === 'vector' && from.entries.every(([author]) => author === actor)
-      if (isLost && !isOwnOnly) this.#reportLost(key)
-      return { document, ...known, isLacking, isLost, isPositionVoid: isPositionVoid(wanted, found) }
+      if (isLost && !isOwnOnly)
+        this.#report(key, 'an incarnation', 'the two cannot be merged: see doc.refused on the device')
+      const isPositionVoid =
+        found !== undefined &&
+        (isBeforeRepair(wanted, found) || !(await document.catchUps.isSameLog(from, actor, found)))
+      return { document, ...known, ...lacking, isLost, isPositionVoid }
     } catch (error) {
       document.release()
       throw error
     }
   }
 
-  #reportLost(key: DocumentKey): void {
-    if (this.#reported.has(nameOf(key))) return
+  /** Logs once for each document and cause. */
+  #report(key: DocumentKey, what: string, advice: string): void {
+    const name = `${nameOf(key)} ${what}`
+    if (this.#reported.has(name)) return
     if (this.#reported.size === REPORTED_MAX) this.#reported.clear()
-    this.#reported.add(nameOf(key))
-    const found = `a device has an incarnation of ${labelOf(key)} that this store lacks, probably since a restore`
-    this.#options.onWarning?.(found, new Error('the two cannot be merged: see doc.refused on the device'))
+    this.#reported.add(name)
+    const found = `a device has ${what} of ${labelOf(key)} that this store lacks, probably since a restore`
+    this.#options.onWarning?.(found, new Error(advice))
   }
 
   /**
-   * Whether the client should bring back what this server has lost. Clients do so one after the other, because most have the same: later ones find that
-   * nothing is missing. Throws `SessionRefusal`.
+   * Whether the client has what this server has lost, and whether it should bring that back. Clients do so one after the other, because most have the
+   * same: later ones find that nothing is missing. Throws `SessionRefusal`.
    */
-  async #isLacking(
+  async #lacking(
     document: LiveDocument,
     found: FoundDocument | undefined,
     { from, deflates, mayRecover }: Pick<Permitted, 'from' | 'deflates' | 'mayRecover'>,
-  ): Promise<boolean> {
+  ): Promise<Pick<Opened, 'isLacking' | 'whenBack'>> {
     // Clients with an older version of the protocol cannot bring anything back.
-    if (deflates === undefined || !mayRecover || !(await document.catchUps.isLacking(from, found))) return false
-    if (!(await found?.isBehind()) && document.recovery.begin(this.scheduler.nowMs())) return true
-    const { retryAfterMs } = this.limits
-    throw new SessionRefusal('rate_limited', 'another client is bringing back what was lost here', { retryAfterMs })
+    if (deflates === undefined || from.by !== 'vector' || !(await document.catchUps.isLacking(from, found))) {
+      return { isLacking: false }
+    }
+    if ((await found?.isBehind()) || (mayRecover && !document.recovery.begin(this.scheduler.nowMs()))) {
+      const { retryAfterMs } = this.limits
+      throw new SessionRefusal('rate_limited', 'another client is bringing back what was lost here', { retryAfterMs })
+    }
+    if (!mayRecover) this.#report(document.key, 'changes', "only an owner's device brings back changes of others")
+    const { registry, onWarning } = this.#options
+    return { isLacking: mayRecover, whenBack: (onBack) => whenBack({ document, from, registry, onWarning }, onBack) }
   }
 }
 
 /** Whether the client may have changes that a repair has lost since it was at its position. */
-function isPositionVoid({ from, deflates }: Wanted, found: FoundDocument | undefined): boolean {
-  if (from.by !== 'position' || deflates === undefined || from.incarnation !== found?.head.incarnation) return false
+function isBeforeRepair({ from, deflates }: Wanted, found: FoundDocument): boolean {
+  if (from.by !== 'position' || deflates === undefined || from.incarnation !== found.head.incarnation) return false
   return from.version > 0 && from.version <= (documentAttributes(found.head).repairedAt ?? 0)
 }

@@ -22,8 +22,8 @@ import {
 import { Arrivals, SERVER } from './arrivals.ts'
 import { arrivedWith, documentAttributes, isOfServer, subjectOf } from './attributes.ts'
 import { othersTurn } from './others-turn.ts'
+import { RunActors } from './run-actor.ts'
 import { readSnapshotAttributes } from './snapshot-attributes.ts'
-import { successorOf } from './successor.ts'
 
 export interface LoadedDocument {
   readonly head: DocumentHead
@@ -57,8 +57,8 @@ const TURN = 50
 export const EMPTY_BYTES = 2_000
 
 export class DocumentLoader {
+  readonly actors: RunActors
   readonly #store: Store
-  readonly #actor: Actor
   /** Owner of earlier states, which are only read. */
   readonly #reader: Actor
 
@@ -70,7 +70,7 @@ export class DocumentLoader {
    */
   constructor(store: Store, actor: Actor, servers: readonly ActorId[] = []) {
     this.#store = store
-    this.#actor = actor
+    this.actors = new RunActors(actor, store.identity)
     this.#servers = servers
     this.#reader = { id: actorId(replicaId('reader'), new Uint8Array(12)), clock: actor.clock }
   }
@@ -91,8 +91,7 @@ export class DocumentLoader {
     for (const entry of log) noteArrival(arrivals, entry)
     const blocks = blocksOf(content)
     const { incarnation } = head
-    const { lossAt } = documentAttributes(head)
-    const actor = lossAt === undefined ? this.#actor : successorOf(this.#actor, lossAt)
+    const actor = this.actors.of(head)
     const doc = blocks.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(blocks, { actor })
     const bytes = blocks.reduce((sum, block) => sum + block.length, EMPTY_BYTES)
     return { head, doc, arrivals, bytes }

@@ -26,6 +26,8 @@ export interface OtherServersOptions extends TakeInOptions {
 export function followOtherServers(options: OtherServersOptions): () => void {
   const { store, registry, turns, peers, onWarning } = options
   const unwatch = store.watch?.((event, seat) => {
+    // The connection was lost, and may now lead to another copy of the store.
+    if (event.type !== 'commit') registry.renewActor()
     const keys = event.type === 'commit' ? [event.key] : registry.keys()
     const version = event.type === 'commit' ? event.version : Number.POSITIVE_INFINITY
     for (const key of keys) {
@@ -98,7 +100,7 @@ export async function takeIn(
   const before = live?.feed.head
   if (loaded === undefined && live === undefined) return undefined
   const head = await store.head(key)
-  if (head === undefined) return undefined
+  if (registry.isSetBack(key, head) || head === undefined) return undefined
   if (loaded !== undefined && head.version <= loaded.head.version) {
     live?.jump(head)
     return []

@@ -8,6 +8,7 @@ import { Arrivals } from './arrivals.ts'
 import type { ExistingDocument } from './loaded-document.ts'
 import { newHead } from './outcome.ts'
 import type { DocumentRegistry } from './registry.ts'
+import { storedActorOf } from './run-actor.ts'
 
 export interface PreviewsOptions {
   readonly registry: Pick<DocumentRegistry, 'load' | 'locked'>
@@ -57,7 +58,8 @@ export class Previews {
   async #copy(key: DocumentKey, type: DocumentType, incarnation?: string): Promise<ExistingDocument> {
     const loaded = await this.#options.registry.load(key)
     if (loaded?.doc !== undefined) {
-      const { actor } = loaded.doc
+      // The write may need the rights of this server in a bounded counter.
+      const actor = storedActorOf(loaded.doc)
       return { ...loaded, doc: Doc.load(loaded.doc.snapshot(), { actor }) }
     }
     const doc = this.#options.newDocument(incarnation)

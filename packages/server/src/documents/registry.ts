@@ -5,7 +5,7 @@
 import type { DocumentHead, DocumentKey, DocumentType, StoredSnapshot } from '@joinery/sync'
 import { documentAttributes } from './attributes.ts'
 import type { ServiceContext } from './context.ts'
-import { nameOf, prefixOf } from './document-name.ts'
+import { labelOf, nameOf, prefixOf } from './document-name.ts'
 import { LiveDocument, type LiveDocumentOptions } from './live-document.ts'
 import { type DocumentLoader, EMPTY_BYTES, type FoundDocument, type LoadedDocument } from './loaded-document.ts'
 import { RecentlyUsed } from './recently-used.ts'
@@ -92,6 +92,7 @@ export class DocumentRegistry {
     const used = this.#loaded.get(nameOf(key))
     if (used !== undefined) return used
     const loaded = await this.#options.loader.load(key)
+    this.isSetBack(key, loaded?.head)
     if (loaded !== undefined) this.keep(loaded)
     return loaded
   }
@@ -100,6 +101,7 @@ export class DocumentRegistry {
   async find(key: DocumentKey): Promise<FoundDocument | undefined> {
     const loaded = this.#loaded.get(nameOf(key))
     const head = loaded?.head ?? (await this.#options.store.head(key))
+    if (loaded === undefined) this.isSetBack(key, head)
     const isBehind = async (): Promise<boolean> => loaded !== undefined && this.isOutdated(key, loaded)
     return head && { head, opened: loaded, load: () => this.load(key), isBehind }
   }
@@ -183,8 +185,37 @@ export class DocumentRegistry {
     if (store.watch === undefined) return false
     const head = await store.head(key)
     if ((head?.version ?? 0) === (loaded?.head.version ?? 0)) return false
-    this.drop(key)
+    if (!this.isSetBack(key, head)) this.drop(key)
     return true
+  }
+
+  /**
+   * Whether the store has an earlier version of a document than this server has seen, as after a failover to a replica
+   * that was behind. All that is kept of the document is dropped then. @param head as it was just read.
+   */
+  isSetBack(key: DocumentKey, head: DocumentHead | undefined): boolean {
+    const [loaded, live] = [this.peek(key), this.live(key)]
+    const [version, seen] = [head?.version ?? 0, Math.max(loaded?.head.version ?? 0, live?.feed.head ?? 0)]
+    if (version >= seen) return false
+    const { loader, live: shared } = this.#options
+    this.drop(key)
+    loader.actors.renew()
+    shared.transfers.of(key).forget(loaded?.head.incarnation ?? live?.incarnation ?? '')
+    live?.setBack(head)
+    const advice = new Error('the store was set back: restart all servers; devices bring back what they have')
+    shared.onWarning?.(`${labelOf(key)} went back from version ${seen} to ${version}`, advice)
+    return true
+  }
+
+  /** The store may have been set back unnoticed. */
+  renewActor(): void {
+    this.#options.loader.actors.renew()
+  }
+
+  /** Has the document loaded under the actor that holds this server's rights in bounded counters. */
+  useStoredActor(key: DocumentKey): void {
+    this.#options.loader.actors.useStored(key)
+    this.drop(key)
   }
 
   /** Takes note of a new snapshot in the store, and frees what it replaces. */

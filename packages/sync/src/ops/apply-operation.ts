@@ -46,6 +46,8 @@ export interface OperationContext extends StampContext {
    * Ids of a sequence as its author saw it, if it has changed since. The same object for the same sequence throughout a request.
    */
   readonly seenIds?: (sequence: Rga | Text) => SeenIds
+  /** Called before the author gains or uses rights in a bounded counter. */
+  readonly onRights?: () => void
 }
 
 /** Error codes of core, as codes of the API. */
@@ -95,7 +97,7 @@ function applySimple(target: Container, op: Operation, context: OperationContext
     applySetOperation(target, op)
   else if (target instanceof EnableWinsFlag || target instanceof DisableWinsFlag) applyFlagOperation(target, op)
   else if (target instanceof GCounter || target instanceof PnCounter) applyCounterOperation(target, op)
-  else if (target instanceof BoundedCounter) applyBoundedOperation(target, op)
+  else if (target instanceof BoundedCounter) applyBoundedOperation(target, op, context)
   else invalid('an operation on several fields at once: name the field in "path"')
 }
 
@@ -131,7 +133,8 @@ function applyCounterOperation(target: GCounter | PnCounter, op: Operation): voi
   else invalid(`"${kind}" is not an operation of this counter`)
 }
 
-function applyBoundedOperation(target: BoundedCounter, op: Operation): void {
+function applyBoundedOperation(target: BoundedCounter, op: Operation, context: OperationContext): void {
+  context.onRights?.()
   const kind = kindOf(op)
   if (kind === 'transfer') {
     onlyMembers(op, 'to', 'amount')

@@ -40,6 +40,7 @@ function write(target: Container, value: JsonValue, context: OperationContext): 
   } else if (target instanceof TwoPhaseSet) moveTo(target, arrayOf(value))
   else if (target instanceof GSet) growTo(target, arrayOf(value))
   else if (target instanceof GCounter || target instanceof PnCounter || target instanceof BoundedCounter) {
+    if (target instanceof BoundedCounter) context.onRights?.()
     countTo(target, numberOf(value))
   } else if (target instanceof EnableWinsFlag || target instanceof DisableWinsFlag) {
     if (booleanOf(value)) target.enable()

@@ -131,22 +131,22 @@ const vectorEntry: Field<readonly [string, number]> = {
   },
 }
 
-const ways = {
-  nothing: record({}),
-  position: record({ storeId: text, incarnation: text, version: number }),
-  vector: record({ incarnation: text, entries: list(vectorEntry, 2, vectorEntriesMax) }),
-} as const
-const wayNames = Object.keys(ways) as From['by'][]
+const position = { storeId: text, incarnation: text, version: number }
+const entries = list(vectorEntry, 2, vectorEntriesMax)
+const ways = [record({}), record(position), record({ incarnation: text, entries }), record({ ...position, entries })]
+const wayNames: readonly From['by'][] = ['nothing', 'position', 'vector', 'position']
 
 const from: Field<From> = {
   read(reader) {
-    const by = wayNames[reader.byte()] ?? reader.invalid('no such way to say what is there')
-    return { by, ...ways[by].read(reader, {}) } as From
+    const way = reader.byte()
+    const by = wayNames[way] ?? reader.invalid('no such way to say what is there')
+    return { by, ...ways[way]?.read(reader, {}) } as From
   },
   write(writer, value, frame) {
-    writer.byte(wayNames.indexOf(value.by))
-    const way = ways[value.by] as Field<object>
-    way.write(writer, value, frame)
+    const way = value.by === 'position' && value.entries ? 3 : wayNames.indexOf(value.by)
+    const field = ways[way] as Field<object>
+    writer.byte(way)
+    field.write(writer, value, frame)
   },
 }
 
@@ -242,7 +242,13 @@ const layouts: Layouts = {
   },
   peers: { handle: number, peers: list(record({ session: text, node: text, state }), 3) },
   closed: { handle: number, code: text, message: text },
-  access: { handle: number, role, fields: list(record({ name: text, mayWrite: flag }), 2), reason: text },
+  access: {
+    handle: number,
+    role,
+    fields: list(record({ name: text, mayWrite: flag }), 2),
+    reason: text,
+    lacking: later(text),
+  },
   list: {},
   listed: {
     isFirst: flag,

@@ -12,6 +12,7 @@ import type { Role } from './roles.ts'
  * 3: `subscribed` says where the server has lost something, and the client brings it back; `subscribe` says whether payloads may be deflated.
  * 4: payloads of `update` and `changes` may be short bundles; `subscribe` says whether the client takes them. `auth` carries long credentials, and renews them. `access` says what the client may do, `list` asks which documents it may open, and `authors` says who made changes. `subscribe` may ask for a list of documents with some of their fields.
  * 5: the credential in `auth` may have 16 KiB instead of 8. A client may bring back what was lost as a history instead of a snapshot.
+ *    A position in `subscribe` may come with a version vector, and `access` says whether the client has changes that the server lacks.
  */
 export const protocolVersions = {
   oldest: 1,
@@ -21,6 +22,7 @@ export const protocolVersions = {
   permitting: 4,
   longCredentials: 5,
   histories: 5,
+  comparing: 5,
 } as const
 
 /** Required features: a bit that one side sets and the other does not know ends the connection. */
@@ -99,7 +101,14 @@ export interface Welcome {
 export type From =
   | { readonly by: 'nothing' }
   /** Everything up to a position of the log. */
-  | { readonly by: 'position'; readonly storeId: string; readonly incarnation: string; readonly version: number }
+  | {
+      readonly by: 'position'
+      readonly storeId: string
+      readonly incarnation: string
+      readonly version: number
+      /** The version vector, which shows whether the log is still the one that the client has read. Since version 5. */
+      readonly entries?: readonly (readonly [string, number])[]
+    }
   | { readonly by: 'vector'; readonly incarnation: string; readonly entries: readonly (readonly [string, number])[] }
 
 /** Part of a transfer that arrived before the connection was lost. */
@@ -275,6 +284,8 @@ export interface AccessState {
   readonly fields: readonly FieldAccess[]
   /** Where the role comes from, for people. */
   readonly reason: string
+  /** Present while the client has stored changes that the server has lost. Says so, for people. Since version 5. */
+  readonly lacking?: string | undefined
 }
 
 /** What the client may do in the document from now on: sent after `subscribed`, and at each change. */

@@ -98,10 +98,15 @@ export interface Opened extends Known {
   readonly document: HostedDocument
   /** Whether the server lacks changes that it had sent to this client, because it was restored from a backup. */
   readonly isLacking: boolean
-  /** The log position that the client gave is from before a repair. It is told version 0, so it gives its version vector. */
+  /** The log position that the client gave is from before a repair or a restore. It is told version 0, so it gives its version vector. */
   readonly isPositionVoid?: boolean
   /** The client has another incarnation, which was never deleted here. It is told so, but cannot bring it back. */
   readonly isLost?: boolean
+  /**
+   * Present if the client has changes that the server has lost, whether or not it may bring them back. Calls back when
+   * all of them are stored, unless the returned function was called before.
+   */
+  readonly whenBack?: ((onBack: () => void) => () => void) | undefined
 }
 
 /** Sends a client its list of documents, or what changed in it. */

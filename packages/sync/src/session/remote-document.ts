@@ -143,7 +143,7 @@ export class RemoteDocument {
   }
 
   /** What to ask for over a new connection. */
-  request(number: number, storeId: string): Subscribe {
+  request(number: number, storeId: string, compares?: boolean): Subscribe {
     const { id, type, actor, windowBytes = WINDOW_BYTES } = this.options
     return {
       kind: 'subscribe',
@@ -152,22 +152,21 @@ export class RemoteDocument {
       type,
       actor: actor.id,
       window: windowBytes,
-      from: this.#from(storeId),
+      from: this.#from(storeId, compares),
       resume: this.#receiver.resume,
     }
   }
 
-  #from(storeId: string): From {
+  #from(storeId: string, compares?: boolean): From {
     const position = this.#log.at(storeId)
-    if (position !== undefined) return position
     if (this.#doc === undefined) {
-      this.#partial.take()
-      return { by: 'nothing' }
+      if (position === undefined) this.#partial.take()
+      return position ?? { by: 'nothing' }
     }
     const entries = [...(this.options.stored?.version() ?? this.#doc.version()).entries()]
-    return entries.length > vectorEntriesMax
-      ? { by: 'nothing' }
-      : { by: 'vector', incarnation: this.#doc.incarnation, entries }
+    if (entries.length > vectorEntriesMax) return position ?? { by: 'nothing' }
+    if (position === undefined) return { by: 'vector', incarnation: this.#doc.incarnation, entries }
+    return compares ? { ...position, entries } : position
   }
 
   /** The server follows. Answers false when it has to be asked again, for all of the document. */
@@ -329,8 +328,8 @@ export class RemoteDocument {
   }
 
   /** The server said what may be done here. */
-  permitted({ role, fields, reason }: AccessState): void {
-    this.#events.onAccess?.({ role, fields, reason })
+  permitted({ role, fields, reason, lacking }: AccessState): void {
+    this.#events.onAccess?.({ role, fields, reason, lacking })
   }
 
   peers(peers: Peers['peers']): void {

@@ -104,7 +104,8 @@ export interface Followed {
   readonly followable: boolean
   /** Whether something waits to be sent. */
   readonly hasUnsent?: boolean
-  request(number: number, storeId: string): Subscribe
+  /** @param compares whether the server takes a version vector with a position. */
+  request(number: number, storeId: string, compares?: boolean): Subscribe
   /** The server follows. Answers false when it has to be asked again. */
   begin(session: DocumentSession, frame: Subscribed): boolean
   /** The connection has gone, or it is not followed over it any more. */

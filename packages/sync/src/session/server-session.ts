@@ -122,6 +122,10 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     return this.#greeting.version >= protocolVersions.permitting
   }
 
+  get tellsLacking(): boolean {
+    return this.#greeting.version >= protocolVersions.comparing
+  }
+
   get hasEnded(): boolean {
     return this.#hasEnded
   }

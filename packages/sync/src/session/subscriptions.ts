@@ -31,6 +31,8 @@ export interface SubscriptionsOwner {
   readonly principal: Principal | undefined
   /** Whether the client is told what it may do. */
   readonly tellsAccess: boolean
+  /** Whether the client is told that it has changes which the server has lost. */
+  readonly tellsLacking: boolean
   /** Bytes that were sent and have not left. */
   readonly waitingBytes: number
   send(frame: Frame): void
@@ -175,7 +177,7 @@ export class Subscriptions implements ChannelOwner {
       ...(owner.recovers && { isLacking: isLacking || isLost }),
     })
     const unwatch = document.presence.watch(watcher)
-    const access = this.#watchAccess(channel)
+    const access = this.#watchAccess(channel, opened)
     this.#open.set(handle, { channel, unwatch, access, release })
     this.#batches.begin(channel, request.type)
     access?.begin()
@@ -184,7 +186,7 @@ export class Subscriptions implements ChannelOwner {
     else if (this.channel(handle) === channel) channel.start()
   }
 
-  #watchAccess(channel: Channel): AccessWatch | undefined {
+  #watchAccess(channel: Channel, { whenBack }: Opened): AccessWatch | undefined {
     const { document, handle } = channel
     const owner = this.#owner
     if (document.access === undefined) return undefined
@@ -194,6 +196,7 @@ export class Subscriptions implements ChannelOwner {
       tell: owner.tellsAccess ? (state) => owner.send({ kind: 'access', handle, ...state }) : undefined,
       hide: () => document.presence.set(owner.name, owner.principal?.node ?? '', GONE),
       end: (code, message) => this.ended(channel, code, message),
+      whenBack: owner.tellsLacking ? whenBack : undefined,
     })
   }
 

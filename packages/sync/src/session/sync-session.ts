@@ -376,8 +376,9 @@ export class SyncSession implements DocumentSession {
     }
     this.#requestNumber += 1
     this.#requests.set(this.#requestNumber, document)
-    const request = document.request(this.#requestNumber, this.storeId)
-    const isAsked = (this.#welcome?.version ?? 0) >= protocolVersions.recovering
+    const version = this.#welcome?.version ?? 0
+    const request = document.request(this.#requestNumber, this.storeId, version >= protocolVersions.comparing)
+    const isAsked = version >= protocolVersions.recovering
     this.send({
       ...request,
       ...(isAsked && { deflates: this.#packer !== undefined }),

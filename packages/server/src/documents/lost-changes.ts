@@ -1,0 +1,41 @@
+/** Waits until changes that a client has, and this server has lost, are stored again by any client. */
+import type { ActorId } from '@joinery/core'
+import type { From } from '@joinery/sync'
+import { labelOf } from './document-name.ts'
+import type { LiveDocument } from './live-document.ts'
+import type { DocumentRegistry } from './registry.ts'
+
+interface LostChanges {
+  readonly document: Pick<LiveDocument, 'key' | 'feed'>
+  /** What the client has. */
+  readonly from: Extract<From, { by: 'vector' }>
+  readonly registry: Pick<DocumentRegistry, 'locked' | 'load'>
+  readonly onWarning: ((message: string, cause: unknown) => void) | undefined
+}
+
+/** Calls `onBack` once, never synchronously. Returns a function that ends the wait. */
+export function whenBack({ document, from, registry, onWarning }: LostChanges, onBack: () => void): () => void {
+  const { key, feed } = document
+  let checkedVersion = -1
+  let isWaiting = true
+  const check = async (): Promise<void> => {
+    if (!isWaiting || checkedVersion === feed.version) return
+    checkedVersion = feed.version
+    const { doc } = (await registry.load(key)) ?? {}
+    if (!isWaiting || doc?.incarnation !== from.incarnation) return
+    if (from.entries.some(([actor, counter]) => doc.known(actor as ActorId) < counter)) return
+    stop()
+    onBack()
+  }
+  const wake = (): void => {
+    registry.locked(key, check).catch((error: unknown) => onWarning?.(`${labelOf(key)} could not be read`, error))
+  }
+  const stop = (): void => {
+    isWaiting = false
+    unfollow()
+  }
+  const unfollow = feed.follow({ wake, ended: stop })
+  // Another client may have been faster.
+  wake()
+  return stop
+}
