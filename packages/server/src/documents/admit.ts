@@ -8,7 +8,7 @@ import {
   type ChangeHeader,
   CoreError,
   changedFields,
-  type Doc,
+  Doc,
   isReservedActor,
   isSnapshot,
   openChange,
@@ -38,6 +38,7 @@ import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
 import type { LoadedDocument } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
 import { hasWritten, isServerActor, recover } from './recovery.ts'
+import { successorOf } from './successor.ts'
 
 /** Changes that a client sent together. */
 export interface Batch {
@@ -81,7 +82,8 @@ export function admitAll(
   const rights = new Rights({ permissions, document, ...roles, exists: loaded !== undefined })
   const first = loaded === undefined ? firstOf(batches, rights) : undefined
   const type = loaded === undefined ? (first?.type as DocumentType) : documentAttributes(loaded.head).type
-  const doc = loaded === undefined ? first && newDocument(first.incarnation) : loaded.doc
+  const lossAt = loaded === undefined && lostAuthors !== undefined ? scheduler.nowMs() : undefined
+  const doc = loaded === undefined ? first && afterLoss(newDocument(first.incarnation), lossAt) : loaded.doc
   const arrivals = loaded?.doc === undefined ? new Arrivals() : loaded.arrivals
   const entries: NewEntry[] = []
   const sources: object[] = []
@@ -119,10 +121,15 @@ export function admitAll(
   if (doc !== undefined && entries.length > 0 && doc.heads().length > 1) observer?.merged(entries.length, type)
   const isWhole = decisions.every(({ refusal }) => refusal === undefined)
   const answer: Outcome<number>['answer'] = ({ version }) => version
-  const made = { doc: doc ?? newDocument(''), type, entries, access: rights.created, sources, headers }
+  const made = { doc: doc ?? newDocument(''), type, entries, access: rights.created, sources, headers, lossAt }
   // Closing depends on the stored grants, so it is never repeated as it is.
   const closed = rights.closed && { ...rights.closed, audit: closing, isWhole: false }
   return { outcome: { ...made, isWhole, ...closed, answer }, decisions }
+}
+
+/** A lost document may have changes of this server's actor, which would refuse them as a fork of its own history. */
+function afterLoss(doc: Doc, lossAt: number | undefined): Doc {
+  return lossAt === undefined ? doc : new Doc({ actor: successorOf(doc.actor, lossAt), incarnation: doc.incarnation })
 }
 
 interface FirstChange {

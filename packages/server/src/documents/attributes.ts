@@ -26,8 +26,8 @@ export interface DocumentAttributes {
   readonly predecessors?: readonly string[] | undefined
   /** The last version before its last repair. Log positions up to it do not say what a client has. */
   readonly repairedAt?: number
-  /** The same for its last repair that may have lost changes: see `successor.ts`. */
-  readonly lossAt?: number
+  /** Identifies its last loss of changes: the version before that repair, or the time when it came back. See `successor.ts`. */
+  readonly lossAt?: number | undefined
   /** The roles that the document grants. Each change of them is an entry of the log. */
   readonly access?: Grants | undefined
   readonly invitations?: readonly Invitation[] | undefined

@@ -32,6 +32,8 @@ export interface Outcome<A> {
   readonly invitations?: DocumentAttributes['invitations']
   /** The same for its suspended grants; null removes them. */
   readonly suspended?: Grants | null | undefined
+  /** Of a lost document that comes back: see `DocumentAttributes`. */
+  readonly lossAt?: number | undefined
   /** Recorded before anything is stored. */
   readonly audit?: AuditEntry | undefined
   /** It only takes access away, so it is stored even if `audit` cannot be recorded. */
@@ -75,7 +77,7 @@ export const nothingListed: Wanted = { fields: [], isShared: false }
 export function headAfter(
   loaded: LoadedDocument | undefined,
   key: DocumentKey,
-  { doc, type, entries, access, invitations, suspended }: Omit<Outcome<unknown>, 'answer'>,
+  { doc, type, entries, access, invitations, suspended, lossAt }: Omit<Outcome<unknown>, 'answer'>,
   wanted: Wanted = nothingListed,
 ): HeadAfter {
   const before = loaded?.head
@@ -95,7 +97,7 @@ export function headAfter(
     return { kind: 'append', head, isDescribedAnew: head.attributes !== before.attributes }
   }
   const predecessors = before && predecessorsAfter(before)
-  const begun = newHead(key, doc as Doc, { type, base, predecessors, access, suspended: suspended ?? undefined })
+  const begun = newHead(key, doc as Doc, { type, base, predecessors, access, suspended: suspended ?? undefined, lossAt })
   return { kind: 'begin', head: describedHead({ ...begun, version }, doc as Doc, { wanted }), isDescribedAnew: true }
 }
 

@@ -1,5 +1,5 @@
 /**
- * The actor of a server in a document that has lost changes to damage. Devices may still have changes of its earlier
+ * The actor of a server in a document that has lost changes, or was lost. Devices may still have changes of its earlier
  * actor. Under that actor the server would refuse them, and would use their dots a second time.
  */
 import { createHash } from 'node:crypto'

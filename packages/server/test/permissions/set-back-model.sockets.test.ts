@@ -1,0 +1,134 @@
+/** Random edits, grants, compactions, backups and restores, with real devices. `JOINERY_SOAK=1` runs more seeds. */
+import { seededRandom } from '@joinery/testing'
+import { expect, test } from 'vitest'
+import { type Device, type Restore, type Site, startSite } from './set-back-site.ts'
+
+const SEEDS = Array.from({ length: process.env.JOINERY_SOAK ? 150 : 8 }, (_, i) => i + 1)
+const STEPS = 30
+const SOON = { timeout: 8_000, interval: 5 }
+const PEOPLE = ['ann', 'ben']
+const RESTORES: readonly Restore[] = ['new id', 'same id', 'running']
+
+class Model {
+  readonly #site: Site
+  readonly #pick: <T>(among: readonly T[]) => T
+  /** Every item that a device has had. */
+  readonly #held = new Set<string>()
+  /** What Ann saved while Eve had no role, since Eve was last given one. */
+  readonly #secrets = new Set<string>()
+  readonly #steps: string[] = []
+  #items = 0
+
+  constructor(site: Site, seed: number) {
+    const random = seededRandom(seed)
+    this.#site = site
+    this.#pick = <T>(among: readonly T[]) => among[random.below(among.length)] as T
+  }
+
+  async begin(): Promise<void> {
+    await this.#visit('ann', true)
+    await this.#site.grant('ann', 'owner')
+    await this.#site.grant('ben', 'writer')
+    await this.#site.grant('eve', 'reader')
+    this.#secrets.clear()
+    await this.#visit('ben', true)
+    await this.#site.backUp()
+  }
+
+  async step(): Promise<void> {
+    const site = this.#site
+    const [who, how] = [this.#pick(PEOPLE), this.#pick(RESTORES)]
+    const actions = {
+      [`${who} edits`]: () => this.#visit(who, true),
+      'ann adds': () => this.#visit('ann', true),
+      'ben adds': () => this.#visit('ben', true),
+      [`${who} looks`]: () => this.#visit(who, false),
+      // A write would begin another document under the id of a lost one.
+      'write over HTTP': async () => (await site.read()).length > 0 && site.write(this.#item('http')),
+      'eve is let in': () => site.grant('eve', 'reader').then(() => this.#secrets.clear()),
+      'eve is removed': () => site.grant('eve', 'none'),
+      'roles are confirmed': () => site.grant('ann', 'owner').then(() => site.grant('ben', 'writer')),
+      compaction: site.compact,
+      backup: site.backUp,
+      [`restore, ${how}`]: () => site.restore(how),
+      [`restore or loss, ${how}`]: () => {
+        if (this.#pick([true, false, false])) site.loseBackup()
+        return site.restore(how)
+      },
+    }
+    const [name, action] = this.#pick(Object.entries(actions))
+    this.#steps.push(name)
+    await action()
+    const leaked = (await site.read('eve')).filter((item) => this.#secrets.has(item))
+    expect(leaked, this.#story).toEqual([])
+  }
+
+  /** Both become owners, with their devices connected. Nothing that either has had may be missing anywhere. */
+  async end(): Promise<void> {
+    const first = this.#pick(PEOPLE)
+    const order = [first, ...PEOPLE.filter((who) => who !== first)]
+    const devices = new Map<string, Device>()
+    for (const who of order) devices.set(who, await this.#site.open(who))
+    const states = async (): Promise<string[]> => {
+      // Each copy that comes back may close the document again.
+      for (const [who, { doc }] of devices) {
+        if (doc.access.role === 'owner') continue
+        await this.#site.grant(who, 'owner')
+        doc.refused.retry().catch(() => {
+          // The state below shows it.
+        })
+      }
+      return Promise.all([...devices.values()].map((device) => this.#stateOf(device)))
+    }
+    await expect.poll(states, { ...SOON, interval: 50, message: this.#story }).toEqual(['in sync', 'in sync'])
+    expect(await this.#site.read(), this.#story).toEqual(expect.arrayContaining([...this.#held]))
+  }
+
+  get #story(): string {
+    return this.#steps.join('; ')
+  }
+
+  #item(by: string): string {
+    this.#items += 1
+    return `${by} ${this.#items}`
+  }
+
+  async #stateOf({ doc, items }: Device): Promise<string> {
+    const stored = await this.#site.read()
+    const { connection, pending, lastError } = doc.status
+    if (lastError !== undefined) {
+      // An owner has no reason to wait.
+      return doc.access.role === 'owner' ? `owner with ${lastError.message}` : `told: ${lastError.message}`
+    }
+    const isSame = connection === 'live' && pending === 0 && `${items()}` === `${stored}`
+    return isSame ? 'in sync' : `silently ${connection} with ${items()} against ${stored}`
+  }
+
+  /** A device ends up with what the server has, or tells the application why not. */
+  async #settled(device: Device): Promise<boolean> {
+    await expect.poll(() => this.#stateOf(device), { ...SOON, message: this.#story }).toMatch(/^(in sync|told)/)
+    return device.doc.status.lastError === undefined
+  }
+
+  async #visit(who: string, edits: boolean): Promise<void> {
+    const device = await this.#site.open(who)
+    await expect.poll(() => device.client.status.online, SOON).toBe(true)
+    const wasInSync = await this.#settled(device)
+    if (edits && device.doc.access.role !== 'none' && device.doc.access.role !== 'reader') {
+      const item = this.#item(who)
+      const isPrivate = (await this.#site.read('eve')).length === 0
+      device.add(item)
+      const isSaved = await this.#settled(device)
+      if (who === 'ann' && wasInSync && isSaved && isPrivate) this.#secrets.add(item)
+    }
+    await device.close()
+    for (const item of device.items()) this.#held.add(item)
+  }
+}
+
+test.each(SEEDS)('no edit is lost or revealed, and no device is stuck silently: seed %i', { timeout: 60_000 }, async (seed) => {
+  const model = new Model(await startSite(), seed)
+  await model.begin()
+  for (let step = 0; step < STEPS; step += 1) await model.step()
+  await model.end()
+})

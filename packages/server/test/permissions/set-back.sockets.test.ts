@@ -1,0 +1,114 @@
+/** A store goes back in time, and devices have changes that it lacks. */
+import { expect, test } from 'vitest'
+import { type Site, startSite } from './set-back-site.ts'
+
+const SOON = { timeout: 8_000, interval: 5 }
+
+/** Brings a device up to date, and adds items there. */
+async function visit(site: Site, who: string, ...added: string[]): Promise<void> {
+  const { doc, add, items, close } = await site.open(who)
+  await expect.poll(items, SOON).toEqual(expect.arrayContaining(await site.read()))
+  await expect.poll(() => doc.status.connection, SOON).toBe('live')
+  for (const item of added) add(item)
+  await doc.saved()
+  await close()
+}
+
+/** Ann owns the document, Ben writes and Eve reads. */
+async function backedUp(): Promise<Site> {
+  const site = await startSite()
+  await visit(site, 'ann', 'a')
+  for (const [user, role] of Object.entries({ ann: 'owner', ben: 'writer', eve: 'reader' })) await site.grant(user, role)
+  await site.restart()
+  await site.write('h1')
+  await site.backUp()
+  return site
+}
+
+test.each(['same id', 'running'] as const)('a store that is written past a position is recovered: %s', async (how) => {
+  const site = await backedUp()
+  await site.write('h2')
+  await site.grant('eve', 'none')
+  await visit(site, 'ann', 'secret')
+  await site.restore(how)
+  for (const item of ['h3', 'h4', 'h5']) await site.write(item)
+  await visit(site, 'ben', 'b1', 'b2')
+  const ann = await site.open('ann')
+  const all = ['a', 'b1', 'b2', 'h1', 'h2', 'h3', 'h4', 'h5', 'secret']
+  await expect.poll(site.read, SOON).toEqual(all)
+  await expect.poll(ann.items, SOON).toEqual(all)
+  expect(await site.read('eve')).toEqual([])
+})
+
+test('a device whose changes another one has brought back gets what was written before its position', async () => {
+  const site = await backedUp()
+  await visit(site, 'ann', '1', '2', '3', '4')
+  await visit(site, 'ben')
+  await site.restore('same id')
+  await site.write('early')
+  const ann = await site.open('ann')
+  await expect.poll(site.read, SOON).toContain('4')
+  for (const item of ['5', '6', '7']) ann.add(item)
+  await ann.doc.saved()
+  const ben = await site.open('ben')
+  await expect.poll(ben.items, SOON).toEqual(await site.read())
+})
+
+test('a connected device brings back what a running server has lost', async () => {
+  const site = await backedUp()
+  const ann = await site.open('ann')
+  ann.add('later')
+  await ann.doc.saved()
+  await site.restore('running')
+  await expect.poll(site.logged, SOON).toContain('went back from version')
+  await expect.poll(site.read, SOON).toEqual(['a', 'h1', 'later'])
+})
+
+test('rights in a bounded counter outlast the run of a server', async () => {
+  const site = await backedUp()
+  const count = async (type: string): Promise<number> => {
+    await site.restart()
+    const ops = [{ path: ['stock'], of: 'bcounter', type, by: 3 }]
+    return (await site.call('backend', 'POST', 'docs/plan/ops', { type: 'doc', ops })).status
+  }
+  expect([await count('increment'), await count('decrement'), await count('decrement')]).toEqual([200, 200, 409])
+})
+
+/** Ben has a change of Ann that the server has lost. */
+async function writerAhead() {
+  const site = await backedUp()
+  await visit(site, 'ann', 'lost')
+  await visit(site, 'ben')
+  await site.restore('new id')
+  const ben = await site.open('ben')
+  await expect.poll(() => ben.doc.status.lastError?.message, SOON).toContain('the server has lost changes')
+  return { site, ben }
+}
+
+test('the only copy is reported, and is not forgotten', async () => {
+  const { site, ben } = await writerAhead()
+  expect(site.logged()).toContain('a device has changes of')
+  await ben.close()
+  const { client } = site.connect('ben')
+  expect(await client.unsent()).toEqual(['plan'])
+  await expect(client.forget('plan')).rejects.toMatchObject({ code: 'CLIENT_UNSENT' })
+})
+
+test.each(['connected', 'away'])('a writer that becomes an owner while %s brings its copy back', async (when) => {
+  const { site, ben: before } = await writerAhead()
+  if (when === 'away') await before.close()
+  await site.grant('ben', 'owner')
+  const ben = when === 'away' ? await site.open('ben') : before
+  await expect.poll(site.read, SOON).toContain('lost')
+  await expect.poll(() => ben.doc.status.lastError, SOON).toBeUndefined()
+  await ben.doc.close()
+  expect(await ben.client.unsent()).toEqual([])
+})
+
+test("a writer's edits are saved once an owner has brought back what they follow", async () => {
+  const { site, ben } = await writerAhead()
+  ben.add('new')
+  await site.open('ann')
+  await expect.poll(site.read, SOON).toEqual(['a', 'h1', 'lost', 'new'])
+  await expect.poll(() => ben.doc.status, SOON).toMatchObject({ connection: 'live', pending: 0, lastError: undefined })
+})
