@@ -97,7 +97,14 @@ export function headAfter(
     return { kind: 'append', head, isDescribedAnew: head.attributes !== before.attributes }
   }
   const predecessors = before && predecessorsAfter(before)
-  const begun = newHead(key, doc as Doc, { type, base, predecessors, access, suspended: suspended ?? undefined, lossAt })
+  const begun = newHead(key, doc as Doc, {
+    type,
+    base,
+    predecessors,
+    access,
+    suspended: suspended ?? undefined,
+    lossAt,
+  })
   return { kind: 'begin', head: describedHead({ ...begun, version }, doc as Doc, { wanted }), isDescribedAnew: true }
 }
 

@@ -126,9 +126,13 @@ class Model {
   }
 }
 
-test.each(SEEDS)('no edit is lost or revealed, and no device is stuck silently: seed %i', { timeout: 60_000 }, async (seed) => {
-  const model = new Model(await startSite(), seed)
-  await model.begin()
-  for (let step = 0; step < STEPS; step += 1) await model.step()
-  await model.end()
-})
+test.each(SEEDS)(
+  'no edit is lost or revealed, and no device is stuck silently: seed %i',
+  { timeout: 60_000 },
+  async (seed) => {
+    const model = new Model(await startSite(), seed)
+    await model.begin()
+    for (let step = 0; step < STEPS; step += 1) await model.step()
+    await model.end()
+  },
+)

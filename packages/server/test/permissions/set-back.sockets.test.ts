@@ -18,7 +18,8 @@ async function visit(site: Site, who: string, ...added: string[]): Promise<void>
 async function backedUp(): Promise<Site> {
   const site = await startSite()
   await visit(site, 'ann', 'a')
-  for (const [user, role] of Object.entries({ ann: 'owner', ben: 'writer', eve: 'reader' })) await site.grant(user, role)
+  for (const [user, role] of Object.entries({ ann: 'owner', ben: 'writer', eve: 'reader' }))
+    await site.grant(user, role)
   await site.restart()
   await site.write('h1')
   await site.backUp()
