@@ -16,12 +16,17 @@ type AsType<E> = E extends JsonValue ? E : E extends object ? { [K in keyof E]: 
 export type MemberJson<H> = H extends LwwRegister<infer T> ? T : ElementJson<H>
 
 /** What a map returns for a key: a plain value, or the handle of a container. */
-export type MapValue<H> = unknown extends H ? JsonValue : H extends LwwRegister<infer T> ? T : H
+export type MapValue<H> = H extends LwwRegister<infer T> ? T : LwwRegister extends H ? unknown : H
+
+/** What a map takes for a key: a plain value, or the plain data of a container. */
+export type MapInput<H, V> = object extends H ? V : MemberJson<H>
 
 /** An element of a list in `toJSON({ ids: true })`. */
-export type ElementWithId<E> = [E] extends [RecordHandle]
-  ? RecordWithId<E>
-  : { id: string; value: [E] extends [Container] ? NestedIds<E, ElementJson<E>> : ElementJson<E> }
+export type ElementWithId<E> = object extends E
+  ? { id: unknown }
+  : [E] extends [RecordHandle]
+    ? RecordWithId<E>
+    : { id: string; value: [E] extends [Container] ? NestedIds<E, ElementJson<E>> : ElementJson<E> }
 
 type RecordHandle = { readonly id: unknown; toJSON(): unknown }
 

@@ -31,7 +31,7 @@ import {
 import { requireResettable, type Spec, specIn } from '../kernel/spec.ts'
 import { checkStamp, type Stamp } from '../kernel/writes.ts'
 import { fill } from './fill.ts'
-import type { MapValue, MemberJson, PlainJson } from './json-of.ts'
+import type { MapInput, MapValue, MemberJson, PlainJson } from './json-of.ts'
 import { KeyedValues } from './keyed-values.ts'
 import { NOTHING } from './presences.ts'
 import type { Slot } from './slots.ts'
@@ -50,8 +50,15 @@ export interface KeyWrite {
 /**
  * @typeParam H what `open` answers: the handle of a value.
  * @typeParam V what `setLww` takes.
+ * @typeParam G what `get` returns.
+ * @typeParam S what `set` takes. Both follow from `H`; as parameters they keep any map assignable to `OrMap`.
  */
-export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedValues {
+export class OrMap<
+  H = unknown,
+  V extends JsonValue = JsonValue,
+  G = MapValue<H>,
+  S = MapInput<H, V>,
+> extends KeyedValues {
   /**
    * @param values the type of the values, for `open`; plain JSON needs none.
    * @param types makes the types of values from other replicas; by default only that of `values`.
@@ -72,22 +79,22 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
   }
 
   /** The value under a key: a plain value, or the handle of a container in a map of containers. Undefined if absent. */
-  get(key: string): MapValue<H> | undefined {
+  get(key: string): G | undefined {
     if (!this.has(key)) return undefined
     const tag = this[$.presences].shown(key)
     const isHandle = tag !== tags.lww && tag === this[$.values]?.tag
-    return (isHandle ? this.open(key) : this[$.json](key, tag)) as MapValue<H>
+    return (isHandle ? this.open(key) : this[$.json](key, tag)) as G
   }
 
   /**
    * Replaces the value under a key, and returns the map. A map of containers takes plain data as `toJSON` returns it;
    * what others write under the key at the same time is merged with it. Throws `CORE_VALUE_INVALID`.
    */
-  set(key: string, value: unknown extends H ? V : MemberJson<H>): this {
+  set(key: string, value: S): this {
     const spec = this[$.values]
-    if (spec !== undefined && spec.tag !== tags.lww) this.#replace(key, spec, value)
+    if (spec !== undefined && spec.tag !== tags.lww) this.#replace(key, spec, value as JsonValue)
     else {
-      this.setLww(key, value as V)
+      this.setLww(key, value as unknown as V)
       for (const { tag, state } of this[$.slots].of(key)) if (state.dot !== 0) this.#removeNoted(key, tag)
     }
     return this
@@ -173,26 +180,26 @@ export class OrMap<H = unknown, V extends JsonValue = JsonValue> extends KeyedVa
   }
 
   /** The values, in the order of `keys`. */
-  values(): IterableIterator<MapValue<H>> {
+  values(): IterableIterator<G> {
     return this.#asMap().values()
   }
 
   /** Pairs of a key and its value, in the order of `keys`. */
-  entries(): IterableIterator<[string, MapValue<H>]> {
+  entries(): IterableIterator<[string, G]> {
     return this.#asMap().entries()
   }
 
-  [Symbol.iterator](): IterableIterator<[string, MapValue<H>]> {
+  [Symbol.iterator](): IterableIterator<[string, G]> {
     return this.entries()
   }
 
   /** Calls a function for each key that the map has when the call begins. */
-  forEach(visit: (value: MapValue<H>, key: string) => void): void {
+  forEach(visit: (value: G, key: string) => void): void {
     this.#asMap().forEach(visit)
   }
 
-  #asMap(): Map<string, MapValue<H>> {
-    return new Map(this.keys().map((key) => [key, this.get(key) as MapValue<H>]))
+  #asMap(): Map<string, G> {
+    return new Map(this.keys().map((key) => [key, this.get(key) as G]))
   }
 
   get size(): number {
