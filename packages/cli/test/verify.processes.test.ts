@@ -98,3 +98,14 @@ test('a store that servers refuse is still read', async () => {
   })
   expect(readFileSync(file, 'utf8')).toContain('"id":"letter"')
 })
+
+test('a server starts although the record of its place for files is damaged', async () => {
+  const directory = temporaryDirectory()
+  const path = join(directory, 'data.sqlite')
+  const store = ['--store', `sqlite:${path}`]
+  const start = () => serve([...store, '--files', `folder:${join(directory, 'pictures')}`])
+  await (await start()).stop()
+  damage(path, '/pictures', '/pitchers')
+  await (await start()).stop()
+  expect((await joineryHere(['verify', ...store])).code).toBe(0)
+})

@@ -1,5 +1,6 @@
 /** Decides whether a place for files belongs to a store. In every doubt files are served, and none is removed. */
-import { type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
+import { DamagedRecordError, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
+import { unlessDamaged } from '../damage/watched-store.ts'
 import { isMarkOf, type Mark, readMarks, readToken, replaceMarks, writeMark } from './marks.ts'
 import { filesPlace, UNKNOWN_FILES_PLACE } from './place.ts'
 import { DAMAGED, type FileRecord, readRecord } from './record.ts'
@@ -30,8 +31,15 @@ type Values = Pick<Store, 'value'>
 
 /** Undefined if the store has not marked its present place, or if that place may end with the process. */
 async function markedBy(store: Values): Promise<Marked | undefined> {
-  const [text, place] = [await store.value(MARKED), await filesPlace(store)]
-  const marked = text === undefined ? undefined : (JSON.parse(text) as Marked)
+  const place = await filesPlace(store)
+  const marked = await store.value(MARKED).then(
+    (text) => (text === undefined ? undefined : (JSON.parse(text) as Marked)),
+    (error: unknown): Marked => {
+      if (!(error instanceof DamagedRecordError)) throw error
+      // Assumes the worst, so that a place without the store's mark does not pass for complete.
+      return { storeId: '', place, hasGap: true }
+    },
+  )
   return marked?.place === place && place !== 'memory:' && place !== UNKNOWN_FILES_PLACE ? marked : undefined
 }
 
@@ -78,7 +86,7 @@ async function remember(
   gap: Pick<Marked, 'hasGap'> = {},
 ): Promise<void> {
   const text = JSON.stringify({ storeId: store.identity.storeId, place: await filesPlace(store), ...gap })
-  if ((await store.value(MARKED)) !== text) await store.setValue(MARKED, text)
+  if ((await unlessDamaged(store.value(MARKED))) !== text) await store.setValue(MARKED, text)
 }
 
 /** When the store became the only owner, by the clock of the medium; undefined if it is not. */

@@ -3,6 +3,7 @@
  * the store has files of its own, and not this value.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
+import { unlessDamaged } from '../damage/watched-store.ts'
 
 const PLACE = `${ownValuePrefix}files`
 
@@ -19,5 +20,6 @@ export async function setFilesPlace(
   store: Pick<Store, 'value' | 'setValue'>,
   place: string | undefined,
 ): Promise<void> {
-  if ((await filesPlace(store)) !== place) await store.setValue(PLACE, place)
+  const isKnown = await unlessDamaged(filesPlace(store).then((known) => known === place))
+  if (!isKnown) await store.setValue(PLACE, place)
 }
