@@ -149,7 +149,8 @@ test('a copy whose times were reset gets the record of a file that was added aga
   await server.stop()
   touchRecord(at('copy'))
   expect(await joineryHere(copying)).toMatchObject({ code: 0 })
-  expect(readFileSync(recordIn(at('copy')), 'utf8')).toBe(readFileSync(recordIn(at('disk')), 'utf8'))
+  const { incarnation } = JSON.parse(readFileSync(recordIn(at('disk')), 'utf8'))
+  expect(readFileSync(recordIn(at('copy')), 'utf8')).toContain(incarnation)
 })
 
 test('an older archive or copy does not end a file that was added again', async () => {
@@ -204,4 +205,54 @@ test('a bucket that refuses the key is reported at the start', async () => {
   const key = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' }
   const server = await serve(['--store', 'memory:', '--files', files], key)
   await expect.poll(() => server.stderr()).toMatch(/403 InvalidAccessKeyId.*the place for files cannot be used/)
+})
+
+const served = async (url: string): Promise<number> =>
+  (await fetch(`${url}/v1/docs/plan/files/${hash}`, { headers })).status
+
+test('a restore or migration into the place of a running store does not end its files', async () => {
+  const { at, store, files, server } = await start()
+  await joineryHere(['backup', '--store', store, at('monday.jsonl')])
+  await createAgain(server.url)
+  const [first, second, third] = ['first', 'second', 'third'].map((name) => `sqlite:${at(`${name}.sqlite`)}`)
+  await joineryHere(['restore', at('monday.jsonl'), '--store', first!])
+  // The record of the older incarnation is now the one that was written last.
+  const restored = await serve(['--store', first!])
+  await fetch(`${restored.url}/v1/docs/plan/files/${hash}`, { method: 'PUT', headers, body: 'signed' })
+  await restored.stop()
+  for (const command of [
+    ['restore', at('monday.jsonl'), '--store', second!, '--files', files],
+    ['migrate', '--from', first!, '--to', third!, '--files', files],
+    ['copy-files', '--from', first!, '--to', files],
+  ]) {
+    expect(await joineryHere(command)).toMatchObject({ code: 0 })
+    expect(await served(server.url), command[0]).toBe(200)
+  }
+})
+
+test('a file whose record was replaced by an older one is named', async () => {
+  const { at, store, server } = await start()
+  const older = readFileSync(recordIn(at('disk')))
+  await createAgain(server.url)
+  writeFileSync(recordIn(at('disk')), older)
+  for (const command of [['verify'], ['backup', at('night.jsonl')]]) {
+    const { code, stdout, stderr } = await joineryHere([...command, '--store', store])
+    expect([code, stdout + stderr]).toEqual([3, expect.stringContaining(hash)])
+  }
+})
+
+test('the loss of a file is noticed from the moment that a store was restored, imported or migrated', async () => {
+  const { at, store, server } = await start()
+  await joineryHere(['backup', '--store', store, at('night.jsonl')])
+  await server.stop()
+  for (const command of [
+    ['restore', at('night.jsonl'), '--store'],
+    ['import', at('night.jsonl'), '--store'],
+    ['migrate', '--from', store, '--to'],
+  ]) {
+    const path = at(`${command[0]}.sqlite`)
+    expect(await joineryHere([...command, `sqlite:${path}`])).toMatchObject({ code: 0 })
+    rmSync(join(pieceIn(`${path}.files`), '..'), { recursive: true })
+    expect(await joineryHere(['verify', '--store', `sqlite:${path}`]), command[0]).toMatchObject({ code: 3 })
+  }
 })

@@ -10,6 +10,8 @@ export interface FileAddress {
   /** SHA-256 of its content, hexadecimal. */
   readonly hash: string
   readonly size: number
+  /** Of an upload: the incarnation of the document that the file was added to, if that is known. */
+  readonly incarnation?: string | undefined
 }
 
 /** How much of a file the server has. */
@@ -37,13 +39,15 @@ const answerBytesMax = 65_536
 
 /** @param part content from a position on; without it the server only says what it has. Throws a `ClientError`. */
 export async function sendPart(
-  { document, hash, size }: FileAddress,
+  file: FileAddress,
   part: { readonly from: number; readonly content: Blob } | undefined,
   options: DocumentRequestOptions,
 ): Promise<Received> {
+  const { incarnation, size } = file
+  const query = incarnation === undefined ? '' : `?incarnation=${encodeURIComponent(incarnation)}`
   const range = part === undefined ? '*' : `${part.from}-${part.from + part.content.size - 1}`
   return await exchange(options, async (signal) => {
-    const answer = await fetchWrite(options.fetch as unknown as FetchBytes, urlOf({ document, hash }, options), {
+    const answer = await fetchWrite(options.fetch as unknown as FetchBytes, urlOf(file, options) + query, {
       method: 'PUT',
       headers: {
         ...callerHeaders(options),

@@ -8,6 +8,8 @@ export interface FileUpload {
   readonly size: number
   /** Where the content continues the file; undefined to ask how much has arrived. */
   readonly from: number | undefined
+  /** The incarnation of the document that the file was added to, if the sender knows it. No other one gets the file. */
+  readonly incarnation?: string | undefined
   readonly content: AsyncIterable<Uint8Array>
 }
 

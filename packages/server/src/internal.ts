@@ -3,7 +3,13 @@ export { type LeftOut, leftOutValue, withLeftOut } from './damage/left-out.ts'
 export { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from './damage/verify.ts'
 export { restoredInvitations } from './documents/restored-invitations.ts'
 export { type DocumentDeletion, documentDeletions } from './files/deletions.ts'
-export { type ExpectedFile, expectedFiles, giveUpMissingFiles, missingFiles } from './files/expected-files.ts'
+export {
+  type ExpectedFile,
+  expectedFiles,
+  giveUpMissingFiles,
+  listServedFiles,
+  missingFiles,
+} from './files/expected-files.ts'
 export { type FilesOwner, filesOwner, markFiles, standingOf } from './files/ownership.ts'
-export { wouldEndFile } from './files/saved-files.ts'
+export { writePiece } from './files/saved-files.ts'
 export { countWebhooks } from './webhooks/webhook-book.ts'

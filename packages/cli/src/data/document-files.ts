@@ -14,10 +14,11 @@ import {
 import {
   type DocumentDeletion,
   filesOwner,
+  listServedFiles,
   markFiles,
   missingFiles,
   standingOf,
-  wouldEndFile,
+  writePiece,
 } from '@joinery/server/internal'
 import { type FilesUrl, formatFilesUrl } from '@joinery/storage/files'
 import type { StoreUrl } from '@joinery/storage/url'
@@ -115,7 +116,7 @@ export class DocumentFiles {
     }
   }
 
-  /** Writes a piece of an archive, unless the same is there, or the file has been added again since. */
+  /** Writes a piece of an archive. */
   async write(piece: FilePiece, scope: FileScope = {}): Promise<void> {
     if (!piece.name.startsWith(folderOfScope(scope))) return
     this.#proceed('writing files')
@@ -124,12 +125,7 @@ export class DocumentFiles {
       return
     }
     await this.#mark(this.#store)
-    const before = await this.#store.read(piece.name)
-    const isKept =
-      before !== undefined &&
-      (Buffer.from(before).equals(piece.bytes) ||
-        (this.#target && (await wouldEndFile(this.#target, this.#store, piece))))
-    if (!isKept) await this.#store.write(piece.name, piece.bytes)
+    await writePiece(this.#store, piece)
     if (isEndOfFile(piece)) this.#count += 1
   }
 
@@ -141,6 +137,12 @@ export class DocumentFiles {
       onProgress: () => this.#proceed('copying files'),
     })
     this.#count = files
+  }
+
+  /** Notes in the store that was written which files it has, so that their loss is noticed from now on. */
+  async list(scope: FileScope = {}): Promise<void> {
+    if (!this.#store || !this.#target) return
+    await listServedFiles(this.#target, this.#store, { scope, nowMs: this.#work.environment.nowMs() })
   }
 
   #proceed(phase: string): void {

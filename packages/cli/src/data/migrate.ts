@@ -43,6 +43,7 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
     })
     const migrated = await migrating.finally(shown.end)
     if (migrated.isResumed) stderr.write('Continued an interrupted migration.\n')
+    await copies.list()
     said.end(migrated, files.count)
     files.requireIntact()
   }).finally(async () => {

@@ -49,6 +49,7 @@ export async function restoreStore(
     const withdraw = options.withdrawInvitations === true
     const invitations = await restoredInvitations(to!, { nowMs: Date.now(), withdraw })
     environment.stderr.write(restoreWarning(invitations, withdraw))
+    await files.list()
     said.end(restored, files.count)
     environment.stderr.write(NO_WEBHOOKS_IN_BACKUPS)
     files.reportLeftOut(options.file)
@@ -102,6 +103,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
       onProgress: ({ phase, done }) => shown.update(phase, done),
     })
     const { imported, skipped } = await importing.finally(shown.end)
+    await files.list(scope)
     const text = `${imported} documents imported, ${skipped} skipped${files.count > 0 ? `, ${files.count} files` : ''}`
     printLine(environment.stdout, json ? { imported, skipped, ...(files.count > 0 && { files: files.count }) } : text)
     files.reportLeftOut(options.file)

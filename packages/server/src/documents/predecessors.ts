@@ -19,6 +19,11 @@ export function predecessorsAfter(deleted: DocumentHead): readonly string[] | un
   return earlier === undefined || earlier.length >= PREDECESSORS_MAX ? undefined : [...earlier, deleted.incarnation]
 }
 
+/** Whether it is certain that this store has deleted an incarnation. */
+export function wasDeleted(incarnation: string, head: DocumentHead): boolean {
+  return incarnation === head.incarnation ? head.deleted : predecessorsOf(head)?.includes(incarnation) === true
+}
+
 /** Whether it is certain that a client's incarnation is neither the current one nor was deleted in this store. */
 export function isLostIncarnation(from: From, head: DocumentHead, storeId: string): boolean {
   if (from.by === 'nothing' || from.incarnation === head.incarnation) return false

@@ -4,14 +4,15 @@
  */
 import type { DocumentKey, Store } from '@joinery/sync'
 import type { DocumentLoader } from '../documents/loaded-document.ts'
+import { boundTo } from './bindings.ts'
 import { hasEnded } from './deletions.ts'
 import { damagedFile } from './errors.ts'
-import { listFile, unlistFile } from './expected-files.ts'
+import { isListed, listFile, unlistFile } from './expected-files.ts'
 import type { FileLocks } from './file-locks.ts'
 import { advanceToken } from './history-token.ts'
 import { ownedSinceMs } from './ownership.ts'
 import { folderOfDocument, folderOfTenant } from './pieces.ts'
-import { DAMAGED, readRecord, writeRecord } from './record.ts'
+import { type Binding, DAMAGED, readRecord, writeRecord } from './record.ts'
 import { isInHistory, readReferrer } from './referrer.ts'
 import { type RemovalContext, removeListed } from './removal.ts'
 import { type StoredFile, storedFile, storedFiles } from './stored-files.ts'
@@ -61,8 +62,8 @@ const EXAMPLES_MAX = 5
 interface Judged {
   readonly verdict: Verdict
   readonly key: DocumentKey | undefined
-  /** Whether the file is complete and its document refers to it. */
-  readonly isUsed?: boolean
+  /** If the file is complete and its document refers to it. */
+  readonly used?: Binding | undefined
 }
 
 const isWhole = (verdict: Verdict): boolean => verdict.action === 'remove' && verdict.reason !== 'leftover'
@@ -99,8 +100,8 @@ export class Sweep {
       this.files += 1
       if (sinceMs === undefined) continue
       try {
-        const { verdict, key, isUsed } = await this.#judge(file, sinceMs)
-        if (key && isUsed) await listFile(store, { tenant: key.tenant, document: key.id, hash: file.hash })
+        const { verdict, key, used } = await this.#judge(file, sinceMs)
+        if (key && used) await listFile(store, { tenant: key.tenant, document: key.id, hash: file.hash }, used)
         if ('isOrphan' in verdict) this.orphans.add(file.folder)
         if (verdict.action === 'remove') await this.#advanceOnce()
         if (verdict.action !== 'keep') await this.#change(file.folder)
@@ -149,8 +150,9 @@ export class Sweep {
       const since = record.unusedSinceMs === undefined ? undefined : (record.unusedVersion ?? record.version ?? 0)
       const wasUsed =
         !isReferred && head !== undefined && since !== undefined && (await isInHistory(store, head, since, file.hash))
-      const verdict = judgeComplete(file, record, { ...referrer, wasUsed }, times)
-      return { key, verdict, isUsed: isReferred && !hasEnded(record, referrer) }
+      const facts = { ...referrer, wasUsed, isListed: await isListed(store, file.folder, referrer) }
+      const used = isReferred && !hasEnded(record, referrer) ? boundTo(referrer, times.nowMs) : undefined
+      return { key, verdict: judgeComplete(file, record, facts, times), used }
     }
     const key = this.#deletion?.key
     const isEnded = key && !this.#deletion?.isUploading(file.folder) && (await this.#referrer(key)).head?.deleted

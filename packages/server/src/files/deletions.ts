@@ -1,23 +1,45 @@
 /** The one rule by which a deletion ends a file. Downloads, uploads, backups and the collector all follow it. */
 import { readHeads } from '@joinery/storage/archive'
 import { DamagedStoreError, type DocumentHead, type DocumentKey, type LogEntry, type Store } from '@joinery/sync'
-import type { FileRecord } from './record.ts'
+import { authorOf } from '../documents/attributes.ts'
+import { bindingsOf } from './bindings.ts'
+import type { Binding, FileRecord } from './record.ts'
 import type { FileScope } from './saved-files.ts'
 
+export interface Tombstone extends Pick<LogEntry, 'version' | 'incarnation'> {
+  /** When the document was deleted, milliseconds since 1970. */
+  readonly storedMs?: number | undefined
+}
+
 export interface DocumentState {
-  readonly head: Pick<DocumentHead, 'incarnation' | 'deleted'> | undefined
+  readonly head: Pick<DocumentHead, 'incarnation' | 'deleted' | 'version'> | undefined
   /** Its last deletion. */
-  readonly tombstone: Pick<LogEntry, 'version' | 'incarnation'> | undefined
+  readonly tombstone: Tombstone | undefined
 }
 
 /** A document that has been deleted at least once. It may exist again. */
 export type DocumentDeletion = DocumentKey & DocumentState
 
-/** Whether the store proves that the document was deleted after the file was last added or referred to. */
-export function precedesDeletion({ incarnation, version }: FileRecord, { head, tombstone }: DocumentState): boolean {
+/** The clocks of servers may differ by this much. */
+const SKEW_MS = 300_000
+
+/** Whether the store proves that the document was deleted after a binding was made. */
+export function isDeletedSince(
+  { incarnation, version, boundMs }: Binding,
+  { head, tombstone }: DocumentState,
+): boolean {
   if (tombstone === undefined) return false
   if (incarnation === tombstone.incarnation) return true
-  return version !== undefined && version < tombstone.version && incarnation !== head?.incarnation
+  if (version === undefined || incarnation === head?.incarnation) return false
+  const isLower = version < tombstone.version
+  if (boundMs === undefined || tombstone.storedMs === undefined) return isLower
+  // After a restore, a binding may come from another history, whose versions say nothing about this one.
+  return boundMs <= tombstone.storedMs + (isLower ? SKEW_MS : 0)
+}
+
+/** Whether the store proves that the document was deleted after the file was last added or referred to. */
+export function precedesDeletion(record: FileRecord, state: DocumentState): boolean {
+  return bindingsOf(record).every((binding) => isDeletedSince(binding, state))
 }
 
 /** Whether a file has ended with its document. It is then neither served nor backed up, and only its content is held. */
@@ -27,26 +49,32 @@ export function hasEnded(record: FileRecord, state: DocumentState): boolean {
   return !mayBeAddedAgain && precedesDeletion(record, state)
 }
 
+export async function readTombstone(store: Store, key: DocumentKey): Promise<Tombstone | undefined> {
+  const entry = await store.tombstone(key)
+  if (entry === undefined) return undefined
+  const storedMs = Date.parse(authorOf(entry).time) || undefined
+  return { version: entry.version, incarnation: entry.incarnation, storedMs }
+}
+
 export async function readState(store: Store, key: DocumentKey): Promise<DocumentState> {
   // The head is read first, so that it is never combined with an older tombstone.
-  return { head: await store.head(key), tombstone: await store.tombstone(key) }
+  return { head: await store.head(key), tombstone: await readTombstone(store, key) }
 }
 
 /** Damaged documents are left out, so that their files are kept. `verifyStore` reports them. */
 export async function* documentDeletions(store: Store, scope: FileScope): AsyncGenerator<DocumentDeletion> {
   try {
-    for await (const { key, incarnation, deleted, compactedVersion } of readHeads(store, scope, undefined, () => {})) {
+    for await (const head of readHeads(store, scope, undefined, () => {})) {
+      const { key, incarnation, deleted, version, compactedVersion } = head
       // A first incarnation that was never compacted has no tombstone.
-      const found = compactedVersion === 0 ? undefined : await store.tombstone(key).catch(unlessDamage)
-      if (found === undefined) continue
-      const tombstone = { version: found.version, incarnation: found.incarnation }
-      yield { ...key, head: { incarnation, deleted }, tombstone }
+      const tombstone = compactedVersion === 0 ? undefined : await readTombstone(store, key).catch(unlessDamage)
+      if (tombstone !== undefined) yield { ...key, head: { incarnation, deleted, version }, tombstone }
     }
   } catch (error) {
     unlessDamage(error)
   }
 }
 
-function unlessDamage(error: unknown): undefined {
+export function unlessDamage(error: unknown): undefined {
   if (!(error instanceof DamagedStoreError)) throw error
 }

@@ -10,7 +10,7 @@ import { requireNone } from '../permissions/require.ts'
 import type { Gate } from '../policy/gate.ts'
 import { attaching, reading } from '../policy/requests.ts'
 import type { Caller } from '../types.ts'
-import { hasEnded } from './deletions.ts'
+import { hasEnded, readTombstone } from './deletions.ts'
 import { openFile } from './downloads.ts'
 import { damagedFile, FileError } from './errors.ts'
 import { folderOfFile } from './pieces.ts'
@@ -57,7 +57,7 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     const folder = folderOfFile(key, hash)
     const record = await readRecord(files, folder)
     if (record === DAMAGED) throw damagedFile(folder, 'its record is invalid')
-    if (record === undefined || hasEnded(record, { head, tombstone: await store.tombstone(key) })) {
+    if (record === undefined || hasEnded(record, { head, tombstone: await readTombstone(store, key) })) {
       throw new FileError('FILE_UNKNOWN', `the document "${id}" has no complete file ${hash}`)
     }
     const takeSlot = () => this.#transfers.take(caller.tenant)

@@ -1,6 +1,6 @@
 /**
  * The store's own list of the files that were uploaded, by which their loss is noticed. Backups do not contain it:
- * searches add the files that they find.
+ * the commands that fill a store, its first server and each search add the files that they find.
  */
 import { actorId, Doc, HybridClock, replicaId } from '@joinery/core'
 import {
@@ -13,21 +13,78 @@ import {
   readContent,
   type Store,
 } from '@joinery/sync'
+import { boundTo } from './bindings.ts'
+import { type DocumentState, hasEnded, isDeletedSince, readState, unlessDamage } from './deletions.ts'
 import { GIVEN_UP } from './marks.ts'
 import { folderOfFile } from './pieces.ts'
-import { RECORD } from './record.ts'
+import { type Binding, DAMAGED, readRecord } from './record.ts'
 import { referringText } from './referrer.ts'
 import { type DamagedFile, type FileScope, folderOfScope } from './saved-files.ts'
+import { storedFiles } from './stored-files.ts'
 
 const PREFIX = `${ownValuePrefix}file-list/`
 
-export type ExpectedFile = Pick<DamagedFile, 'tenant' | 'document' | 'hash'>
+/** The id of the store, once the files that were in its place have been listed. */
+const LISTED = `${ownValuePrefix}files-listed`
 
-const folderOf = ({ tenant, document: id, hash }: ExpectedFile): string => folderOfFile({ tenant, id }, hash)
+export interface ExpectedFile extends DamagedFile {
+  /** Of a document that has been deleted before: an older record would end the file. */
+  readonly state?: DocumentState
+}
 
-export async function listFile(store: Store, file: ExpectedFile): Promise<void> {
-  const name = PREFIX + folderOf(file)
-  if ((await store.value(name)) === undefined) await store.setValue(name, JSON.stringify(file))
+type Entry = DamagedFile & Binding
+
+const folderOf = ({ tenant, document: id, hash }: DamagedFile): string => folderOfFile({ tenant, id }, hash)
+
+const parseEntry = (text: string): Entry => ({ version: 0, ...JSON.parse(text) })
+
+async function readEntry(store: Store, folder: string): Promise<Entry | undefined> {
+  const text = await store.value(PREFIX + folder)
+  return text === undefined ? undefined : parseEntry(text)
+}
+
+export async function listFile(store: Store, file: DamagedFile, binding: Binding): Promise<void> {
+  const { incarnation, version = 0 } = binding
+  const entry = await readEntry(store, folderOf(file))
+  if (entry && ((entry.version ?? 0) >= version || (incarnation && incarnation === entry.incarnation))) return
+  await store.setValue(PREFIX + folderOf(file), JSON.stringify({ ...file, ...binding }))
+}
+
+/** Whether a file was uploaded after the last deletion of its document. */
+export async function isListed(store: Store, folder: string, state: DocumentState): Promise<boolean> {
+  // Without a deletion, nothing depends on it.
+  const entry = state.tombstone && (await readEntry(store, folder))
+  return entry !== undefined && state.head?.deleted === false && !isDeletedSince(entry, state)
+}
+
+interface Listing {
+  readonly scope?: FileScope
+  readonly nowMs: number
+  readonly signal?: AbortSignal
+}
+
+/** Lists the files in a place that the store serves. Returns their number. */
+export async function listServedFiles(store: Store, files: FileStore, options: Listing): Promise<number> {
+  const { scope = {}, nowMs, signal } = options
+  let count = 0
+  for await (const { folder, hash, record: piece } of storedFiles(files, folderOfScope(scope))) {
+    signal?.throwIfAborted()
+    const record = piece && (await readRecord(files, folder))
+    if (record === undefined || record === DAMAGED) continue
+    const { tenant, document } = record
+    const state = await readState(store, { tenant, id: document }).catch(unlessDamage)
+    if (state?.head?.deleted !== false || hasEnded(record, state)) continue
+    await listFile(store, { tenant, document, hash }, boundTo(state, nowMs))
+    count += 1
+  }
+  return count
+}
+
+/** The same once for each store, which may come from an earlier release or have got its files from a copy. */
+export async function listServedFilesOnce(store: Store, files: FileStore, options: Listing): Promise<void> {
+  const { storeId } = store.identity
+  if ((await store.value(LISTED)) === storeId) return
+  if ((await listServedFiles(store, files, options)) > 0) await store.setValue(LISTED, storeId)
 }
 
 export function unlistFile(store: Store, folder: string): Promise<void> {
@@ -38,10 +95,14 @@ export function unlistFile(store: Store, folder: string): Promise<void> {
 export async function* expectedFiles(store: Store, scope: FileScope): AsyncGenerator<ExpectedFile, void, undefined> {
   let last: (DocumentKey & { readonly text: string }) | undefined
   for (const { value } of await store.values(PREFIX + folderOfScope(scope), () => {})) {
-    const file = JSON.parse(value) as ExpectedFile
+    const entry = parseEntry(value)
+    const file = { tenant: entry.tenant, document: entry.document, hash: entry.hash }
     const key = { tenant: file.tenant, id: file.document }
     if (last?.tenant !== key.tenant || last.id !== key.id) last = { ...key, text: await textOf(store, key) }
-    if (last.text.includes(file.hash)) yield file
+    if (!last.text.includes(file.hash)) continue
+    const state = await readState(store, key).catch(unlessDamage)
+    if (state?.tombstone === undefined) yield file
+    else if (!isDeletedSince(entry, state)) yield { ...file, state }
   }
 }
 
@@ -63,7 +124,7 @@ async function textOf(store: Store, key: DocumentKey): Promise<string> {
   }
 }
 
-/** The expected files that are not in a place, except those that were given up. */
+/** The expected files that are not served from a place, except those that were given up. */
 export async function missingFiles(files: FileStore, expected: Iterable<ExpectedFile>): Promise<ExpectedFile[]> {
   const givenUp = new Set(
     Buffer.from((await files.read(GIVEN_UP)) ?? '')
@@ -83,6 +144,10 @@ export async function giveUpMissingFiles(files: FileStore, expected: Iterable<Ex
 
 async function absent(files: FileStore, expected: Iterable<ExpectedFile>): Promise<ExpectedFile[]> {
   const found: ExpectedFile[] = []
-  for (const file of expected) if ((await files.read(folderOf(file) + RECORD)) === undefined) found.push(file)
+  for (const file of expected) {
+    const record = await readRecord(files, folderOf(file))
+    // `readFiles` reports a damaged record.
+    if (record === undefined || (record !== DAMAGED && file.state && hasEnded(record, file.state))) found.push(file)
+  }
   return found
 }

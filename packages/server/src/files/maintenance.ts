@@ -1,11 +1,15 @@
 /** Background work on the files of a store: when it runs, and what the operator is told about it. */
+
+import { randomUUID } from 'node:crypto'
 import { shownFailure } from '@joinery/http'
-import type { DocumentKey } from '@joinery/sync'
+import { type DocumentKey, ownValuePrefix } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { Collected } from '../files.ts'
 import { type Findings, Sweep, type SweepOptions } from './collector.ts'
+import { listServedFilesOnce } from './expected-files.ts'
 import { advanceToken } from './history-token.ts'
 import { filesOwner, followStore, type Standing, settleStanding, standingOf } from './ownership.ts'
+import { folderOfTenant } from './pieces.ts'
 import { SEARCHED } from './stored-files.ts'
 
 export interface MaintenanceOptions extends Omit<SweepOptions, 'signal'> {
@@ -31,13 +35,16 @@ const WHOLE_PLACE = ''
 /** Uploads to a tenant that stays full cause one search for room in this time. */
 const ROOM_SEARCH_MS = 60_000
 
+/** A value that changes with each deletion in a tenant, so that the other servers of a store look for room again. */
+const deletionMark = (tenant: string): string => `${ownValuePrefix}last-deletion/${folderOfTenant(tenant)}`
+
 export class FileMaintenance {
   readonly #options: MaintenanceOptions & SweepOptions
   readonly #stop = new AbortController()
   /** The deletions of a tenant run one after the other, and so does work on the whole place. */
   readonly #tasks = new KeyedMutex()
   /** When room was last looked for, by tenant, unless a document was deleted since. */
-  readonly #roomSearches = new Map<string, number>()
+  readonly #roomSearches = new Map<string, { readonly atMs: number; readonly mark: string | undefined }>()
   #searching: Promise<Collected> | undefined
   #doubtedMs = Number.NEGATIVE_INFINITY
 
@@ -48,8 +55,10 @@ export class FileMaintenance {
   /** Reports a place that cannot be used or is not the store's own, in the background. */
   check(): void {
     this.#background(WHOLE_PLACE, 'the place for files cannot be used', async () => {
-      await followStore(this.#options.files, this.#options.store)
+      const { files, store, nowMs, signal } = this.#options
+      await followStore(files, store)
       await this.#isOwned()
+      await listServedFilesOnce(store, files, { nowMs: nowMs(), signal })
     })
   }
 
@@ -78,6 +87,10 @@ export class FileMaintenance {
   removed(key: DocumentKey): void {
     const { usage, files, store, logger } = this.#options
     this.#roomSearches.delete(key.tenant)
+    if (store.identity.seat !== undefined) {
+      const name = deletionMark(key.tenant)
+      this.#background(name, 'other servers were not told of a deletion', () => store.setValue(name, randomUUID()))
+    }
     this.#background(key.tenant, 'the files of a deleted document were not removed', async () => {
       const sweep = new Sweep(this.#options, { key, isUploading: (folder) => usage.isUploading(folder) })
       await sweep.run()
@@ -89,18 +102,22 @@ export class FileMaintenance {
   }
 
   /** Removes the files that are held for the deleted documents of a tenant. */
-  makeRoom(tenant: string): Promise<void> {
-    const nowMs = this.#options.nowMs()
-    for (const [name, ms] of this.#roomSearches) if (nowMs - ms > ROOM_SEARCH_MS) this.#roomSearches.delete(name)
-    if (!this.#roomSearches.has(tenant)) {
-      this.#roomSearches.set(tenant, nowMs)
+  async makeRoom(tenant: string): Promise<void> {
+    const { store, usage, nowMs } = this.#options
+    const mark = await store.value(deletionMark(tenant))
+    for (const [name, { atMs }] of this.#roomSearches)
+      if (nowMs() - atMs > ROOM_SEARCH_MS) this.#roomSearches.delete(name)
+    const last = this.#roomSearches.get(tenant)
+    if (last === undefined || last.mark !== mark) {
+      this.#roomSearches.set(tenant, { atMs: nowMs(), mark })
       this.#background(tenant, 'the files of deleted documents were not removed', async () => {
         const sweep = new Sweep(this.#options, { tenant })
         await sweep.run()
+        usage.forget(tenant)
         if (sweep.failed.count > 0) throw sweep.failure
       })
     }
-    return this.#tasks.settled((key) => key === tenant)
+    await this.#tasks.settled((key) => key === tenant)
   }
 
   /** Ends a search before its next file, and waits for what is in progress. */

@@ -1,9 +1,19 @@
 /** What is known about a complete file. It is written last and removed first: without it, there is no file. */
-import type { DocumentHead, FileStore } from '@joinery/sync'
+import type { FileStore } from '@joinery/sync'
 import { z } from 'zod'
 import { folderOfDocument, type Piece } from './pieces.ts'
 
-export interface FileRecord {
+/** See `bindings.ts`. */
+export interface Binding {
+  /** The incarnation of the document that the file belongs to; absent if the document did not exist at the time. */
+  readonly incarnation?: string | undefined
+  /** The version of the document at that time, or 0. Only a later deletion ends the file. Earlier releases omit it. */
+  readonly version?: number | undefined
+  /** When `incarnation` and `version` were read, milliseconds since 1970. Unlike a write time, it survives a copy. */
+  readonly boundMs?: number | undefined
+}
+
+export interface FileRecord extends Binding {
   readonly tenant: string
   readonly document: string
   readonly size: number
@@ -11,12 +21,8 @@ export interface FileRecord {
   readonly pieces: readonly number[]
   /** Of an image that browsers may show. */
   readonly imageType?: string | undefined
-  /** The incarnation of the document that the file belongs to; absent if the document did not exist at the time. */
-  readonly incarnation?: string | undefined
-  /** The version of the document at that time, or 0. Only a later deletion ends the file. Earlier releases omit it. */
-  readonly version?: number | undefined
-  /** When `incarnation` and `version` were read, milliseconds since 1970. Unlike a write time, it survives a copy. */
-  readonly boundMs?: number | undefined
+  /** Its bindings to other incarnations, newest first. */
+  readonly others?: readonly Binding[] | undefined
   /** When the document was first found not to refer to it, milliseconds since 1970; absent while it does. */
   readonly unusedSinceMs?: number | undefined
   /** The version of the document at that time. */
@@ -31,15 +37,15 @@ export const RECORD = 'record'
 export const DAMAGED = 'damaged'
 
 const count = z.int().nonnegative()
+const binding = { incarnation: z.string().optional(), version: count.optional(), boundMs: z.number().optional() }
 const schema = z.looseObject({
   tenant: z.string(),
   document: z.string(),
   size: count,
   pieces: z.array(count),
   imageType: z.string().optional(),
-  incarnation: z.string().optional(),
-  version: count.optional(),
-  boundMs: z.number().optional(),
+  ...binding,
+  others: z.array(z.looseObject(binding)).optional(),
   unusedSinceMs: z.number().optional(),
   unusedVersion: count.optional(),
   deletedMs: z.number().optional(),
@@ -69,14 +75,6 @@ export function parseRecord(bytes: Uint8Array): FileRecord | undefined {
 
 export async function writeRecord(store: FileStore, folder: string, record: FileRecord): Promise<void> {
   await store.write(folder + RECORD, Buffer.from(JSON.stringify(record)))
-}
-
-/** Ties a record to the present state of its document. */
-export function boundTo(
-  head: DocumentHead | undefined,
-  boundMs: number,
-): Pick<FileRecord, 'incarnation' | 'version' | 'boundMs'> {
-  return { incarnation: head?.deleted === false ? head.incarnation : undefined, version: head?.version ?? 0, boundMs }
 }
 
 export function piecesOf({ pieces }: FileRecord): readonly Piece[] {

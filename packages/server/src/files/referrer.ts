@@ -3,6 +3,7 @@ import type { Doc } from '@joinery/core'
 import { hiddenValues } from '@joinery/core/internal'
 import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
 import type { DocumentLoader } from '../documents/loaded-document.ts'
+import { readTombstone } from './deletions.ts'
 import type { Referrer } from './verdict.ts'
 
 /** Changes read at a time. */
@@ -14,7 +15,7 @@ export async function readReferrer(
   key: DocumentKey,
 ): Promise<Referrer> {
   // Read first, so that a deletion is never combined with an older value.
-  const tombstone = await store.tombstone(key)
+  const tombstone = await readTombstone(store, key)
   const loaded = await loader.load(key)
   if (loaded === undefined) return { head: undefined, tombstone: undefined, text: '' }
   const { head, doc } = loaded

@@ -1,9 +1,11 @@
 /** Reads whole files, piece by piece, to save them or copy them to another place. Damaged ones are found on the way, and left out. */
-import { type FileStore, type Store, type StoredPiece, StoreError } from '@joinery/sync'
-import { type DocumentDeletion, hasEnded, precedesDeletion, readState } from './deletions.ts'
+import { isDeepStrictEqual } from 'node:util'
+import { type FileStore, StoreError } from '@joinery/sync'
+import { mergeRecords } from './bindings.ts'
+import { type DocumentDeletion, hasEnded } from './deletions.ts'
 import { examine } from './examine.ts'
 import { folderOfDocument, folderOfTenant, nameOfPiece } from './pieces.ts'
-import { DAMAGED, type FileRecord, parseRecord, piecesOf, RECORD, readRecord } from './record.ts'
+import { DAMAGED, type FileRecord, parseRecord, piecesOf, RECORD, readRecord, writeRecord } from './record.ts'
 import { type StoredFile, storedFiles } from './stored-files.ts'
 
 /** All files, those of a tenant, or those of one document. */
@@ -96,32 +98,44 @@ export interface CopyFilesOptions extends Pick<ReadFilesOptions, 'onDamaged'> {
   readonly onProgress?: (done: number) => void
 }
 
-async function isIntact(store: FileStore, { folder, hash }: Pick<StoredFile, 'folder' | 'hash'>): Promise<boolean> {
-  const record = await readRecord(store, folder)
-  return record !== undefined && record !== DAMAGED && (await examine(store, folder, piecesOf(record)))?.hash === hash
+async function isIntact(store: FileStore, folder: string, record: FileRecord): Promise<boolean> {
+  const found = await examine(store, folder, piecesOf(record))
+  return found !== undefined && folder.endsWith(`/${found.hash}/`)
+}
+
+/** Compares values as they are stored. */
+const isSame = (next: unknown, stored: unknown): boolean => isDeepStrictEqual(JSON.parse(JSON.stringify(next)), stored)
+
+/** Whether the target has an intact file, whose record the source's would add nothing to. */
+async function hasFile(from: FileStore, to: FileStore, folder: string): Promise<boolean> {
+  const [source, target] = [await readRecord(from, folder), await readRecord(to, folder)]
+  if (typeof source !== 'object' || typeof target !== 'object') return false
+  const merged = { ...mergeRecords(target, source), pieces: target.pieces }
+  return isSame(merged, target) && (await isIntact(to, folder, target))
 }
 
 /**
- * Whether the target has the source's record, or that of a later upload, which the older record would end. Versions
- * alone do not order records, because a restore sets them back.
+ * Writes a piece from an archive or another place, unless the same is there. Returns whether it wrote. A record is
+ * merged with the one that is there, because any store may be serving the file from this place.
  */
-async function hasRecord(from: FileStore, to: FileStore, file: StoredFile, there?: StoredPiece): Promise<boolean> {
-  if (!there || !file.record) return false
-  const [source, target] = [await readRecord(from, file.folder), await readRecord(to, file.folder)]
-  if (typeof source !== 'object' || typeof target !== 'object') return false
-  if (JSON.stringify(source) === JSON.stringify(target)) return true
-  if (source.boundMs !== undefined && target.boundMs !== undefined) return target.boundMs > source.boundMs
-  return there.writtenMs >= file.record.writtenMs && (target.version ?? 0) > (source.version ?? 0)
-}
-
-/** Whether a piece of an archive is a record that would end a file that the store serves. */
-export async function wouldEndFile(store: Store, files: FileStore, piece: FilePiece): Promise<boolean> {
-  if (!isEndOfFile(piece)) return false
+export async function writePiece(files: FileStore, piece: FilePiece): Promise<boolean> {
+  if (await hasPiece(files, piece)) return false
   const folder = piece.name.slice(0, -RECORD.length)
-  const [present, archived] = [await readRecord(files, folder), parseRecord(piece.bytes)]
-  if (typeof present !== 'object' || archived === undefined) return false
-  const state = await readState(store, { tenant: present.tenant, id: present.document })
-  return precedesDeletion(archived, state) && !hasEnded(present, state)
+  const present = isEndOfFile(piece) ? await readRecord(files, folder) : undefined
+  if (typeof present !== 'object') {
+    await files.write(piece.name, piece.bytes)
+    return true
+  }
+  const incoming = parseRecord(piece.bytes) ?? present
+  // A server may be reading the pieces of the present record, and removing the others.
+  const keepsPieces = isSame(present.pieces, incoming.pieces) || (await isIntact(files, folder, present))
+  const { size, pieces } = keepsPieces ? present : incoming
+  // It is read again, because the check of a large file takes long.
+  const latest = await readRecord(files, folder)
+  const merged = { ...mergeRecords(typeof latest === 'object' ? latest : present, incoming), size, pieces }
+  if (isSame(merged, latest)) return false
+  await writeRecord(files, folder, merged)
+  return true
 }
 
 async function hasPiece(store: FileStore, { name, bytes }: FilePiece): Promise<boolean> {
@@ -135,29 +149,25 @@ export async function copyFiles(
   to: FileStore,
   { onDamaged, onProgress = () => {} }: CopyFilesOptions,
 ): Promise<CopiedFiles> {
-  const there = new Map<string, StoredPiece>()
-  for await (const piece of to.list('')) there.set(piece.name, piece)
   let [files, copied, present] = [0, 0, 0]
   const wants = async (file: StoredFile): Promise<boolean> => {
-    if (!(await hasRecord(from, to, file, there.get(file.folder + RECORD))) || !(await isIntact(to, file))) return true
+    if (!(await hasFile(from, to, file.folder))) return true
     files += 1
     present += file.pieces.length + 1
     return false
   }
   for await (const piece of readFiles(from, { wants, onDamaged })) {
     onProgress(copied + present)
-    // Names of pieces contain the hash of the file, but its record may have changed.
-    if (!isEndOfFile(piece) && there.has(piece.name) && (await hasPiece(to, piece))) {
+    if (isEndOfFile(piece)) files += 1
+    if (!(await writePiece(to, piece))) {
       present += 1
       continue
     }
-    await to.write(piece.name, piece.bytes)
     // A server that uses the target may change a record at any time.
     if (!isEndOfFile(piece) && !(await hasPiece(to, piece))) {
       throw new StoreError('STORE_IO', `the piece ${piece.name} differs after it was written: check the target`)
     }
     copied += 1
-    if (isEndOfFile(piece)) files += 1
   }
   return { files, copied, present }
 }

@@ -3,10 +3,12 @@
  * so that an upload continues where it stopped, also at another server. A file becomes visible when all its bytes are
  * there and have its hash. Every step that changes the file holds its lock; waiting for the client does not.
  */
-import type { DocumentKey, Store } from '@joinery/sync'
+import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
+import { wasDeleted } from '../documents/predecessors.ts'
 import { ServerError } from '../errors.ts'
 import type { FileUpload } from '../files.ts'
-import { hasEnded, readState } from './deletions.ts'
+import { boundTo, keepingBindings } from './bindings.ts'
+import { hasEnded, readState, readTombstone } from './deletions.ts'
 import { FileError } from './errors.ts'
 import { examine } from './examine.ts'
 import { listFile } from './expected-files.ts'
@@ -14,7 +16,7 @@ import type { FileLocks, Renew } from './file-locks.ts'
 import type { FileLimits } from './limits.ts'
 import { markFiles } from './ownership.ts'
 import { beginningOf, folderOfFile, nameOfPiece, type Piece, pieceNamed } from './pieces.ts'
-import { boundTo, DAMAGED, type FileRecord, piecesOf, RECORD, readRecord, writeRecord } from './record.ts'
+import { DAMAGED, type FileRecord, piecesOf, RECORD, readRecord, writeRecord } from './record.ts'
 import { type RemovalContext, removeListed } from './removal.ts'
 import { type StoredFile, storedFile } from './stored-files.ts'
 import type { Reservation } from './usage.ts'
@@ -50,10 +52,14 @@ export class Upload {
     this.#folder = folderOfFile(key, file.hash)
   }
 
-  /** Throws `UPLOAD_ELSEWHERE`, `FILE_DIFFERS`, `FILES_FULL`, `LIMIT_EXCEEDED`, `BODY_INVALID`, `OVERLOADED`. */
+  /**
+   * Throws `UPLOAD_ELSEWHERE`, `FILE_DIFFERS`, `FILES_FULL`, `LIMIT_EXCEEDED`, `BODY_INVALID`, `OVERLOADED`, `GONE`,
+   * `INCARNATION_MISMATCH`.
+   */
   async receive(): Promise<Progress> {
     const { files, store, fileLimits } = this.#context
     const { size, from, content } = this.#file
+    if (this.#file.incarnation !== undefined) this.#requireIncarnation(await store.head(this.#key))
     await files.prepare?.()
     const before = await this.#review()
     if (before.complete) return before
@@ -76,6 +82,16 @@ export class Upload {
     } finally {
       room.release()
     }
+  }
+
+  /** An incarnation that a restore has lost may come back, unless another one has taken its place. */
+  #requireIncarnation(head: DocumentHead | undefined): void {
+    const { incarnation } = this.#file
+    if (incarnation === undefined || head === undefined) return
+    const message = `the file was added to a document "${this.#key.id}" that`
+    if (head.deleted && wasDeleted(incarnation, head)) throw new ServerError('GONE', `${message} has been deleted`)
+    if (head.deleted || head.incarnation === incarnation) return
+    throw new ServerError('INCARNATION_MISMATCH', `${message} has been replaced by another one`)
   }
 
   #requireAllowedSize(): void {
@@ -156,7 +172,7 @@ export class Upload {
     const record = await readRecord(files, this.#folder)
     const isValid = record !== undefined && record !== DAMAGED
     if (isValid && (await examine(files, this.#folder, piecesOf(record), renew))?.hash === this.#file.hash) {
-      await this.#record(record, renew)
+      await this.#record(record, renew, record)
       return true
     }
     // Without a valid record, the pieces may still be the file.
@@ -168,15 +184,18 @@ export class Upload {
   async #record(
     { size, pieces, imageType }: Pick<FileRecord, 'size' | 'pieces' | 'imageType'>,
     renew: Renew,
+    previous?: FileRecord,
   ): Promise<void> {
     const { files, store, nowMs } = this.#context
     const { tenant, id: document } = this.#key
     await markFiles(files, store)
-    const bound = boundTo(await store.head(this.#key), nowMs())
+    const head = await store.head(this.#key)
+    this.#requireIncarnation(head)
+    const bound = boundTo({ head, tombstone: await readTombstone(store, this.#key) }, nowMs())
     await renew()
     const record = { tenant, document, size, pieces, imageType, ...bound, unusedSinceMs: nowMs() }
-    await writeRecord(files, this.#folder, record)
-    await listFile(store, { tenant, document, hash: this.#file.hash })
+    await writeRecord(files, this.#folder, previous ? keepingBindings(record, previous) : record)
+    await listFile(store, { tenant, document, hash: this.#file.hash }, bound)
   }
 
   async #discard(listed: StoredFile | undefined, renew: Renew): Promise<void> {

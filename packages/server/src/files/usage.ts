@@ -1,6 +1,7 @@
 /** How much room the files of each tenant take: measured by listing them, and counted between measurements. */
 import type { FileStore } from '@joinery/sync'
 import { FileError } from './errors.ts'
+import { folderOfTenant } from './pieces.ts'
 import { storedFiles } from './stored-files.ts'
 
 interface Measurement {
@@ -64,6 +65,11 @@ export class FileUsage {
     const measurement = this.#measurements.get(tenantFolderOf(folder))
     // A measurement in progress may not have counted these bytes.
     if (measurement?.expiresMs !== undefined) measurement.change -= bytes
+  }
+
+  /** Has the room of a tenant measured again, because another server may have removed files. */
+  forget(tenant: string): void {
+    this.#measurements.delete(folderOfTenant(tenant))
   }
 
   /** What uploads of other files will add. Several uploads of one file count once. */

@@ -3,9 +3,10 @@
  * value, a key, or within a text. The file stays for a time after that ended, for undo and for devices that were offline.
  */
 import type { DocumentHead } from '@joinery/sync'
+import { boundTo, keepingBindings } from './bindings.ts'
 import { type DocumentState, hasEnded, precedesDeletion } from './deletions.ts'
 import { nameOfPiece } from './pieces.ts'
-import { boundTo, type FileRecord, piecesOf } from './record.ts'
+import { type FileRecord, piecesOf } from './record.ts'
 import type { RemovalReason } from './removal.ts'
 import type { StoredFile } from './stored-files.ts'
 
@@ -39,16 +40,22 @@ export function judgeIncomplete(file: StoredFile, times: Times): Verdict {
   return isExpired(file, 0, times) ? { action: 'remove', reason: 'abandoned', listed: file } : { action: 'keep' }
 }
 
-/** @param referrer `wasUsed` says whether the document has referred to the file since it was found unused. */
+/**
+ * @param referrer `wasUsed` says whether the document has referred to the file since it was found unused, and
+ * `isListed` whether the store knows that the file was uploaded after the last deletion.
+ */
 export function judgeComplete(
   file: StoredFile,
   record: FileRecord,
-  referrer: Referrer & { readonly wasUsed: boolean },
+  referrer: Referrer & { readonly wasUsed: boolean; readonly isListed: boolean },
   times: Times,
 ): Verdict {
   const { head, text, wasUsed } = referrer
   const { unusedSinceMs, unusedVersion: _, deletedMs, ...rest } = record
   if (head === undefined && record.incarnation !== undefined) return { action: 'keep', isOrphan: true }
+  const rebound = (from: FileRecord) => keepingBindings({ ...from, ...boundTo(referrer, times.nowMs) }, from)
+  // Something has put an older record in the place of that of the last upload.
+  if (referrer.isListed && precedesDeletion(record, referrer)) return { action: 'update', record: rebound(rest) }
   if (deletedMs !== undefined) {
     // A copy of this store has deleted the document, or the store was restored to an earlier time.
     if (!hasEnded(record, referrer)) return { action: 'update', record: rest }
@@ -58,7 +65,7 @@ export function judgeComplete(
   if (text.includes(file.hash) && !hasEnded(record, referrer)) {
     const isBound = record.version !== undefined && record.incarnation === head?.incarnation
     if (isBound && unusedSinceMs === undefined) return judgeLeftovers(file, record, times)
-    return { action: 'update', record: { ...rest, ...boundTo(head, times.nowMs) } }
+    return { action: 'update', record: rebound(rest) }
   }
   if (precedesDeletion(record, referrer)) {
     if (times.heldMs === 0) return { action: 'remove', reason: 'deleted', listed: file }
@@ -69,7 +76,7 @@ export function judgeComplete(
   }
   if (isExpired(file, unusedSinceMs, times)) return { action: 'remove', reason: 'unused', listed: file }
   if (record.incarnation === undefined && head?.deleted === false) {
-    return { action: 'update', record: { ...record, ...boundTo(head, times.nowMs) } }
+    return { action: 'update', record: rebound(record) }
   }
   return judgeLeftovers(file, record, times)
 }

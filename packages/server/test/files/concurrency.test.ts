@@ -110,6 +110,17 @@ describe('the room of a tenant', () => {
     expect(await send('new', randomBytes(100))).toMatchObject({ complete: true })
   })
 
+  test.each([0, 30])('is free at once after a deletion by another server that keeps files %i days', async (days) => {
+    const { parts } = start({ filesTenantBytesMax: 150, filesKeptMs: days * 86_400_000 })
+    const [one, other] = [1, 2].map((seat) =>
+      fileServer({ ...parts, store: storeWith(parts.store, { identity: { ...parts.store.identity, seat } }) }),
+    )
+    await one!.add('old', randomBytes(100))
+    await expect(other!.send('new', randomBytes(100))).rejects.toMatchObject({ code: 'FILES_FULL' })
+    await one!.service.remove(caller, 'old')
+    expect(await other!.send('new', randomBytes(100))).toMatchObject({ complete: true })
+  })
+
   test('follows what other servers add', async () => {
     const { send, parts, clock } = start({ filesTenantBytesMax: 250 })
     await send('plan', randomBytes(100))

@@ -2,6 +2,7 @@
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
+import { expectedFiles } from '../../src/files/expected-files.ts'
 import { folderOfFile } from '../../src/files/pieces.ts'
 import { type FileRecord, readRecord, writeRecord } from '../../src/files/record.ts'
 import { caller, fileServer, hashOf, namesIn } from './file-server.ts'
@@ -20,7 +21,7 @@ async function recreated(changes: Partial<FileRecord> = {}) {
   const other = fileServer({ store, files: memoryFiles(() => clock.nowMs), clock })
   await other.service.remove(caller, 'plan')
   await other.write('plan', [contract])
-  return { server: fileServer({ store, files, clock }), files }
+  return { server: fileServer({ store, files, clock }), files, store }
 }
 
 test('a reference does not bring back the file of an earlier incarnation', async () => {
@@ -38,6 +39,59 @@ test('the file of an earlier incarnation comes back with its content, not with i
   await server.send('plan', contract)
   await server.pass(31)
   expect(await server.read('plan', contract)).toEqual(contract)
+})
+
+test('a search repairs an older record that has replaced that of the last upload', async () => {
+  const { server, files } = await recreated()
+  const older = (await readRecord(files, folder)) as FileRecord
+  await server.send('plan', contract)
+  await writeRecord(files, folder, older)
+  await server.pass(31)
+  expect(await server.read('plan', contract)).toEqual(contract)
+})
+
+test('a file that ended with its document is not expected', async () => {
+  expect(await expectedFiles((await recreated()).store, {}).next()).toMatchObject({ done: true })
+})
+
+/** Returns a store that has lost the document to which the file in its place was added. */
+async function restored() {
+  const clock = { nowMs: 1_800_000_000_000 }
+  const files = memoryFiles(() => clock.nowMs)
+  const original = fileServer({ store: memoryStore(), files, clock })
+  for (let i = 0; i < 8; i += 1) await original.write('plan', [Buffer.from([i])])
+  await original.add('plan', contract)
+  clock.nowMs += 1
+  const store = memoryStore()
+  return { store, server: fileServer({ store, files, clock }) }
+}
+
+test('a deletion ends a file from before a restore, although its version is higher', async () => {
+  const { server } = await restored()
+  await server.write('plan', [])
+  await server.service.remove(caller, 'plan')
+  await server.write('plan', [contract])
+  await expect(server.read('plan', contract)).rejects.toMatchObject({ code: 'FILE_UNKNOWN' })
+})
+
+test('a server lists the files that it finds at its start', async () => {
+  const { server, store } = await restored()
+  await server.write('plan', [contract])
+  server.files.check?.()
+  await expect.poll(async () => (await expectedFiles(store, {}).next()).value).toMatchObject({ document: 'plan' })
+})
+
+test('a file does not go into an incarnation that began during its upload', async () => {
+  const { server, store } = await recreated()
+  const { incarnation } = (await store.head({ tenant: caller.tenant, id: 'plan' }))!
+  async function* content() {
+    await server.service.remove(caller, 'plan')
+    await server.write('plan', [contract])
+    yield contract
+  }
+  const file = { hash: hashOf(contract), size: contract.length, from: 0, content: content(), incarnation }
+  await expect(server.files.upload(caller, 'plan', file)).rejects.toMatchObject({ code: 'INCARNATION_MISMATCH' })
+  await expect(server.read('plan', contract)).rejects.toMatchObject({ code: 'FILE_UNKNOWN' })
 })
 
 test('a file that an earlier release may have added again stays, and gets a version', async () => {

@@ -18,9 +18,9 @@ export interface Medium {
 }
 
 /** Returns a whole number below the bound. */
-type Random = (bound: number) => number
+export type Random = (bound: number) => number
 
-function seeded(seed: string): Random {
+export function seeded(seed: string): Random {
   let count = 0
   return (bound) => {
     count += 1

@@ -6,7 +6,6 @@ import { FileError } from '../../files/errors.ts'
 import type { DocumentFiles, FileUpload, OpenFile } from '../../files.ts'
 import { addEndpoint, type Endpoints, type Input } from '../endpoint.ts'
 import { fileState } from '../schemas/files.ts'
-import { noQuery } from '../schemas/requests.ts'
 
 const FILE = '/v1/docs/{docID}/files/{hash}'
 
@@ -23,12 +22,23 @@ function addPut(to: Endpoints, files: DocumentFiles): void {
     summary: 'Add a file to a document',
     description:
       'All of it, or a part by `Content-Range: bytes 0-999/5000`. What arrives before a connection breaks is kept: `received` says where to go on. `Content-Range: bytes */5000` without a body only asks for that.',
-    query: noQuery,
+    query: z.strictObject({
+      incarnation: z.string().optional().openapi({ description: 'Refuses the file for any other incarnation.' }),
+    }),
     takesBytes: true,
     answers: { 200: { description: 'How much has arrived.', schema: fileState } },
-    refusals: ['UPLOAD_ELSEWHERE', 'FILE_DIFFERS', 'FILES_FULL', 'LIMIT_EXCEEDED', 'MEDIA_TYPE'],
-    async handle({ caller, document, hash, content, header }) {
-      return { status: 200, body: await files.upload(caller, document, { hash, content, ...rangeSent(header) }) }
+    refusals: [
+      'UPLOAD_ELSEWHERE',
+      'FILE_DIFFERS',
+      'FILES_FULL',
+      'LIMIT_EXCEEDED',
+      'MEDIA_TYPE',
+      'GONE',
+      'INCARNATION_MISMATCH',
+    ],
+    async handle({ caller, document, hash, content, header, query }) {
+      const file = { hash, content, ...query, ...rangeSent(header) }
+      return { status: 200, body: await files.upload(caller, document, file) }
     },
   })
 }
