@@ -151,6 +151,8 @@ export interface LiveDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue 
 
 /** A document as a client opens it. */
 export interface OpenDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends LiveDoc<S, J> {
+  /** Makes one atomic change, and returns what `mutate` returned, such as the id of a new record. */
+  change<R>(mutate: (root: Fields<S>) => R, options: EditOptions & { readonly result: true }): R
   change<R>(mutate: (root: Fields<S>) => R, options?: EditOptions): boolean
   readonly undo: DocUndo
   select(path: Path, listener: (value: JsonValue | undefined) => void): () => void

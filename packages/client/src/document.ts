@@ -123,10 +123,18 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     return this.#replica.doc.root
   }
 
-  change(mutate: (root: Fields<S>) => void, { undo, message }: EditOptions = {}): boolean {
+  change<R>(mutate: (root: Fields<S>) => R, options: EditOptions & { readonly result: true }): R
+  change<R>(mutate: (root: Fields<S>) => R, options?: EditOptions): boolean
+  change(mutate: (root: Fields<S>) => unknown, options: EditOptions & { readonly result?: true } = {}): unknown {
+    const { undo, message } = options
     const note = message === undefined ? undefined : { message }
-    const change = (): boolean => this.#replica.change(mutate, note)
-    return undo === false ? this.#undoHistory.as('never', change) : change()
+    let result: unknown
+    const run = (root: Fields<S>): void => {
+      result = mutate(root)
+    }
+    const change = (): boolean => this.#replica.change(run, note)
+    const changed = undo === false ? this.#undoHistory.as('never', change) : change()
+    return options.result ? result : changed
   }
 
   toJSON(): JsonOf<S> {

@@ -2,7 +2,7 @@
 import { defineSchema, list, lww, orMap, orSet, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { type ClientOptions, createClient, defaultLiveLimits, type LiveDoc } from '../../src/index.ts'
+import { type ClientOptions, createClient, defaultLiveLimits, type OpenDoc } from '../../src/index.ts'
 import { openSocket } from '../../src/node.ts'
 import { startProxy } from '../support/proxy.ts'
 import { type ServerProcess, startServer } from '../support/server-process.ts'
@@ -15,7 +15,7 @@ const schema = defineSchema({
   body: text(),
   items: list<string>(),
 })
-type Doc = LiveDoc<(typeof schema)['fields']>
+type Doc = OpenDoc<(typeof schema)['fields']>
 const NOWHERE = 'http://127.0.0.1:9'
 
 let server: ServerProcess
@@ -34,6 +34,14 @@ beforeAll(async () => {
 afterAll(() => server.stop())
 
 describe('a handle', () => {
+  it('returns whether a change did anything, or on request what its function returned', async () => {
+    const doc = await offline()
+    expect(doc.change(({ items }) => items.insertAfter(undefined, 'a'))).toBe(true)
+    const [id] = doc.change(({ items }) => items.insertAfter(undefined, 'b'), { result: true, undo: false })
+    expect(doc.root.items.indexOf(id as string)).toBe(0)
+    expect(doc.change(({ items }) => items.length, { result: true })).toBe(2)
+  })
+
   it('is there at once, reads as empty and is not written to before it is ready', async () => {
     const doc = client(NOWHERE, 'anna', { storage: Promise.resolve(memoryStore()) }).open('doc', schema)
     expect([doc.isReady, doc.root.title.value, doc.toJSON()]).toEqual([false, undefined, {}])
