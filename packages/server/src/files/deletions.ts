@@ -75,6 +75,6 @@ export async function* documentDeletions(store: Store, scope: FileScope): AsyncG
   }
 }
 
-export function unlessDamage(error: unknown): undefined {
+function unlessDamage(error: unknown): undefined {
   if (!(error instanceof DamagedStoreError)) throw error
 }

@@ -13,8 +13,9 @@ import {
   readContent,
   type Store,
 } from '@joinery/sync'
+import { unlessDamaged } from '../damage/watched-store.ts'
 import { boundTo } from './bindings.ts'
-import { type DocumentState, hasEnded, isDeletedSince, readState, unlessDamage } from './deletions.ts'
+import { type DocumentState, hasEnded, isDeletedSince, readState } from './deletions.ts'
 import { GIVEN_UP } from './marks.ts'
 import { folderOfFile } from './pieces.ts'
 import { type Binding, DAMAGED, readRecord } from './record.ts'
@@ -39,7 +40,7 @@ const folderOf = ({ tenant, document: id, hash }: DamagedFile): string => folder
 const parseEntry = (text: string): Entry => ({ version: 0, ...JSON.parse(text) })
 
 async function readEntry(store: Store, folder: string): Promise<Entry | undefined> {
-  const text = await store.value(PREFIX + folder)
+  const text = await unlessDamaged(store.value(PREFIX + folder))
   return text === undefined ? undefined : parseEntry(text)
 }
 
@@ -72,7 +73,7 @@ export async function listServedFiles(store: Store, files: FileStore, options: L
     const record = piece && (await readRecord(files, folder))
     if (record === undefined || record === DAMAGED) continue
     const { tenant, document } = record
-    const state = await readState(store, { tenant, id: document }).catch(unlessDamage)
+    const state = await unlessDamaged(readState(store, { tenant, id: document }))
     if (state?.head?.deleted !== false || hasEnded(record, state)) continue
     await listFile(store, { tenant, document, hash }, boundTo(state, nowMs))
     count += 1
@@ -83,7 +84,7 @@ export async function listServedFiles(store: Store, files: FileStore, options: L
 /** The same once for each store, which may come from an earlier release or have got its files from a copy. */
 export async function listServedFilesOnce(store: Store, files: FileStore, options: Listing): Promise<void> {
   const { storeId } = store.identity
-  if ((await store.value(LISTED)) === storeId) return
+  if ((await unlessDamaged(store.value(LISTED))) === storeId) return
   if ((await listServedFiles(store, files, options)) > 0) await store.setValue(LISTED, storeId)
 }
 
@@ -100,7 +101,7 @@ export async function* expectedFiles(store: Store, scope: FileScope): AsyncGener
     const key = { tenant: file.tenant, id: file.document }
     if (last?.tenant !== key.tenant || last.id !== key.id) last = { ...key, text: await textOf(store, key) }
     if (!last.text.includes(file.hash)) continue
-    const state = await readState(store, key).catch(unlessDamage)
+    const state = await unlessDamaged(readState(store, key))
     if (state?.tombstone === undefined) yield file
     else if (!isDeletedSince(entry, state)) yield { ...file, state }
   }

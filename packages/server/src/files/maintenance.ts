@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { shownFailure } from '@joinery/http'
 import { type DocumentKey, ownValuePrefix } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
+import { unlessDamaged } from '../damage/watched-store.ts'
 import type { Collected } from '../files.ts'
 import { type Findings, Sweep, type SweepOptions } from './collector.ts'
 import { listServedFilesOnce } from './expected-files.ts'
@@ -104,7 +105,7 @@ export class FileMaintenance {
   /** Removes the files that are held for the deleted documents of a tenant. */
   async makeRoom(tenant: string): Promise<void> {
     const { store, usage, nowMs } = this.#options
-    const mark = await store.value(deletionMark(tenant))
+    const mark = await unlessDamaged(store.value(deletionMark(tenant)))
     for (const [name, { atMs }] of this.#roomSearches)
       if (nowMs() - atMs > ROOM_SEARCH_MS) this.#roomSearches.delete(name)
     const last = this.#roomSearches.get(tenant)

@@ -1,6 +1,8 @@
 /** Decides whether a place for files belongs to a store. In every doubt files are served, and none is removed. */
 import { DamagedRecordError, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
 import { unlessDamaged } from '../damage/watched-store.ts'
+import { bindingsOf } from './bindings.ts'
+import { readState } from './deletions.ts'
 import { isMarkOf, type Mark, readMarks, readToken, replaceMarks, writeMark } from './marks.ts'
 import { filesPlace, UNKNOWN_FILES_PLACE } from './place.ts'
 import { DAMAGED, type FileRecord, readRecord } from './record.ts'
@@ -141,9 +143,10 @@ async function areAllKnown(files: FileStore, store: Store, signal: AbortSignal):
 }
 
 /** Incarnations are random, so an unrelated store with a document of the same name has another one. */
-async function isKnown({ tenant, document: id, incarnation }: FileRecord, store: Store): Promise<boolean> {
-  const head = await store.head({ tenant, id })
+async function isKnown(record: FileRecord, store: Store): Promise<boolean> {
+  const { head, tombstone } = await readState(store, { tenant: record.tenant, id: record.document })
   if (head === undefined) return false
-  if (incarnation === undefined || incarnation === head.incarnation) return true
-  return incarnation === (await store.tombstone({ tenant, id }))?.incarnation
+  const known = [head.incarnation, tombstone?.incarnation]
+  const incarnations = bindingsOf(record).flatMap(({ incarnation }) => incarnation ?? [])
+  return incarnations.length === 0 || incarnations.some((incarnation) => known.includes(incarnation))
 }
