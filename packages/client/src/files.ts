@@ -16,6 +16,7 @@ import { defaultFileLimits, type FileLimits } from './files/limits.ts'
 import { missingDocument } from './files/missing-document.ts'
 import { FileOwner } from './files/owner.ts'
 import { type FileKey, type FileStorage, memoryFileStorage, nameOfKey } from './files/storage.ts'
+import { storedIncarnation } from './files/stored-copy.ts'
 import { Transfer } from './files/transfer.ts'
 import { trimFiles } from './files/trim.ts'
 import type { DocumentOfFile, FileDetails, Files, FilesOptions, FileValue, ReadOptions } from './files/types.ts'
@@ -104,12 +105,13 @@ class ClientFiles implements Files {
       refuse('CLIENT_ARGUMENT', `a file has at most ${fileBytesMax} bytes, and this one has ${blob.size}`)
     }
     const { name = '' } = blob as Partial<File>
+    const incarnation = await storedIncarnation(this.#parts.context, idOf(document))
     const hash = await hashOf(blob)
     const file = { hash, size: blob.size, type: blob.type || 'application/octet-stream', name, ...details }
     const key = { scope: await this.#owner.scope(), document: idOf(document), hash }
     const addedMs = this.#parts.context.host.nowMs()
     try {
-      await this.#storage.put({ ...key, file, usedMs: addedMs, upload: { addedMs } }, blob)
+      await this.#storage.put({ ...key, file, incarnation, usedMs: addedMs, upload: { addedMs } }, blob)
     } catch (error) {
       throw storageError(error)
     }

@@ -3,10 +3,9 @@
  * the tenant. Such a file belongs to the person whose edit first referred to it.
  */
 import type { ClientContext } from '../context.ts'
-import { documentKey, readRecord, recordName } from '../local/records.ts'
-import { OWN, readStored } from '../local/stored-log.ts'
-import { usableStorage } from '../local/usable-storage.ts'
+import { OWN } from '../local/stored-log.ts'
 import type { KeptFile } from './storage.ts'
+import { storedCopy } from './stored-copy.ts'
 import { refusalOf } from './transfer.ts'
 
 /** Whether the person who uses the device added this file. Undefined until the server can be asked. */
@@ -52,17 +51,4 @@ async function isInOwnEdit(context: ClientContext, { document, hash }: KeptFile)
   const first = (await storedCopy(context, document))?.log.find(({ change }) => refers(change))
   if (first !== undefined) return first.attributes === OWN
   return (await context.writeAhead?.leftBehind(context.scope, document))?.some(refers) ?? false
-}
-
-async function storedCopy(context: ClientContext, document: string) {
-  const store = (await usableStorage(context))?.store
-  const { scope } = context
-  try {
-    const record = await store?.value(recordName(scope, document))
-    if (store === undefined || record === undefined) return undefined
-    return (await readStored(store, documentKey(scope, document, readRecord(record).generation)))?.content
-  } catch {
-    // An unreadable copy proves nothing, and the file stays where it is. Opening the document reports the failure.
-    return undefined
-  }
 }

@@ -121,7 +121,10 @@ export class UploadQueue implements Uploads {
 
   async retry(hash?: string): Promise<void> {
     for (const each of this.#refused(hash)) {
-      await this.#options.storage.put({ ...each, upload: { addedMs: each.upload.addedMs } })
+      const code = refusedError(each.upload).problem?.code
+      // As with refused edits, the application has decided that the file belongs in the present document.
+      const incarnation = code === 'GONE' || code === 'INCARNATION_MISMATCH' ? undefined : each.incarnation
+      await this.#options.storage.put({ ...each, incarnation, upload: { addedMs: each.upload.addedMs } })
     }
     await this.#tellAll()
   }
@@ -271,11 +274,16 @@ export class UploadQueue implements Uploads {
 
   async #sendAll(next: Pending, content: Blob): Promise<Received> {
     const { transfer, owner } = this.#options
-    const address = { document: next.document, hash: next.hash, size: content.size }
+    const address = { document: next.document, hash: next.hash, size: content.size, incarnation: next.incarnation }
     const send = (part?: { readonly from: number; readonly content: Blob }): Promise<Received> =>
       transfer.request(part?.content.size ?? 0, async ({ sendPart }, options) => {
         if ((await owner.scope()) !== next.scope) throw new ClientError('CLIENT_OFFLINE', 'somebody else is signed in')
-        return sendPart(address, part, options)
+        return sendPart(address, part, options).catch((error: unknown) => {
+          if (address.incarnation === undefined || refusalOf(error)?.problem?.code !== 'BODY_INVALID') throw error
+          // Servers of earlier releases do not know the parameter.
+          address.incarnation = undefined
+          return sendPart(address, part, options)
+        })
       })
     let damaged = 0
     let state = await send()

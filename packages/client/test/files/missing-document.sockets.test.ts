@@ -63,3 +63,35 @@ test('a file of a document that was deleted meanwhile is refused, and can be sen
   await files.saved()
   expect((await openFiles(server.client('bob')).read('plan', photo)).size).toBe(3)
 })
+
+test('a file does not go into a document that has replaced its own, until it is sent again', async () => {
+  const { server, start, photo } = await addOffline({ exists: true })
+  await server.client('backend').delete('plan')
+  await server.call('bob', 'PUT', 'docs/plan', { type: 'doc', value: {} })
+  const { files } = start()
+  await expect(files.saved()).rejects.toMatchObject({ problem: { code: 'INCARNATION_MISMATCH' } })
+  expect(await server.call('bob', 'GET', `docs/plan/files/${photo.hash}`)).toMatchObject({ status: 404 })
+  await files.uploads.retry()
+  await files.saved()
+  expect((await openFiles(server.client('bob')).read('plan', photo)).size).toBe(3)
+})
+
+test('a file follows the edits of a document that somebody else has created meanwhile', async () => {
+  const { server, start, photo } = await addOffline({ exists: false })
+  await server.call('bob', 'PUT', 'docs/plan', { type: 'doc', value: {} })
+  await start().files.saved()
+  expect((await openFiles(server.client('bob')).read('plan', photo)).size).toBe(3)
+})
+
+test('a server that knows no incarnations of files gets the file', async () => {
+  const { server, start, photo } = await addOffline({ exists: true })
+  const real = fetch
+  // Like an earlier release, the server refuses a parameter that it does not know.
+  const spy = vi
+    .spyOn(globalThis, 'fetch')
+    .mockImplementation((url, init) => real(String(url).replace('?incarnation=', '?unknown='), init))
+  onTestFinished(() => spy.mockRestore())
+  await start().files.saved()
+  expect(spy.mock.calls.join()).toContain('?incarnation=')
+  expect((await openFiles(server.client('bob')).read('plan', photo)).size).toBe(3)
+})
