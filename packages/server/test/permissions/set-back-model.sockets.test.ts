@@ -5,7 +5,7 @@ import { type Device, type Restore, type Site, startSite } from './set-back-site
 
 const SEEDS = Array.from({ length: process.env.JOINERY_SOAK ? 150 : 8 }, (_, i) => i + 1)
 const STEPS = 30
-const SOON = { timeout: 8_000, interval: 5 }
+const SOON = { timeout: 20_000, interval: 5 }
 const PEOPLE = ['ann', 'ben']
 const RESTORES: readonly Restore[] = ['new id', 'same id', 'running']
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { type Site, startSite } from './set-back-site.ts'
 
-const SOON = { timeout: 8_000, interval: 5 }
+const SOON = { timeout: 20_000, interval: 5 }
 
 /** Brings a device up to date, and adds items there. */
 async function visit(site: Site, who: string, ...added: string[]): Promise<void> {

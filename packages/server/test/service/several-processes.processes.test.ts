@@ -61,12 +61,12 @@ const adding = (value: string, version = 0): OpsRequest => ({
 
 /** The store of a process that news of others reaches only when it is let through. */
 function unheard(store: Store): { store: Store; letThrough: () => void } {
-  let hear: Parameters<NonNullable<Store['watch']>>[0] = () => {}
+  const listeners: Parameters<NonNullable<Store['watch']>>[0][] = []
   const deaf = new Proxy(store, {
     get(target, name) {
       if (name === 'watch') {
-        return (onEvent: typeof hear) => {
-          hear = onEvent
+        return (onEvent: (typeof listeners)[number]) => {
+          listeners.push(onEvent)
           return () => {}
         }
       }
@@ -74,7 +74,10 @@ function unheard(store: Store): { store: Store; letThrough: () => void } {
       return typeof member === 'function' ? (member as (...args: unknown[]) => unknown).bind(target) : member
     },
   })
-  return { store: deaf, letThrough: () => hear({ type: 'gap' }) }
+  const letThrough = (): void => {
+    for (const hear of listeners) hear({ type: 'gap' })
+  }
+  return { store: deaf, letThrough }
 }
 
 /** A process that has a document in memory, and has not heard what another added to it. */
