@@ -1,3 +1,16 @@
 /** What the other packages need of this one beyond its public API. It is not published. */
+
+export { sawAllInsertions, sawElement, sawValue } from './document/json/seen.ts'
+export {
+  below,
+  type Found,
+  fits,
+  isArray,
+  isList,
+  isMap,
+  isObject,
+  type JsonObject,
+  jsonOf,
+} from './document/json/values.ts'
 export { childOf, idRunsOf, isUnwritten, tagOf, textPathOf } from './engine-access.ts'
 export { hiddenValues } from './hidden-values.ts'

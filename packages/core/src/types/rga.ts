@@ -13,7 +13,8 @@ import type { Actor } from '../causality/actor.ts'
 import { type JsonValue, normalizeAll } from '../codec/json.ts'
 import { CoreError, refuse } from '../errors.ts'
 import { ArrayMethods } from '../kernel/array-methods.ts'
-import type { Container, Place, TypeTable } from '../kernel/container.ts'
+import { revertAssignment } from '../kernel/assign.ts'
+import type { Container, Inverse, Place, TypeTable } from '../kernel/container.ts'
 import { lookUpElementId } from '../kernel/element-id.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { type Item, Nested } from '../kernel/items.ts'
@@ -241,6 +242,17 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     const to = otherId === undefined ? this.length : this.indexOf(otherId)
     if (from === undefined || to === undefined) refuse('CORE_POSITION_INVALID', 'no such element')
     this.move(from, to > from ? to - 1 : to)
+  }
+
+  /** @internal */
+  override [$.revert](inverse: Inverse): void {
+    if (inverse[0] === 'assign') revertAssignment(this, inverse)
+    else super[$.revert](inverse)
+  }
+
+  /** @internal */
+  override [$.spared](inverse: Inverse): readonly string[] {
+    return super[$.spared](inverse[0] === 'assign' ? ['delete', inverse[1] as string, 1] : inverse)
   }
 
   /**

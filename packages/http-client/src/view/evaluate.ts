@@ -70,10 +70,8 @@ function evaluateMap(map: JsonTree, op: Operation): JsonTree {
   return map
 }
 
-/** Patches reach into objects and arrays, so the whole value has to be one that merges. */
 function evaluatePatch(map: JsonTree, op: Operation): JsonTree {
-  const leaf = leafOf('ormap', undefined)
-  leaf.apply({ type: 'merge', value: map })
+  const leaf = leafOf('ormap', map)
   leaf.apply(op)
   return leaf.json() as JsonTree
 }

@@ -35,8 +35,11 @@ export async function authorView(
     seenIds: (sequence) => {
       const known = seen.get(sequence)
       if (known !== undefined) return known
-      const then = past?.doc?.find(sequence.path())
-      const ids: SeenIds = { ids: past && new IdList(isSequence(then) ? then : []) }
+      const then = past?.doc && counterpart(sequence, past.doc)
+      const ids: SeenIds = {
+        ids: past && new IdList(isSequence(then) ? then : []),
+        isNew: past !== undefined && !isSequence(then),
+      }
       seen.set(sequence, ids)
       return ids
     },
@@ -55,5 +58,9 @@ function isSequence(container: Container | undefined): container is Rga | Text {
 /** Whether an operation needs the earlier document itself, which has to be loaded. The arrival of tags is known without it. */
 function needsPast({ type, ops }: { readonly type: DocumentType; readonly ops: readonly Operation[] }): boolean {
   if (type !== 'rga' && type !== 'text' && type !== 'ormap' && type !== 'doc') return false
-  return ops.some((op) => /"index":|"remove"|"path":/.test(JSON.stringify(op)))
+  return ops.some((op) => {
+    const text = JSON.stringify(op)
+    // A merge patch removes with null, perhaps a counter.
+    return /"index":|"remove"|"path":/.test(text) || (text.includes('"merge"') && text.includes(':null'))
+  })
 }

@@ -163,10 +163,10 @@ function applyMapOperation(target: OrMap, op: Operation, context: OperationConte
     target.remove(text(op, 'key'))
   } else if (kind === 'merge') {
     onlyMembers(op, 'value')
-    applyMergePatch(target, member(op, 'value'))
+    applyMergePatch(target, member(op, 'value'), context.seenIds)
   } else if (kind === 'patch') {
     onlyMembers(op, 'patch')
-    applyJsonPatch(target, array(op, 'patch'))
+    applyJsonPatch(target, array(op, 'patch'), context.seenIds)
   } else invalid(`"${kind}" is not an operation of a map`)
   return op
 }

@@ -1,101 +1,134 @@
-/** JSON Merge Patch (RFC 7396) and JSON Patch (RFC 6902), applied to a map: what they leave alone merges with the edits of others. */
-import { isSameJson, Json, type JsonValue, type OrMap, type Path } from '@joinery/core'
+/**
+ * JSON Merge Patch (RFC 7396) and JSON Patch (RFC 6902), applied to a map. What they leave alone merges with the edits
+ * of others. A step costs what it reads and writes, not the size of the document.
+ */
+import { isSameJson, Json, type JsonValue, type OrMap, type Path, type Rga, Struct } from '@joinery/core'
+import { isArray, isList, isMap, isObject, type JsonObject, jsonOf } from '@joinery/core/internal'
 import { OperationError } from './errors.ts'
+import { conflict, Pointers, type SeenLists, type Target } from './json-pointer.ts'
 import { invalid, member, type Operation, text } from './operation.ts'
 
-type Members = { readonly [name: string]: JsonValue }
-
-const isObject = (value: JsonValue | undefined): value is Members =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-
-export function applyMergePatch(map: OrMap, patch: JsonValue): void {
-  if (!isObject(patch)) invalid('a merge patch of a map is an object')
-  merge(new Json(map), [], patch)
+export function applyMergePatch(map: OrMap, patch: JsonValue, seenLists: SeenLists): void {
+  if (!isObject(patch)) invalid('expected an object as the merge patch of a map')
+  new Patcher(map, seenLists).merge([], patch)
 }
 
-function merge(data: Json, path: Path, patch: Members): void {
-  for (const [key, value] of Object.entries(patch)) {
-    const at = [...path, key]
-    if (value === null) data.delete(at)
-    else if (!isObject(value)) data.set(at, value)
-    else {
-      if (!isObject(data.get(at))) data.set(at, {})
-      merge(data, at, value)
+/** Throws `PRECONDITION_FAILED` where a `test` does not hold, or others have removed what a step refers to. */
+export function applyJsonPatch(map: OrMap, patch: readonly JsonValue[], seenLists: SeenLists): void {
+  const patcher = new Patcher(map, seenLists)
+  for (const step of patch) {
+    if (!isObject(step)) invalid('expected an object as a step of a patch')
+    patcher.apply(step)
+  }
+}
+
+class Patcher {
+  readonly #data: Json
+  readonly #pointers: Pointers
+
+  constructor(map: OrMap, seenLists: SeenLists) {
+    this.#data = new Json(map)
+    this.#pointers = new Pointers(map, seenLists)
+  }
+
+  merge(path: Path, patch: JsonObject): void {
+    for (const [key, value] of Object.entries(patch)) {
+      const at = [...path, key]
+      if (value === null) this.#data.delete(at)
+      else if (isObject(value)) {
+        const found = this.#pointers.find(at)
+        if (!isMap(found) && !isObject(found) && !(found instanceof Struct)) this.#data.set(at, {})
+        this.merge(at, value)
+      } else {
+        this.#data.set(at, value)
+        this.#pointers.written(at)
+      }
     }
   }
-}
 
-/** Throws `PRECONDITION_FAILED` where a `test` does not hold. */
-export function applyJsonPatch(map: OrMap, patch: readonly JsonValue[]): void {
-  const data = new Json(map)
-  for (const step of patch) {
-    if (!isObject(step)) invalid('a step of a patch is an object')
-    applyStep(data, step)
+  apply(step: Operation): void {
+    const path = text(step, 'path')
+    if (step.op === 'add') this.#add(path, member(step, 'value'))
+    else if (step.op === 'replace') this.#replace(this.#existing(path), member(step, 'value'))
+    else if (step.op === 'remove') this.#removeSeen(path)
+    else if (step.op === 'copy') this.#add(path, this.#valueAt(text(step, 'from')))
+    else if (step.op === 'move') this.#move(text(step, 'from'), path)
+    else if (step.op !== 'test') invalid(`"${String(step.op)}" is not an operation of a patch`)
+    else if (!isSameJson(member(step, 'value'), this.#valueAt(path))) {
+      throw new OperationError('PRECONDITION_FAILED', `the test of "${path}" failed: it has a different value`)
+    }
+  }
+
+  #existing(pointer: string): Target {
+    const target = this.#pointers.resolve(pointer)
+    if (target.since === 'deleted') conflict(`the element at "${pointer}" was deleted`)
+    return target.found === undefined ? this.#pointers.missing(pointer) : target
+  }
+
+  #valueAt(pointer: string): JsonValue {
+    return jsonOf(this.#existing(pointer).found) as JsonValue
+  }
+
+  #add(pointer: string, value: JsonValue): void {
+    const target = this.#pointers.resolve(pointer, true)
+    const { path, parent, seen, plain } = target
+    if (!isList(parent) && !isArray(parent)) {
+      this.#replace(target, value)
+      return
+    }
+    const index = path.at(-1) as number
+    this.#data.insert(path.slice(0, -1), index, value)
+    seen?.ids.insert(seen.index, [(parent as Rga).idAt(index)])
+    if (plain !== undefined) this.#pointers.written(plain)
+  }
+
+  #replace({ path, parent, seen, plain }: Target, value: JsonValue): void {
+    this.#data.set(path, value)
+    seen?.ids.remove(seen.index, 1)
+    seen?.ids.insert(seen.index, [(parent as Rga).idAt(path.at(-1) as number)])
+    this.#pointers.written(plain ?? path)
+  }
+
+  /** An element that others have deleted is gone already, and a value that they have assigned stays. */
+  #removeSeen(pointer: string): void {
+    const target = this.#pointers.resolve(pointer)
+    if (target.since !== undefined) target.seen?.ids.remove(target.seen.index, 1)
+    else if (target.found === undefined) this.#pointers.missing(pointer)
+    else this.#remove(target)
+  }
+
+  #remove({ path, seen, plain }: Target): void {
+    if (path.length === 0) this.#data.clear()
+    else this.#data.delete(path)
+    seen?.ids.remove(seen.index, 1)
+    if (plain !== undefined) this.#pointers.written(plain)
+  }
+
+  #move(from: string, to: string): void {
+    const source = this.#existing(from)
+    if (from === to) return
+    if (to.startsWith(`${from}/`)) invalid(`"${from}" cannot be moved into itself, to "${to}"`)
+    const isElement = isList(source.parent) || isArray(source.parent)
+    if (isElement && parentOf(from) === parentOf(to)) this.#moveInArray(source, to)
+    else {
+      const value = jsonOf(source.found) as JsonValue
+      this.#remove(source)
+      this.#add(to, value)
+    }
+  }
+
+  /** The element keeps its identity, and with it what others edit in it. */
+  #moveInArray({ path, seen, plain }: Target, pointer: string): void {
+    const from = path.at(-1) as number
+    // The index of the destination counts without the element itself.
+    const id = seen?.ids.remove(seen.index, 1)
+    const target = this.#pointers.resolve(pointer, true)
+    const index = target.path.at(-1) as number
+    const isCounted = pointer.endsWith('/-') || (seen !== undefined && index > from)
+    this.#data.move(path.slice(0, -1), from, isCounted ? index - 1 : index)
+    if (id !== undefined) target.seen?.ids.insert(target.seen.index, id)
+    if (plain !== undefined) this.#pointers.written(plain)
   }
 }
 
-function applyStep(data: Json, step: Operation): void {
-  const path = readPointer(data, text(step, 'path'))
-  switch (step.op) {
-    case 'add':
-      add(data, path, member(step, 'value'))
-      return
-    case 'replace':
-      existing(data, path)
-      data.set(path, member(step, 'value'))
-      return
-    case 'remove':
-      existing(data, path)
-      data.delete(path)
-      return
-    case 'copy':
-      add(data, path, existing(data, readPointer(data, text(step, 'from'))))
-      return
-    case 'move':
-      move(data, readPointer(data, text(step, 'from')), path)
-      return
-    case 'test':
-      if (!isSameJson(existing(data, path), member(step, 'value'))) {
-        throw new OperationError('PRECONDITION_FAILED', `the value at "${String(step.path)}" is another`)
-      }
-      return
-    default:
-      invalid(`"${String(step.op)}" is not an operation of a patch`)
-  }
-}
-
-function existing(data: Json, path: Path): JsonValue {
-  return data.get(path) ?? invalid(`nothing is at /${path.join('/')}`)
-}
-
-function add(data: Json, path: Path, value: JsonValue): void {
-  const last = path.at(-1)
-  if (typeof last === 'number') data.insert(path.slice(0, -1), last, value)
-  else data.set(path, value)
-}
-
-function move(data: Json, from: Path, to: Path): void {
-  const value = existing(data, from)
-  const [at, index] = [from.at(-1), to.at(-1)]
-  const isInOneList = JSON.stringify(from.slice(0, -1)) === JSON.stringify(to.slice(0, -1))
-  if (isInOneList && typeof at === 'number' && typeof index === 'number') {
-    data.move(from.slice(0, -1), at, index)
-    return
-  }
-  data.delete(from)
-  add(data, to, value)
-}
-
-/** A JSON Pointer (RFC 6901) as a path: steps into arrays are indices, and `-` is the end. */
-function readPointer(data: Json, pointer: string): Path {
-  if (pointer !== '' && !pointer.startsWith('/')) invalid(`"${pointer}" is not a JSON pointer`)
-  const path: (string | number)[] = []
-  for (const step of pointer.split('/').slice(1)) {
-    const at = data.get(path)
-    const name = step.replaceAll('~1', '/').replaceAll('~0', '~')
-    if (!Array.isArray(at)) path.push(name)
-    else if (name === '-') path.push(at.length)
-    else path.push(/^(0|[1-9]\d*)$/.test(name) ? Number(name) : invalid(`"${name}" is not an index`))
-  }
-  return path
-}
+const parentOf = (pointer: string): string => pointer.slice(0, pointer.lastIndexOf('/'))

@@ -11,6 +11,8 @@ import { array, count, invalid, kindOf, member, type Operation, onlyMembers, tex
 export interface SeenIds {
   /** Updated with the author's operations; undefined when that history was compacted, so that only operations by id are possible. */
   readonly ids: IdList | undefined
+  /** True if the sequence did not exist in the author's version. */
+  readonly isNew?: boolean
 }
 
 type Sequence = Rga | Text
@@ -82,7 +84,7 @@ function removeId(target: Sequence, id: JsonValue, seen: SeenIds | undefined): v
   seen?.ids?.forget(id)
 }
 
-function idsOf({ ids }: SeenIds): IdList {
+export function idsOf({ ids }: SeenIds): IdList {
   if (ids === undefined) throw new OperationError('SINCE_COMPACTED', 'an index needs the document as of "since"')
   return ids
 }

@@ -9,6 +9,7 @@ import {
   EnableWinsFlag,
   GCounter,
   GSet,
+  Json,
   type JsonValue,
   LwwRegister,
   MvRegister,
@@ -21,6 +22,7 @@ import {
   Tree,
   TwoPhaseSet,
 } from '@joinery/core'
+import { below, fits } from '@joinery/core/internal'
 import { mapErrors, type OperationContext } from './apply-operation.ts'
 import { OperationError } from './errors.ts'
 import { writeTree } from './tree-operations.ts'
@@ -45,13 +47,26 @@ function write(target: Container, value: JsonValue, context: OperationContext): 
   } else if (target instanceof EnableWinsFlag || target instanceof DisableWinsFlag) {
     if (booleanOf(value)) target.enable()
     else target.disable()
-  } else if (target instanceof OrMap) {
-    const entries = Object.entries(objectOf(value))
-    target.observedReset()
-    for (const [key, item] of entries) target.setLww(key, item, { replica: node })
-  } else if (target instanceof Tree) {
+  } else if (target instanceof OrMap) writeMap(target, objectOf(value), node)
+  else if (target instanceof Tree) {
     writeTree(target, value, context, (field, inner) => write(field, inner, context))
   } else writeSequence(target, value)
+}
+
+/**
+ * Members become plain values, which programs read with `getLww`. A map, list or text that is there takes the
+ * difference instead, so that it goes on merging with the edits of others.
+ */
+function writeMap(map: OrMap, members: { readonly [key: string]: JsonValue }, node: string): void {
+  const kept = new Set(
+    map.keys().filter((key) => Object.hasOwn(members, key) && fits(below(map, key), members[key] as JsonValue)),
+  )
+  if (kept.size === 0) map.observedReset()
+  else for (const key of map.keys()) if (!kept.has(key)) map.remove(key)
+  for (const [key, item] of Object.entries(members)) {
+    if (kept.has(key)) new Json(map).set([key], item)
+    else map.setLww(key, item, { replica: node })
+  }
 }
 
 function writeSequence(target: Container, value: JsonValue): void {

@@ -1,0 +1,80 @@
+/** Checks a value before any of it is written, so that a refusal is quick, changes nothing, and names the path. */
+import { type JsonValue, jsonKind, normalizeJson } from '../../codec/json.ts'
+import * as JsonKind from '../../codec/json-kinds.ts'
+import { CoreError, refuse } from '../../errors.ts'
+import type { Path } from '../../kernel/patch.ts'
+import * as limits from '../../limits.ts'
+import { isArray, isObject } from './values.ts'
+
+/** Longest path in an error message. */
+const PATH_UNITS_MAX = 200
+
+/** The least that a change takes for a container with content, besides the two counters that name and order it. */
+const ARRAY_IN_ARRAY_BYTES = 18
+const ARRAY_IN_OBJECT_BYTES = 12
+const OBJECT_BYTES = 6
+
+/** A path as it is written in JavaScript, such as `cells[1].outputs`. */
+export function formatPath(path: Path): string {
+  const text = path.map((step) => (typeof step === 'number' ? `[${step}]` : `.${step}`)).join('')
+  return text.replace(/^\./, '').slice(0, PATH_UNITS_MAX) || 'the root'
+}
+
+/** The same refusal with a path in its message. Other errors are returned as they are. */
+export function located(error: unknown, path: Path): unknown {
+  if (!(error instanceof CoreError)) return error
+  return new CoreError(error.code, `${error.message}, at ${formatPath(path)}`, { cause: error })
+}
+
+/**
+ * Throws `CORE_VALUE_INVALID` for what is not JSON, and `CORE_LIMIT_EXCEEDED` for what cannot fit into one change.
+ * @param present returns the value that it replaces, of which nothing has to be written again.
+ */
+export function checkValue(value: JsonValue, path: Path, present?: () => JsonValue | undefined): void {
+  const bytes = leastBytes(value, path)
+  if (bytes <= limits.changeBytesMax || bytes - leastBytes(present?.() ?? null, path) <= limits.changeBytesMax) return
+  const advice = 'write it in several changes, or store it as a file'
+  const message = `the value at ${formatPath(path)} takes at least ${bytes} bytes, above limits.changeBytesMax: ${advice}`
+  refuse('CORE_LIMIT_EXCEEDED', message)
+}
+
+/** A lower bound for the size of a change that writes a value as containers. Throws as `checkValue` does. */
+export function leastBytes(value: JsonValue, path: Path): number {
+  const steps = [...path]
+  let bytes = 0
+  let elements = 0
+
+  const visit = (item: JsonValue, inArray: boolean): void => {
+    if (steps.length - path.length > limits.jsonDepthMax)
+      refuse('CORE_LIMIT_EXCEEDED', 'above limits.containerDepthMax')
+    if (!isArray(item) && !isObject(item)) {
+      bytes += scalarBytes(item)
+      return
+    }
+    const members = isArray(item) ? [...item.entries()] : Object.entries(item)
+    const overhead = isObject(item) ? OBJECT_BYTES : inArray ? ARRAY_IN_ARRAY_BYTES : ARRAY_IN_OBJECT_BYTES
+    bytes += 1 + (members.length > 0 ? overhead + (inArray ? 2 : 1) * varintBytes(elements) : 0)
+    for (const [step, member] of members) {
+      if (typeof step === 'number') elements += 1
+      bytes += typeof step === 'number' ? 1 : step.length
+      steps.push(step)
+      visit(member, typeof step === 'number')
+      steps.pop()
+    }
+  }
+
+  try {
+    visit(value, false)
+  } catch (error) {
+    throw located(error, steps)
+  }
+  return bytes
+}
+
+function scalarBytes(value: JsonValue): number {
+  normalizeJson(value)
+  if (typeof value === 'string') return value.length
+  return jsonKind(value) === JsonKind.float ? 8 : 0
+}
+
+const varintBytes = (count: number): number => (count < 2 ** 7 ? 1 : count < 2 ** 14 ? 2 : 3)

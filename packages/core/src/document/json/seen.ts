@@ -1,0 +1,33 @@
+/** What the author of the change in progress had seen of JSON, where a server makes the change for an earlier version. */
+import { packDot } from '../../causality/dot.ts'
+import { originalsOf } from '../../kernel/assign.ts'
+import * as $ from '../../kernel/members.ts'
+import { sees } from '../../kernel/seen.ts'
+import type { OrMap } from '../../types/or-map.ts'
+import type { Rga } from '../../types/rga.ts'
+import * as tags from '../../types/tag-numbers.ts'
+
+/** Whether the author had seen this very element of a list, or this very write of a plain value in a map. */
+export function sawValue(parent: OrMap | Rga, step: string | number): boolean {
+  const dot =
+    parent[$.tag] === tags.rga
+      ? (parent as Rga)[$.dotAt](step as number)
+      : (parent as OrMap)[$.presence](`${step}`)?.dot
+  return dot !== undefined && sees(parent[$.place].site, dot)
+}
+
+/** Whether the author had seen the element at an index, or one that it replaces. */
+export function sawElement(list: Rga, index: number): boolean {
+  const { site } = list[$.place]
+  if (site.observes === undefined || sawValue(list, index)) return true
+  return originalsOf(list, list[$.dotAt](index)).some((original) => sees(site, original))
+}
+
+/** Whether the author had seen every insertion into a list. O(runs). */
+export function sawAllInsertions(list: Rga): boolean {
+  let saw = true
+  list[$.sequence].forEachRun((actor, counter, count) => {
+    saw &&= sees(list[$.place].site, packDot(actor, counter + count - 1))
+  })
+  return saw
+}

@@ -1,0 +1,177 @@
+/** Writes JSON into maps, lists and texts, as the difference to what they hold. */
+import { isSameJson } from '../../codec/difference.ts'
+import { type JsonValue, normalizeJson } from '../../codec/json.ts'
+import { assignElement } from '../../kernel/assign.ts'
+import type { Container } from '../../kernel/container.ts'
+import * as $ from '../../kernel/members.ts'
+import type { Spec } from '../../kernel/spec.ts'
+import type { KeyWrite, OrMap } from '../../types/or-map.ts'
+import type { Rga } from '../../types/rga.ts'
+import type { Text } from '../../types/text.ts'
+import { list, orMap } from '../schema.ts'
+import { located } from './check-value.ts'
+import { haveOtherIds, matchElements, type Origin, unmoved } from './match-elements.ts'
+import { sawElement } from './seen.ts'
+import {
+  below,
+  fits,
+  isArray,
+  isContainer,
+  isList,
+  isMap,
+  isObject,
+  isScalar,
+  type JsonArray,
+  type JsonObject,
+  jsonOf,
+} from './values.ts'
+
+export const MAP: Spec<OrMap> = /* @__PURE__ */ orMap()
+export const LIST: Spec<Rga> = /* @__PURE__ */ list()
+
+/** The type that stores an object or array. */
+const specFor = (value: JsonValue): Spec<Container> => (isArray(value) ? LIST : MAP)
+
+/** Runs a write at one step below a container, and adds the path to its refusal. */
+function at<R>(parent: Container, step: string | number, write: () => R): R {
+  try {
+    return write()
+  } catch (error) {
+    throw located(error, [...parent.path(), step])
+  }
+}
+
+/** Makes a container under a key, in place of everything that is there. */
+export function replaceMember<C extends Container>(map: OrMap, key: string, spec: Spec<C>): C {
+  const made = at(map, key, () => map.open(key, spec))
+  map.remove(key)
+  // So that an empty one is there, too.
+  made[$.touch]()
+  return made
+}
+
+/**
+ * Turns an object or array that was written as one value into a container, whose parts can be edited.
+ *
+ * The members of an object keep the time of that write, and stay plain. So if two replicas do this at the same time,
+ * the edits of each win over the copies of the other. Elements cannot be merged in that way.
+ */
+export function unfold(parent: OrMap | Rga, step: string | number, value: JsonObject | JsonArray): Container {
+  if (isList(parent)) return assign(parent, step as number, value) as Container
+  const { timeMicros, replica } = parent.writes(`${step}`)[0] as KeyWrite
+  const made = replaceMember(parent, `${step}`, specFor(value))
+  if (isArray(value)) insertAll(made as Rga, 0, value)
+  else {
+    for (const [key, member] of Object.entries(value)) {
+      at(made, key, () => (made as OrMap).setLww(key, member, { timeMicros, replica }))
+    }
+  }
+  return made
+}
+
+export function writeMember(map: OrMap, key: string, value: JsonValue): void {
+  const found = below(map, key)
+  if (fits(found, value)) writeInto(found, value)
+  else if (!isContainer(found) && isSameJson(found, value)) return
+  else if (isObject(found) && isObject(value)) writeInto(unfold(map, key, found), value)
+  // A plain array stays plain: if two replicas made a list of it, they would have its elements twice.
+  else if (isScalar(value) || (isArray(found) && isArray(value))) {
+    if (isContainer(found)) map.remove(key)
+    at(map, key, () => map.setLww(key, value))
+  } else writeInto(replaceMember(map, key, specFor(value)), value)
+}
+
+/** Edits an element, or replaces it if the value is of another kind or has another id. */
+export function writeElement(into: Rga, index: number, value: JsonValue): void {
+  const found = below(into, index)
+  const present = jsonOf(found) as JsonValue
+  if (isSameJson(present, value)) return
+  if (fits(found, value) && !haveOtherIds(present, value)) writeInto(found, value)
+  else assign(into, index, value)
+}
+
+function assign(into: Rga, index: number, value: JsonValue): Container | undefined {
+  // Throws if a container would be too deep, before anything is changed.
+  if (!isScalar(value)) at(into, index, () => specFor(value).create(into[$.placeOf](index, false)))
+  assignElement(into, index, isScalar(value) ? [normalizeJson(value)] : [specFor(value).tag, null, false])
+  const made = into[$.find](index)
+  if (made !== undefined) writeInto(made, value)
+  return made
+}
+
+export function writeInto(container: Container, value: JsonValue): void {
+  if (isMap(container)) writeMembers(container, value as JsonObject)
+  else if (isList(container)) writeElements(container, value as JsonArray)
+  else (container as Text).set(value as string)
+}
+
+function writeMembers(map: OrMap, members: JsonObject): void {
+  for (const key of map.keys()) if (!Object.hasOwn(members, key)) map.remove(key)
+  for (const [key, value] of Object.entries(members)) writeMember(map, key, value)
+}
+
+/** Elements that the author of the change had not seen are left alone, as concurrent insertions are. */
+function writeElements(into: Rga, values: JsonArray): void {
+  if (into.length === 0) {
+    insertAll(into, 0, values)
+    return
+  }
+  const all = into.toJSON() as JsonArray
+  if (isSameJson(all, values)) return
+  const seen = [...all.keys()].filter((index) => sawElement(into, index))
+  const present = seen.map((index) => all[index] as JsonValue)
+  const origins = matchElements(present, values)
+  const removed = new Set(seen)
+  for (const [to, origin] of origins.entries()) {
+    if (origin === undefined) continue
+    const [index, value] = [seen[origin.from] as number, values[to] as JsonValue]
+    removed.delete(index)
+    if (origin.replaces) assign(into, index, value)
+    else if (!isSameJson(all[index], value)) writeElement(into, index, value)
+  }
+  const ids = into.ids()
+  for (const index of [...removed].reverse()) into.delete(index)
+  arrange(into, values, origins, ({ from }) => ids[seen[from] as number] as string)
+}
+
+/** Puts each element that is new or out of order behind the one that precedes it in `values`. */
+function arrange(
+  into: Rga,
+  values: JsonArray,
+  origins: readonly (Origin | undefined)[],
+  idOf: (origin: Origin) => string,
+): void {
+  const staying = new Set(unmoved(origins))
+  const behind = (id: string | undefined): number => (id === undefined ? 0 : (into.indexOf(id) as number) + 1)
+  let previous: string | undefined
+  for (let to = 0; to < values.length; ) {
+    const origin = origins[to]
+    let end = to + 1
+    if (origin === undefined) {
+      while (end < values.length && origins[end] === undefined) end += 1
+      const index = behind(previous)
+      insertAll(into, index, values.slice(to, end))
+      previous = into.idAt(index + end - to - 1)
+    } else {
+      if (!staying.has(to)) {
+        const [from, index] = [behind(idOf(origin)) - 1, behind(previous)]
+        into.move(from, from < index ? index - 1 : index)
+      }
+      previous = idOf(origin)
+    }
+    to = end
+  }
+}
+
+/** Scalars that follow each other are inserted together. */
+export function insertAll(into: Rga, index: number, values: JsonArray): void {
+  let from = 0
+  for (const [i, value] of values.entries()) {
+    if (isScalar(value)) continue
+    if (i > from) into.insertAll(index + from, values.slice(from, i))
+    const made = at(into, index + i, () => into.create(index + i, specFor(value)))
+    writeInto(made, value)
+    from = i + 1
+  }
+  if (from < values.length) into.insertAll(index + from, values.slice(from))
+}

@@ -1,0 +1,162 @@
+/**
+ * Resolves JSON Pointers (RFC 6901) in a map, reading only what is on their way. The indices of an author who had seen
+ * an earlier version are translated by the ids of the elements that they saw.
+ */
+import type { OrMap, Path, Rga } from '@joinery/core'
+import {
+  below,
+  type Found,
+  isArray,
+  isList,
+  isMap,
+  isObject,
+  sawAllInsertions,
+  sawElement,
+  sawValue,
+} from '@joinery/core/internal'
+import { OperationError } from './errors.ts'
+import type { IdList } from './id-list.ts'
+import { invalid } from './operation.ts'
+import { idsOf, type SeenIds } from './sequence-operations.ts'
+
+/** Returns the ids that the author saw in a list; absent if they saw the present state. */
+export type SeenLists = ((list: Rga) => SeenIds) | undefined
+
+/** Where a pointer leads. */
+export interface Target {
+  /** With present indices. For an insertion or a deleted element, the last is the place where it would be. */
+  readonly path: Path
+  /** What holds the value; undefined for the root. */
+  readonly parent: Found
+  readonly found: Found
+  /** Of an element of a list that may have changed: the author's ids, and the author's index in them. */
+  readonly seen?: { readonly ids: IdList; readonly index: number }
+  /** Whether others have since deleted the element, or assigned another value to it. */
+  readonly since?: 'deleted' | 'replaced'
+  /** The path of the outermost plain object or array on the way, which an edit turns into a container. */
+  readonly plain?: Path
+}
+
+/** Whether a list that did not exist in the author's version is one that their request has made. */
+const isOwn = new WeakMap<SeenIds, boolean>()
+
+export class Pointers {
+  readonly #root: OrMap
+  readonly #seenLists: SeenLists
+
+  constructor(root: OrMap, seenLists: SeenLists) {
+    this.#root = root
+    this.#seenLists = seenLists
+  }
+
+  /** Where a pointer leads. Its parent must exist. @param inserts whether the last index is a place to insert at. */
+  resolve(pointer: string, inserts = false): Target {
+    if (pointer !== '' && !pointer.startsWith('/'))
+      invalid(`expected a JSON pointer, which begins with "/", got "${pointer}"`)
+    const tokens = pointer.split('/').slice(1)
+    let at: Target = { path: [], parent: undefined, found: this.#root }
+    for (const [i, token] of tokens.entries()) {
+      const above = (): string => pointer.split('/', i + 1).join('/')
+      if (at.since !== undefined) conflict(`the element at "${above()}" was ${at.since}`)
+      if (at.found === undefined) this.missing(above())
+      const name = token.replaceAll('~1', '/').replaceAll('~0', '~')
+      const isPlain = isArray(at.found) || isObject(at.found)
+      const plain = at.plain ?? (isPlain ? at.path : undefined)
+      const next = this.#step(at, name, inserts && i === tokens.length - 1, above)
+      at = { ...next, ...(plain && { plain }) }
+    }
+    return at
+  }
+
+  /** Refuses a pointer that leads to nothing. */
+  missing(pointer: string): never {
+    const message = `nothing is at "${pointer}"`
+    if (this.#seenLists === undefined) invalid(message)
+    throw new OperationError('PRECONDITION_FAILED', `${message} in the present version`)
+  }
+
+  #step(at: Target, name: string, inserts: boolean, pointer: () => string): Target {
+    const { found: parent, path } = at
+    if (isMap(parent) || isObject(parent)) return { path: [...path, name], parent, found: below(parent, name) }
+    if (!isList(parent) && !isArray(parent)) invalid(`expected an object or array at "${pointer()}"`)
+    if (name !== '-' && !/^(0|[1-9]\d*)$/.test(name)) invalid(`expected an index below "${pointer()}", got "${name}"`)
+    const isKnown = isList(parent) ? this.#isKnown(parent) : this.#sawPlain(at.plain ?? path)
+    if (!isKnown && (name !== '-' || isArray(parent))) conflict(`the array at "${pointer()}" was rewritten`)
+    const seen = isList(parent) ? this.#seenLists?.(parent) : undefined
+    if (name === '-') {
+      const ids = seen?.isNew ? undefined : seen?.ids
+      return {
+        path: [...path, parent.length],
+        parent,
+        found: undefined,
+        ...(ids && { seen: { ids, index: ids.length } }),
+      }
+    }
+    const index = Number(name)
+    if (seen === undefined || seen.isNew) return { path: [...path, index], parent, found: below(parent, index) }
+    const ids = idsOf(seen)
+    if (index >= ids.length + (inserts ? 1 : 0)) {
+      throw new OperationError('POSITION_INVALID', `"${pointer()}/${name}" is outside an array of length ${ids.length}`)
+    }
+    return (inserts ? placeIn : elementIn)(parent as Rga, path, { ids, index })
+  }
+
+  #isKnown(list: Rga): boolean {
+    const seen = this.#seenLists?.(list)
+    if (!seen?.isNew) return true
+    if (!isOwn.has(seen)) isOwn.set(seen, sawAllInsertions(list))
+    return isOwn.get(seen) === true
+  }
+
+  /** The elements of a plain array have no ids, so indices are valid only while nobody else has written it. */
+  #sawPlain(path: Path): boolean {
+    if (this.#seenLists === undefined) return true
+    return sawValue(this.find(path.slice(0, -1)) as OrMap | Rga, path.at(-1) as string | number)
+  }
+
+  /** What is at a path with present indices. */
+  find(path: Path): Found {
+    return path.reduce<Found>((at, step) => below(at, step), this.#root)
+  }
+
+  /** Records that the author has written the whole value at a path, so that later indices refer to what they wrote. */
+  written(path: Path): void {
+    if (this.#seenLists !== undefined) this.#renew(this.find(path))
+  }
+
+  #renew(found: Found): void {
+    if (isMap(found)) for (const key of found.keys()) this.#renew(below(found, key))
+    if (!isList(found)) return
+    const own = found.ids().flatMap((id, index) => (sawElement(found, index) ? [[id, index] as const] : []))
+    const { ids, isNew } = this.#seenLists?.(found) ?? {}
+    if (ids !== undefined && !isNew) {
+      ids.remove(0, ids.length)
+      ids.insert(
+        0,
+        own.map(([id]) => id),
+      )
+    }
+    for (const [, index] of own) this.#renew(below(found, index))
+  }
+}
+
+type Seen = NonNullable<Target['seen']>
+
+function elementIn(list: Rga, path: Path, seen: Seen): Target {
+  const id = seen.ids.at(seen.index) as string
+  const index = list.indexOf(id)
+  const at = { path: [...path, index ?? list.resolveCursor(`<${id}`)], parent: list, seen }
+  if (index === undefined) return { ...at, found: undefined, since: 'deleted' }
+  return { ...at, found: below(list, index), ...(!sawValue(list, index) && { since: 'replaced' }) }
+}
+
+/** Behind the element that the author saw before the index. */
+function placeIn(list: Rga, path: Path, seen: Seen): Target {
+  const before = seen.index === 0 ? undefined : elementIn(list, [], { ids: seen.ids, index: seen.index - 1 })
+  const index = before === undefined ? 0 : (before.path[0] as number) + (before.since === 'deleted' ? 0 : 1)
+  return { path: [...path, index], parent: list, found: undefined, seen }
+}
+
+export function conflict(what: string): never {
+  throw new OperationError('PRECONDITION_FAILED', `${what} after the version in "since": read the document again`)
+}
