@@ -130,6 +130,11 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     return this[$.sequence].has(dotActor(found), dotCounter(found)) ? found : undefined
   }
 
+  /** The former id of an element that undo has restored names the copy. @internal */
+  protected override [$.known](id: string): number {
+    return this.#idHere(id, (dot) => this[$.standIn](dot)) ?? super[$.known](id)
+  }
+
   /** @internal */
   protected override [$.elementOf](dot: number): number {
     return this.#moves.size === 0 ? dot : this.#moves.elementOf(dot)
