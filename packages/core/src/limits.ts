@@ -15,8 +15,10 @@ export const actorsMax = 0xf_ffff
 export const jsonDepthMax = 64
 /** Nesting of containers (maps in lists in maps …), for the same reason. */
 export const containerDepthMax = 32
-/** Depth at which a node can be put into a tree. Deeper trees could not be written as JSON; moves that are merged may make one. */
+/** Depth at which a node can be put into a tree. Deeper trees could not be written as JSON. */
 export const treeDepthMax = 500
+/** Depth of a node that is moved with one above it. If merged moves make a deeper tree, its JSON lists the deeper nodes side by side on this level. */
+export const treeLevelsMax = 1000
 /** One JSON value (an element, a register's value), encoded. Larger things belong in several values or a text. */
 export const valueBytesMax = 1_048_576
 /** One map key or field name, encoded. */
@@ -41,6 +43,8 @@ export const logBytesMax = 67_108_864
 export const recentLogBytesMax = 1_048_576
 /** Steps that can be undone. The oldest is forgotten. */
 export const undoStepsMax = 1000
+/** Pause after which a step from `beginStep` takes only changes of the values that it has edited, in case `endStep` was forgotten. */
+export const undoStepIdleMsMax = 5000
 /** Runs of restored elements in stored undo steps. */
 export const undoCopiesMax = 100_000
 /** The latest time of a write, microseconds since 1970 (in the year 2112), as later writes need larger ones. */

@@ -102,6 +102,18 @@ const cases: Readonly<Record<keyof typeof limits, () => void>> = {
     }
     expect(code(add)).toBe('CORE_LIMIT_EXCEEDED')
   },
+  treeLevelsMax() {
+    const pages = new Tree(testActor('a'))
+    for (const name of ['a', 'b', 'c']) {
+      for (let i = 1; i <= (name === 'c' ? 2 : limits.treeDepthMax); i += 1) {
+        pages.create(undefined, { id: `${name}${i}`, parent: i === 1 ? undefined : `${name}${i - 1}` })
+      }
+    }
+    pages.move('a1', { parent: `b${limits.treeDepthMax - 1}` })
+    pages.move('b1', { parent: 'c1' })
+    expect(pages.pathTo(`a${limits.treeDepthMax}`).length).toBe(limits.treeLevelsMax)
+    expect(code(() => pages.move('b1', { parent: 'c2' }))).toBe('CORE_LIMIT_EXCEEDED')
+  },
   valueBytesMax() {
     const value = (bytes: number): string => 'x'.repeat(bytes)
     expect(code(() => normalizeJson(value(limits.valueBytesMax)))).toBeUndefined()
@@ -139,6 +151,18 @@ const cases: Readonly<Record<keyof typeof limits, () => void>> = {
     let steps = 0
     for (; undo.canUndo; steps += 1) undo.undo()
     expect([steps, doc.root.notes.toString()]).toEqual([limits.undoStepsMax, 'x'])
+  },
+  undoStepIdleMsMax() {
+    const isOpenAfter = (pauseMs: number): boolean => {
+      let nowMs = 1
+      const actor = { ...testActor('a'), clock: new HybridClock(() => nowMs) }
+      const doc = new Doc({ schema, actor, incarnation: INCARNATION })
+      doc.undoManager().beginStep()
+      doc.change((root) => root.hits.increment())
+      nowMs += pauseMs
+      return doc.undoManager().isStepOpen
+    }
+    expect([isOpenAfter(limits.undoStepIdleMsMax), isOpenAfter(limits.undoStepIdleMsMax + 1)]).toEqual([true, false])
   },
   noteBytesMax() {
     const write = (message: string): unknown => openDoc('a').change((root) => root.hits.increment(), { message })

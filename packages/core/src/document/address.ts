@@ -4,6 +4,7 @@ import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import { addressOf } from '../kernel/shared-edit-marks.ts'
 import type { Address } from '../kernel/shared-edits.ts'
+import * as tags from '../types/tag-numbers.ts'
 
 /** How to undo an effect on the container at an address. */
 export interface AddressedEffect {
@@ -48,7 +49,15 @@ export function sparedBy(root: Container, { address, inverse }: AddressedEffect)
 
 /** Undoes an effect on the container at its address, or on the copy that replaces it, if there is one. */
 export function revert(root: Container, { address, inverse }: AddressedEffect): void {
-  follow(root, address)?.[$.revert]?.(inverse)
+  const container = follow(root, address)
+  if (container !== undefined && !isInDeletedNode(container)) container[$.revert]?.(inverse)
+}
+
+/** Deleted nodes of trees keep their content, and a write in it would bring them back. */
+function isInDeletedNode(container: Container): boolean {
+  const { parent } = container[$.place]
+  if (parent === undefined) return false
+  return (parent[$.tag] === tags.tree && !parent[$.showsChild](container)) || isInDeletedNode(parent)
 }
 
 /** The part of a document that `counterpart` needs. */

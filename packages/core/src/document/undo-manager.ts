@@ -12,6 +12,7 @@ import { type Address, SharedEdits } from '../kernel/shared-edits.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import { type AddressedEffect, addressed, renewed, revert, sparedBy } from './address.ts'
+import { Gesture } from './gesture.ts'
 import { readSteps, type Step, writeSteps } from './undo-steps.ts'
 
 /**
@@ -49,6 +50,8 @@ export class UndoManager {
   #closed = true
   /** What the last change edited. */
   #edited: string | undefined
+  /** The step that `beginStep` has opened. */
+  #gesture: Gesture | undefined
 
   /**
    * @internal Made by `doc.undoManager()`.
@@ -96,10 +99,31 @@ export class UndoManager {
   /** Makes the next change a new step, however soon it comes. */
   stopGrouping(): void {
     this.#closed = true
+    this.#gesture = undefined
+  }
+
+  /**
+   * Makes all changes until `endStep` one step, such as those of a drag. The step also ends with `undo`, `redo`,
+   * `stopGrouping`, the next `beginStep`, and a change of something else after a pause of `limits.undoStepIdleMsMax`.
+   */
+  beginStep(): void {
+    this.#closed = true
+    this.#gesture = new Gesture()
+  }
+
+  /** Ends the step that `beginStep` has begun, if it is still open. */
+  endStep(): void {
+    if (this.#gesture !== undefined) this.stopGrouping()
+  }
+
+  /** Whether `beginStep` has begun a step that the next change would join, whatever it edits. */
+  get isStepOpen(): boolean {
+    return this.#gesture?.isIdle(this.#site.clock.wallMicros()) === false
   }
 
   /** Forgets all steps. */
   clear(): void {
+    this.endStep()
     this.#done = []
     this.#undone = []
     // Only steps refer to the originals of copies.
@@ -126,6 +150,7 @@ export class UndoManager {
   }
 
   #run(from: Step[], mode: 'undo' | 'redo'): Uint8Array | undefined {
+    this.endStep()
     const step = from.pop()
     if (step === undefined) return undefined
     this.#mode = mode
@@ -150,10 +175,13 @@ export class UndoManager {
   }
 
   /** Whether a new change belongs to the step before. Not if it comes too late, or if the clock was set back. */
-  #belongs(micros: number, effects: readonly AddressedEffect[], manner: UndoManner | undefined): boolean {
+  #belongs(last: Step | undefined, now: number, effects: readonly AddressedEffect[], manner?: UndoManner): boolean {
     const before = this.#edited
     this.#edited = typeof manner === 'function' ? manner(effects) : undefined
     if (manner === 'joined') return true
+    if (this.#gesture?.takes(effects, now)) return true
+    this.endStep()
+    const micros = now - (last?.timeMicros ?? 0)
     const isSame = manner === undefined || (before !== undefined && before === this.#edited)
     return isSame && micros >= 0 && micros < this.#groupMicros
   }
@@ -170,13 +198,16 @@ export class UndoManager {
     const actor = actors.id(SELF)
     if (isNew) this.#undone = []
     const steps = this.#mode === 'undo' ? this.#undone : this.#done
-    const last = steps.at(-1)
+    let step = steps.at(-1)
     // Changes that a listener makes in response to an undo belong to that undo, however late they are.
-    if (this.#belongs(timeMicros - (last?.timeMicros ?? 0), effects, manner) && !this.#closed && last !== undefined) {
-      for (const effect of effects) last.effects.push(effect)
-      last.timeMicros = timeMicros
-      last.dots = last.dots?.[0] === actor ? [actor, last.dots[1], to] : undefined
-    } else steps.push({ effects, timeMicros, dots: [actor, from, to] })
+    if (!this.#belongs(step, timeMicros, effects, manner) || this.#closed || step === undefined) {
+      step = { effects: [], timeMicros, dots: [actor, from, to] }
+      steps.push(step)
+    }
+    if (this.#gesture !== undefined) this.#gesture.add(step.effects, effects, timeMicros)
+    else for (const effect of effects) step.effects.push(effect)
+    step.timeMicros = timeMicros
+    step.dots = step.dots?.[0] === actor ? [actor, step.dots[1], to] : undefined
     this.#closed = false
     if (this.#done.length > limits.undoStepsMax) this.#done.shift()
   }

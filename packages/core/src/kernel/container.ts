@@ -260,6 +260,18 @@ export function noteInverse(container: Container, ...inverse: Inverse): void {
   container[$.place].site.inverses?.push([container, inverse])
 }
 
+/** Runs edits without recording how to undo them: the caller records one inverse for all, or none. */
+export function unrecorded(container: Container, edit: () => void): void {
+  const { site } = container[$.place]
+  const { inverses } = site
+  site.inverses = undefined
+  try {
+    edit()
+  } finally {
+    site.inverses = inverses
+  }
+}
+
 /** Adds a patch for subscribers, if the container shows. */
 export function emit(container: Container, patch: (path: Path) => Patch): void {
   const { patches } = container[$.place].site

@@ -23,6 +23,21 @@ export class SiblingOrder extends Ordered<undefined> {
     return added
   }
 
+  /** Adds a slot that takes the place of another one, also for the undo steps that name that. */
+  replace(slot: number): number {
+    const added = this.addBehind(slot)
+    if (slot !== 0 && this[$.place].site.joint !== undefined) this[$.isCopy](slot, added, 1)
+    return added
+  }
+
+  /** The slot that has replaced one, or the slot itself. 0, which is no slot, for undefined. */
+  standIn(slot = 0): number {
+    const { copies } = this[$.place].site
+    let at = slot
+    for (let next = copies?.get(at); next !== undefined; next = copies?.get(at)) at = next
+    return at
+  }
+
   addBefore(slot: number): number {
     return this.#addAt(this.rank(slot) ?? this.length)
   }

@@ -39,10 +39,10 @@ export interface Standing {
   readonly isPresent: boolean
 }
 
-/** Hears what changes below a parent, at an index of its children. */
+/** Is told when a node appears or disappears with everything below it. During the call the node is in the shape. */
 export interface ShapeListener {
-  inserted(parent: TreeNode, index: number): void
-  deleted(parent: TreeNode, index: number): void
+  inserted(node: TreeNode): void
+  deleting(node: TreeNode): void
 }
 
 export class TreeShape {
@@ -50,6 +50,8 @@ export class TreeShape {
   readonly #nodes = new Map<string, TreeNode>([[ROOT, this.root]])
   readonly #rank: (slot: number) => number
   readonly #listener: ShapeListener
+  /** By node all its children, once they were asked for. */
+  #below: Map<TreeNode, Set<TreeNode>> | undefined
 
   /** @param rank the position of a slot, where that is known. */
   constructor(rank: (slot: number) => number, listener: ShapeListener) {
@@ -85,24 +87,48 @@ export class TreeShape {
     this.#nodes.delete(node.id)
   }
 
+  /** The children of a node, deleted ones too, in no order. The first call is O(n). */
+  allChildren(node: TreeNode): TreeNode[] {
+    if (this.#below === undefined) {
+      this.#below = new Map()
+      for (const each of this.all()) this.#enter(each)
+    }
+    return [...(this.#below.get(node) ?? [])]
+  }
+
+  #enter(node: TreeNode): void {
+    const { parent } = node
+    if (parent !== undefined) this.#below?.set(parent, (this.#below.get(parent) ?? new Set<TreeNode>()).add(node))
+  }
+
   /** Takes a node off its parent, with everything below it. */
   cut(node: TreeNode): void {
     const { parent } = node
+    if (parent === undefined) return
+    if (node.shows) this.#vanish(node)
     node.parent = undefined
-    if (parent !== undefined && node.shows) this.#vanish(parent, node)
+    const siblings = this.#below?.get(parent)
+    if (siblings?.delete(node) && siblings.size === 0) this.#below?.delete(parent)
   }
 
-  #vanish(parent: TreeNode, node: TreeNode): void {
-    const index = this.#indexOf(parent.children, node)
-    parent.children.splice(index, 1)
-    this.#listener.deleted(parent, index)
-    if (parent.parent !== undefined && !parent.shows) this.#vanish(parent.parent, parent)
+  /** Takes a node out of the children that show, and so the nodes above that show only because of it. */
+  #vanish(node: TreeNode): void {
+    let top = node
+    while (top.parent?.parent !== undefined && !top.parent.isPresent && top.parent.children.length === 1) {
+      top = top.parent
+    }
+    this.#listener.deleting(top)
+    for (let at = node; at !== top.parent; at = at.parent as TreeNode) {
+      const { children } = at.parent as TreeNode
+      children.splice(this.#indexOf(children, at), 1)
+    }
   }
 
   /** Puts a node that was taken off below a parent. @param isLast whether its slot is behind those of all siblings. */
   link(node: TreeNode, parent: TreeNode, slot: number, isLast = false): void {
     node.parent = parent
     node.slot = slot
+    this.#enter(node)
     if (node.shows) this.#appear(node, isLast)
   }
 
@@ -113,7 +139,7 @@ export class TreeShape {
       const index = isLast && top === node ? parent.children.length : this.#indexFor(parent.children, top)
       parent.children.splice(index, 0, top)
       if (isSeen) {
-        this.#listener.inserted(parent, index)
+        this.#listener.inserted(top)
         return
       }
     }
@@ -213,8 +239,25 @@ export class TreeShape {
   }
 }
 
-function depthOf(node: TreeNode): number {
+/** 0 for the root. */
+export function depthOf(node: TreeNode): number {
   let depth = 0
   for (let at = node.parent; at !== undefined; at = at.parent) depth += 1
   return depth
+}
+
+/** A node and everything that shows below it, each before its children. */
+export function* subtree(top: TreeNode): Generator<TreeNode> {
+  const waiting = [top]
+  for (let node = waiting.pop(); node !== undefined; node = waiting.pop()) {
+    yield node
+    for (let i = node.children.length - 1; i >= 0; i -= 1) waiting.push(node.children[i] as TreeNode)
+  }
+}
+
+/** The number of levels that a node and those that show below it take. */
+export function heightOf(top: TreeNode): number {
+  let height = 0
+  for (let level = [top]; level.length > 0; level = level.flatMap(({ children }) => children)) height += 1
+  return height
 }

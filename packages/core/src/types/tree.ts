@@ -9,21 +9,18 @@
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
-import { type Container, type Inverse, isShared, noteInverse, type Place, type TypeTable } from '../kernel/container.ts'
-import { findElementId, formatElementId } from '../kernel/element-id.ts'
+import { type Container, type Place, type TypeTable, unrecorded } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
-import { type ContainerCopy, copyOf, isKeptByUndo } from '../kernel/shared-edit-marks.ts'
 import { jsonBy, type Spec, typesOf } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
-import { pushTo } from '../lists.ts'
 import type { fill } from './fill.ts'
 import type { ElementJson, InitialValues } from './json-of.ts'
 import { newIds } from './new-ids.ts'
 import { isNodeId } from './node-places.ts'
 import { checkKey, Struct } from './struct.ts'
 import * as tags from './tag-numbers.ts'
-import { ROOT, type TreeNode } from './tree-shape.ts'
+import { depthOf, heightOf, ROOT, subtree, type TreeNode, type TreeShape } from './tree-shape.ts'
 import { TreeState } from './tree-state.ts'
 
 /** Where a node stands, or shall stand. */
@@ -81,26 +78,17 @@ export class Tree<N = Struct> extends TreeState {
    * Creates a node and answers its handle, of which `id` is the name of the node for good.
    * @param values initial content, as `toJSON` has it.
    * @param place by default the last at the top. Throws `CORE_POSITION_INVALID` where that is not in the tree, `CORE_VALUE_INVALID` for an id that cannot
-   * be one, and `CORE_PRECONDITION_FAILED` for one that the tree has.
+   * be one, and `CORE_PRECONDITION_FAILED` for one that the tree has. A deleted node with the id is replaced.
    */
   create(values?: InitialValues<N>, { id: name, ...place }: NewNode = {}): N {
     const { parent, before } = this.#target(place)
     if (name !== undefined) this.#checkNew(name)
-    const { site } = this[$.place]
-    const { inverses } = site
     const id = name ?? this.#newId()
-    const made = this.#recordFor(id)
-    // Undo takes away the node as a whole.
-    site.inverses = undefined
-    try {
-      this[$.makeNode](id, parent, before, () => {
-        made[$.touch]()
-        this.#fillNew(id, made, values as JsonValue | undefined)
-      })
-    } finally {
-      site.inverses = inverses
-    }
-    noteInverse(this, 'unmake', id)
+    const made = this[$.edits].create(id, parent, before, (record) => {
+      if (values === undefined) return
+      if (this.#fill === undefined) throw new TypeError('initial values need a schema')
+      this.#fill(record, this.#nodes, values as JsonValue, 'node')
+    })
     return this.#nodes.handle(made)
   }
 
@@ -110,34 +98,13 @@ export class Tree<N = Struct> extends TreeState {
     if (this.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is a node "${id}"`)
   }
 
-  /** The content of a node, made now if there is none. */
-  #recordFor(id: string): Container {
-    const known = this[$.recordOf](id)
-    if (known !== undefined) return known
-    const made = this.#nodes.create(this[$.placeOf](id, true))
-    this[$.addRecord](id, made)
-    return made
-  }
-
-  #fillNew(id: string, made: Container, values: JsonValue | undefined): void {
-    if (values === undefined) return
-    try {
-      if (this.#fill === undefined) throw new TypeError('initial values need a schema')
-      this.#fill(made, this.#nodes, values, 'node')
-    } catch (error) {
-      // If the application catches this within the change, nothing of the node remains.
-      this[$.erase](id)
-      throw error
-    }
-  }
-
   /** A parent, and the child that a node shall stand before, if any. */
   #target(
     { parent: id, before }: NodePlace,
     moved?: TreeNode,
   ): { readonly parent: TreeNode; readonly before: TreeNode | undefined } {
     const sibling = before === undefined ? undefined : this.#node(before)
-    const parent = id === undefined ? (sibling?.parent ?? this[$.shape].root) : this.#node(id)
+    const parent = id === undefined ? (sibling?.parent ?? this.#shape.root) : this.#node(id)
     if (sibling !== undefined && sibling.parent !== parent) {
       refuse('CORE_POSITION_INVALID', `"${before}" has another parent`)
     }
@@ -154,6 +121,15 @@ export class Tree<N = Struct> extends TreeState {
     }
     // The root is one of them.
     if (depth > limits.treeDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.treeDepthMax')
+    // A tree that merged moves have made too deep can still be made flatter.
+    const mayExceed = moved !== undefined && depth > depthOf(moved) && this.#shape.size > limits.treeLevelsMax
+    if (mayExceed && depth - 1 + heightOf(moved) > limits.treeLevelsMax) {
+      refuse('CORE_LIMIT_EXCEEDED', 'above limits.treeLevelsMax')
+    }
+  }
+
+  get #shape(): TreeShape {
+    return this[$.nodes].shape
   }
 
   #node(id: string): TreeNode {
@@ -162,195 +138,70 @@ export class Tree<N = Struct> extends TreeState {
 
   /** A node that shows, or that others have deleted since the author of the change in progress saw it. */
   #known(id: string): TreeNode | undefined {
-    const node = this[$.place].site.observes === undefined ? undefined : this[$.shape].get(id)
-    return this.#shown(id) ?? (node?.parent === undefined ? undefined : node)
-  }
-
-  #shown(id: string): TreeNode | undefined {
-    const node = this[$.shape].get(id)
-    return node?.parent !== undefined && node.shows ? node : undefined
+    const node = this[$.place].site.observes === undefined ? undefined : this.#shape.get(id)
+    return this[$.nodes].shown(id) ?? (node?.parent === undefined ? undefined : node)
   }
 
   /**
    * Moves a node with everything below it. Of concurrent moves of one node the last one holds. Throws `CORE_POSITION_INVALID` for nodes that are not
-   * in the tree, and where the node would stand below itself.
+   * in the tree, and where the node would stand below itself. Throws `CORE_LIMIT_EXCEEDED` if the tree would get too deep.
    */
   move(id: string, place: NodePlace = {}): void {
     const node = this.#node(id)
     if (place.before === id) return
     const { parent, before } = this.#target(place, node)
-    this[$.confirmPlaces]()
-    this.#moveTo(node, parent, before)
-    this[$.recordOf](id)?.[$.touch]()
-  }
-
-  #moveTo(node: TreeNode, parent: TreeNode, before?: TreeNode, beside?: number): void {
-    const former = node.parent as TreeNode
-    const left = node.slot
-    this[$.moveNode](node, parent, before, beside)
-    this.#noteMove(node, former, left)
-  }
-
-  #noteMove({ id, slot }: TreeNode, former: TreeNode, left: number): void {
-    const { site } = this[$.place]
-    if (site.inverses === undefined) return
-    noteInverse(this, 'move', id, formatElementId(site, slot), former.id, formatElementId(site, left))
+    this[$.edits].move(node, parent, before)
+    this[$.childAt](id)?.[$.touch]()
   }
 
   /** Deletes a node with everything below it that the author has seen. @returns whether it was there. */
   delete(id: string): boolean {
-    const node = this.#shown(id)
+    const node = this[$.nodes].shown(id)
     if (node === undefined) return false
-    this.#take(
-      Array.from(this.#below(node), ({ id: each }) => each).filter((each) => this[$.isPresent](each) || each === id),
-    )
+    const present = Array.from(subtree(node)).filter((each) => each.isPresent || each === node)
+    this[$.edits].show(present.map((each) => [each.id, false, each === node]))
     return true
   }
 
   /** Deletes all nodes. Nodes that others create, edit or move at the same time stay. */
   clear(): void {
-    for (const { id } of this[$.shape].root.children.toReversed()) this.delete(id)
-  }
-
-  /** @param ids the uppermost first. */
-  #take(ids: readonly string[]): void {
-    this[$.touch]()
-    this[$.settling](() => {
-      for (const id of ids) {
-        this[$.conceal](id)
-        this[$.markDeleted](id, id === ids[0])
-      }
-    })
-    noteInverse(this, 'bring', ids)
-  }
-
-  #bring(ids: readonly string[]): void {
-    this[$.touch]()
-    this[$.settling](() => {
-      for (const id of ids) {
-        this[$.recordOf](id)?.[$.touch]()
-        this[$.markDeleted](id, false)
-      }
-    })
-    noteInverse(this, 'take', ids)
+    for (const { id } of this.#shape.root.children.toReversed()) this.delete(id)
   }
 
   /** Deleted nodes, without those that were deleted with one above them. `restore` brings them back. O(n). */
   deleted(): N[] {
-    return Array.from(this[$.shape].all())
-      .filter((node) => !node.shows && this[$.isDeletedItself](node.id))
+    return Array.from(this.#shape.all())
+      .filter((node) => !node.shows && this[$.nodes].places.isDeleted(node.id))
       .map((node) => this.#handle(node))
   }
 
-  /** Brings a deleted node back, with everything that was deleted with it. O(n). @returns whether it was deleted. */
+  /** Brings a deleted node back, with everything that was deleted with it. @returns whether it was deleted. */
   restore(id: string): boolean {
-    const node = this[$.shape].get(id)
-    if (node === undefined || node.shows || id === ROOT) return false
-    this.#bring([id, ...this.#hiddenBelow(id, (other) => !this[$.isDeletedItself](other))])
-    return true
+    const ids = this.#deletedFrom(id, (other) => !this[$.nodes].places.isDeleted(other))
+    this[$.edits].show(ids.map((each) => [each, true, false]))
+    return ids.length > 0
   }
 
   /**
-   * Removes the content of a deleted node for good, and everything deleted below it. Undo does not bring it back. O(n). @returns whether it was
-   * deleted.
+   * Removes the content of a deleted node for good, and everything deleted below it. Undo does not bring it back.
+   * @returns whether it was deleted.
    */
   purge(id: string): boolean {
-    const node = this[$.shape].get(id)
-    if (node === undefined || node.shows || id === ROOT) return false
-    const { site } = this[$.place]
-    const { inverses } = site
+    const ids = this.#deletedFrom(id, () => true)
+    if (ids.length === 0) return false
     this[$.touch]()
-    site.inverses = undefined
-    for (const each of [id, ...this.#hiddenBelow(id, () => true)]) this[$.erase](each)
-    site.inverses = inverses
+    this[$.nodes].confirmPlaces()
+    unrecorded(this, () => this[$.nodes].erase(ids))
     return true
   }
 
-  /** Deleted nodes below a deleted one, as far as they pass a test. */
-  #hiddenBelow(top: string, passes: (id: string) => boolean): string[] {
-    const below = new Map<string, string[]>()
-    for (const { id, parent, shows } of this[$.shape].all())
-      if (parent !== undefined && !shows) pushTo(below, parent.id, id)
-    const found: string[] = []
-    const waiting = [top]
-    for (let id = waiting.pop(); id !== undefined; id = waiting.pop()) {
-      const children = (below.get(id) ?? []).filter(passes)
-      for (const child of children) found.push(child)
-      for (const child of children) waiting.push(child)
-    }
-    return found
-  }
-
-  /** @internal */
-  override [$.revert](inverse: Inverse): void {
-    const [does, ...needs] = inverse
-    if (does === 'take') this.#take(needs[0] as string[])
-    else if (does === 'bring') this.#bring(needs[0] as string[])
-    else if (does === 'move') this.#moveBack(needs as [string, string, string, string])
-    else if (this[$.spared](inverse).length === 0) this.#take(needs as string[])
-  }
-
-  /** Nodes that undo keeps because others have edited them since. @internal */
-  [$.spared]([does, ...needs]: Inverse): readonly string[] {
-    if (does !== 'unmake') return []
-    const record = this[$.recordOf](needs[0] as string)
-    return record !== undefined && (isShared(record) || isKeptByUndo(record)) ? (needs as string[]) : []
-  }
-
-  /** Puts a node back where it stood, unless it was moved again. */
-  #moveBack([id, put, parent, left]: [string, string, string, string]): void {
-    const { site } = this[$.place]
-    const node = this[$.shape].get(id)
-    const above = this[$.shape].get(parent)
-    if (node === undefined || above === undefined || this[$.shape].isAbove(node, above)) return
-    if (node.slot !== findElementId(site, put)) return
-    this[$.confirmPlaces]()
-    this.#moveTo(node, above, undefined, findElementId(site, left) ?? 0)
-  }
-
-  /** Per node that shows its id, its parent and its content, each after its parent. @internal */
-  [$.copy](): JsonValue {
-    const nodes = Array.from(this.#below(this[$.shape].root)).slice(1)
-    return nodes.map(({ id, parent }) => [id, parent?.id ?? ROOT, ...copyOf(this.#recordFor(id))])
-  }
-
-  /** @internal */
-  [$.paste](copied: JsonValue): void {
-    this[$.settling](() => {
-      for (const [id, parent, , content] of copied as [string, string, ...ContainerCopy][]) {
-        const record = this.#recordFor(id)
-        const above = this[$.shape].node(parent)
-        this[$.putAnywhere](id, above)
-        record[$.touch]()
-        record[$.paste](content)
-      }
-    })
-  }
-
-  /** The content of a node by its id, or by its index at the top. @internal */
-  override [$.find](step: string | number): Container | undefined {
-    const node = typeof step === 'number' ? this[$.shape].root.children[step] : this.#shown(step)
-    return node && this[$.recordOf](node.id)
-  }
-
-  /** The container at an index below a node. @internal */
-  [$.childBelow](node: Container, index: string | number | undefined): Container | undefined {
-    const child = this.#shown(node[$.place].step as string)?.children[index as number]
-    return child && this[$.recordOf](child.id)
-  }
-
-  /** Deleted nodes, too, as undo may have to write in them. @internal */
-  override [$.childAt](step: string): Container | undefined {
-    return this[$.recordOf](step)
-  }
-
-  /** A node and everything that shows below it, in order. */
-  *#below(top: TreeNode): Generator<TreeNode> {
-    const waiting = [top]
-    for (let node = waiting.pop(); node !== undefined; node = waiting.pop()) {
-      yield node
-      for (let i = node.children.length - 1; i >= 0; i -= 1) waiting.push(node.children[i] as TreeNode)
-    }
+  /** A deleted node and those below it, as far as they pass a test, each after its parent. Empty for any other id. */
+  #deletedFrom(id: string, passes: (id: string) => boolean): string[] {
+    const shape = this.#shape
+    const top = shape.get(id)
+    const found = top === undefined || top.shows || id === ROOT ? [] : [top]
+    for (const node of found) for (const child of shape.allChildren(node)) if (passes(child.id)) found.push(child)
+    return found.map((node) => node.id)
   }
 
   /** The node with an id; undefined when it is deleted or unknown. */
@@ -365,16 +216,16 @@ export class Tree<N = Struct> extends TreeState {
   }
 
   #handle({ id }: TreeNode): N {
-    return this.#nodes.handle(this.#recordFor(id))
+    return this.#nodes.handle(this[$.nodes].recordFor(id))
   }
 
   has(id: string): boolean {
-    return this.#shown(id) !== undefined
+    return this[$.nodes].shown(id) !== undefined
   }
 
   /** The nodes below another one, or those at the top. Throws `CORE_POSITION_INVALID` for a node that is not in the tree. */
   children(id?: string): N[] {
-    return (id === undefined ? this[$.shape].root : this.#node(id)).children.map((child) => this.#handle(child))
+    return (id === undefined ? this.#shape.root : this.#node(id)).children.map((child) => this.#handle(child))
   }
 
   /** The node above another one; undefined at the top. Throws `CORE_POSITION_INVALID` for a node that is not in the tree. */
@@ -393,17 +244,17 @@ export class Tree<N = Struct> extends TreeState {
   /** Number of nodes. O(n). */
   get size(): number {
     let size = -1
-    for (const _ of this.#below(this[$.shape].root)) size += 1
+    for (const _ of subtree(this.#shape.root)) size += 1
     return size
   }
 
   /** All nodes, each before those below it. */
   *[Symbol.iterator](): IterableIterator<N> {
-    for (const node of this.#below(this[$.shape].root)) if (node.id !== ROOT) yield this.#handle(node)
+    for (const node of subtree(this.#shape.root)) if (node.id !== ROOT) yield this.#handle(node)
   }
 
   toJSON(): NodeJson<N>[] {
-    return this[$.shape].root.children.map((child) => this[$.nodeJson](child)) as unknown as NodeJson<N>[]
+    return this[$.json].all() as unknown as NodeJson<N>[]
   }
 
   /** @internal */

@@ -1,0 +1,83 @@
+/**
+ * An undo step that stays open over many changes, such as those of a drag. An effect that continues an earlier one is
+ * merged with it, so the step grows with what was edited and not with the number of changes.
+ */
+import type { JsonValue } from '../codec/json.ts'
+import { valueKey } from '../codec/value-key.ts'
+import type { Inverse } from '../kernel/container.ts'
+import type { Deleted } from '../kernel/local-edits.ts'
+import * as limits from '../limits.ts'
+import * as tags from '../types/tag-numbers.ts'
+import type { AddressedEffect } from './address.ts'
+
+/** Effects that concern nothing but their own address. Others, such as the removal of a key, end all merging. */
+const MERGEABLE = ['write', 'up', 'down', 'move', 'insert', 'delete']
+
+export class Gesture {
+  /** By what was edited, the index of the latest effect on it. */
+  readonly #latest = new Map<string, number>()
+  #lastMicros: number | undefined
+
+  /** Whether nothing was changed for so long that the application has probably forgotten to end the step. */
+  isIdle(micros: number): boolean {
+    return micros - (this.#lastMicros ?? micros) > limits.undoStepIdleMsMax * 1000
+  }
+
+  /** Whether a change belongs to the step. After a long pause it does only if it edits the same things again. */
+  takes(effects: readonly AddressedEffect[], micros: number): boolean {
+    return !this.isIdle(micros) || effects.every((effect) => this.#latest.has(keyOf(effect)))
+  }
+
+  /** Adds the effects of a change to those of the step. */
+  add(step: AddressedEffect[], effects: readonly AddressedEffect[], micros: number): void {
+    this.#lastMicros = micros
+    for (const effect of effects) {
+      const key = keyOf(effect)
+      const index = this.#latest.get(key) ?? -1
+      const earlier = step[index]
+      const inverse = earlier && merged(earlier.inverse, effect.inverse)
+      if (inverse !== undefined) step[index] = { address: effect.address, inverse }
+      else {
+        if (MERGEABLE.includes(effect.inverse[0])) this.#latest.set(key, step.length)
+        else this.#latest.clear()
+        step.push(effect)
+      }
+    }
+  }
+}
+
+/** The nodes of a tree return to their slots in any order. In a list, each move depends on those before it. */
+function keyOf({ address, inverse }: AddressedEffect): string {
+  return JSON.stringify(address.at(-1) === tags.tree ? [address, inverse[1]] : address)
+}
+
+/** One inverse for two successive effects at an address; undefined if there is none. */
+function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
+  const [did, first, second, ...rest] = earlier as readonly [string, JsonValue, JsonValue, ...JsonValue[]]
+  const [does, subject, detail] = later as readonly [string, JsonValue, JsonValue]
+  if (did === 'write' && does === did) {
+    // If somebody else wrote in between, undo returns to their value.
+    return valueKey(detail) === valueKey([first]) ? [did, subject, second, ...rest] : later
+  }
+  if (did === 'move' && does === did) return later[4] === second ? [did, first, detail, ...rest] : undefined
+  if (did === 'delete') {
+    // An insertion that was deleted again leaves an empty run, which the next insertion replaces.
+    if (does === did) return second === 0 ? later : undefined
+    return does === 'insert' && later.length === 2 && isRun(subject as unknown as Deleted, first, second)
+      ? [did, first, 0]
+      : undefined
+  }
+  const sum = counted(earlier) + counted(later)
+  return Number.isSafeInteger(sum) ? [sum < 0 ? 'down' : 'up', Math.abs(sum)] : undefined
+}
+
+/** Whether deleted content is exactly a run of ids, and has no containers, in which others may have written. */
+function isRun([id, size, , content]: Deleted, first: JsonValue, count: JsonValue): boolean {
+  const isPlain = typeof content === 'string' || (content as JsonValue[][]).every((item) => item.length === 1)
+  return id === first && size === count && isPlain
+}
+
+/** What an effect has added to a counter; NaN for other effects. */
+function counted([does, by]: Inverse): number {
+  return does === 'up' ? (by as number) : does === 'down' ? -(by as number) : Number.NaN
+}

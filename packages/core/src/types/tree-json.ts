@@ -1,0 +1,112 @@
+/**
+ * A tree as plain data: its JSON, and the paths and patches that refer to that.
+ *
+ * Merged moves can make a tree of any depth, but code that reads JSON recurses. So JSON has at most
+ * `limits.treeLevelsMax` levels, including those of the trees around this one. Its last level lists all deeper nodes
+ * as siblings, each before those below it.
+ */
+import type { JsonValue } from '../codec/json.ts'
+import { type Container, emit } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+import type { Path } from '../kernel/patch.ts'
+import * as limits from '../limits.ts'
+import { depthOf, type ShapeListener, subtree, type TreeNode, type TreeShape } from './tree-shape.ts'
+
+/** The name of the list of children in paths and plain data. */
+export const CHILDREN = 'children'
+
+/** What `TreeJson` needs of a tree. */
+export interface JsonSource {
+  shape(): TreeShape
+  /** The plain data of a node without its id and children. */
+  fields(id: string): object
+  /** The number of levels that the trees around this one take. */
+  levelsAbove(): number
+}
+
+export class TreeJson implements ShapeListener {
+  readonly #tree: Container
+  readonly #source: JsonSource
+
+  constructor(tree: Container, source: JsonSource) {
+    this.#tree = tree
+    this.#source = source
+  }
+
+  get #levels(): number {
+    return Math.max(1, limits.treeLevelsMax - this.#source.levelsAbove())
+  }
+
+  /** The nodes at the top, with everything below them. */
+  all(): JsonValue[] {
+    return this.#json(this.#source.shape().root.children, this.#levels)
+  }
+
+  /** @param levels how many levels are left, including that of these nodes. */
+  #json(nodes: readonly TreeNode[], levels: number): JsonValue[] {
+    const json: JsonValue[] = []
+    for (const { id, children } of listed(nodes, levels)) {
+      json.push({ id, ...this.#source.fields(id), [CHILDREN]: levels > 1 ? this.#json(children, levels - 1) : [] })
+    }
+    return json
+  }
+
+  /** The nodes that JSON has as the children of a node. */
+  childrenOf(node: TreeNode): readonly TreeNode[] {
+    const levels = this.#levels - depthOf(node)
+    return levels > 0 ? listed(node.children, levels) : []
+  }
+
+  /** The path from the tree to a node: indices, with `children` between them. Undefined if the node does not show. */
+  stepsTo(node: TreeNode): Path | undefined {
+    const shape = this.#source.shape()
+    const indices = shape.indicesOf(node)
+    if (indices === undefined) return undefined
+    const levels = this.#levels
+    if (indices.length >= levels) {
+      const deeper = indices.splice(levels - 1)
+      const top = indices.reduce((at, index) => at.children[index] as TreeNode, shape.root)
+      indices.push(flatIndex(top, deeper))
+    }
+    return indices.flatMap((index, i) => (i === 0 ? [index] : [CHILDREN, index]))
+  }
+
+  inserted(node: TreeNode): void {
+    this.#emit(node, (levels) => ({ type: 'insert', value: this.#json([node], levels) }))
+  }
+
+  deleting(node: TreeNode): void {
+    this.#emit(node, (levels) => ({ type: 'delete', count: listed([node], levels).length }))
+  }
+
+  #emit(node: TreeNode, edit: (levels: number) => Splice): void {
+    const steps = this.#tree[$.place].site.patches && this.stepsTo(node)
+    if (steps === undefined) return
+    const levels = this.#levels - depthOf(node) + 1
+    emit(this.#tree, (path) => ({
+      path: [...path, ...steps.slice(0, -1)],
+      index: steps.at(-1) as number,
+      ...edit(levels),
+    }))
+  }
+}
+
+type Splice =
+  | { readonly type: 'insert'; readonly value: JsonValue }
+  | { readonly type: 'delete'; readonly count: number }
+
+/** Siblings as JSON lists them: on the last level, with all nodes below them. */
+function listed(nodes: readonly TreeNode[], levels: number): readonly TreeNode[] {
+  return levels > 1 ? nodes : nodes.flatMap((node) => [...subtree(node)])
+}
+
+/** The index that the node at a path of indices has among all nodes below `top`. */
+function flatIndex(top: TreeNode, indices: readonly number[]): number {
+  let flat = -1
+  let at = top
+  for (const index of indices) {
+    flat += 1 + listed(at.children.slice(0, index), 1).length
+    at = at.children[index] as TreeNode
+  }
+  return flat
+}

@@ -1,0 +1,225 @@
+/** Keeps the shape of a tree in step with the places and the presence of its nodes. The shape is built on first use. */
+import type { Site } from '../kernel/site.ts'
+import type { NodePlaces } from './node-places.ts'
+import type { SiblingOrder } from './sibling-order.ts'
+import type { Slots } from './slots.ts'
+import * as tags from './tag-numbers.ts'
+import { ROOT, type ShapeListener, type Standing, type TreeNode, TreeShape } from './tree-shape.ts'
+import { type Placement, Standings } from './tree-standings.ts'
+
+/** The three parts of a tree's state, which merge by themselves. */
+export interface TreeParts {
+  /** By node and parent, the last time that the node was put there, and at which slot. */
+  readonly places: NodePlaces
+  /** By node, its content and a write that makes it present. */
+  readonly records: Slots
+  /** The order of all slots. */
+  readonly order: SiblingOrder
+}
+
+/** If more nodes than this change unobserved, and more than an eighth of all, building the shape again is cheaper. */
+const FEW = 64
+
+export class TreeLayout {
+  readonly #site: Site
+  readonly #parts: TreeParts
+  readonly #listener: ShapeListener
+  readonly #standings: Standings
+  #shape: TreeShape | undefined
+  /** Nodes that changed while there were no subscribers. The shape catches up when it is read. */
+  #stale = new Set<string>()
+  /** Nodes that are not there, and may come back: others were put below them. */
+  readonly #missing = new Set<string>()
+  /** Nodes that the operation or block in progress has changed. */
+  #changed: Set<string> | undefined
+
+  constructor(site: Site, parts: TreeParts, listener: ShapeListener) {
+    this.#site = site
+    this.#parts = parts
+    this.#listener = listener
+    this.#standings = new Standings(site)
+  }
+
+  /** Who stands below whom. */
+  get shape(): TreeShape {
+    if (this.#stale.size > 0) this.#catchUp()
+    this.#shape ??= this.#newShape()
+    return this.#shape
+  }
+
+  get isBuilt(): boolean {
+    return this.#shape !== undefined
+  }
+
+  /** Drops the shape, so that the next use builds it again. */
+  invalidate(): void {
+    this.#shape = undefined
+  }
+
+  isPresent(id: string): boolean {
+    return (this.#parts.records.get(id, tags.struct)?.state.dot ?? 0) !== 0
+  }
+
+  /** Runs an operation, and then finds out where the nodes that it has reported with `noteChanged` stand. */
+  settling(operation: () => void): void {
+    if (this.#changed !== undefined) {
+      operation()
+      return
+    }
+    // Subscribers are told the difference to what is here now.
+    if (this.#site.patches !== undefined) this.#shape = this.shape
+    const changed = new Set<string>()
+    this.#changed = changed
+    try {
+      operation()
+    } finally {
+      this.#changed = undefined
+      this.#settle(changed)
+    }
+  }
+
+  /** Reports a node whose place or presence has changed. Only within `settling`. */
+  noteChanged(id: string): void {
+    this.#changed?.add(id)
+  }
+
+  /** Adds a node to the shape. `write` writes its place and content, and returns its slot. */
+  add(id: string, parent: TreeNode, isLast: boolean, write: () => number): void {
+    const { shape } = this
+    // Others may have put something below a node of this id, or moved it.
+    if (this.#missing.has(id) || this.#changed !== undefined || shape.get(id) !== undefined) {
+      this.settling(() => {
+        this.noteChanged(id)
+        write()
+      })
+      return
+    }
+    this.#changed = new Set()
+    try {
+      const slot = write()
+      const node = shape.node(id)
+      node.isPresent = true
+      shape.link(node, parent, slot, isLast)
+    } finally {
+      this.#changed = undefined
+    }
+  }
+
+  /** Returns the nodes that gave way to concurrent moves, and forgets that they did. The caller writes their places. */
+  takeYielding(): TreeNode[] {
+    const { shape } = this
+    const nodes = Array.from(this.#standings.yielding, (id) => shape.node(id))
+    this.#standings.clear()
+    return nodes
+  }
+
+  #catchUp(): void {
+    const stale = this.#stale
+    this.#stale = new Set()
+    if (this.#shape === undefined || stale.size > Math.max(FEW, this.#shape.size / 8)) {
+      this.#shape = undefined
+      return
+    }
+    const { patches } = this.#site
+    this.#site.patches = undefined
+    this.#rearrange(stale)
+    this.#site.patches = patches
+  }
+
+  #newShape(): TreeShape {
+    this.#stale.clear()
+    const { places, records, order } = this.#parts
+    const shape = new TreeShape((slot) => order.rank(slot) ?? order.length, this.#listener)
+    for (const id of places.nodes()) shape.node(id)
+    for (const { key, state } of records.all()) if (state.dot !== 0) shape.node(key).isPresent = true
+    if (!this.#setLastPlaces(shape)) {
+      for (const [id, { parent, slot }] of this.#settleAll(shape)) {
+        const node = shape.node(id)
+        node.parent = shape.node(parent)
+        node.slot = slot
+      }
+    }
+    shape.linkAll(order.slots())
+    return shape
+  }
+
+  /** Lets all nodes stand where they were put last. Returns false if they cannot. */
+  #setLastPlaces(shape: TreeShape): boolean {
+    this.#standings.clear()
+    this.#missing.clear()
+    for (const node of shape.all()) {
+      const [last] = this.#placesOf(node.id, shape)
+      if (last === undefined) return false
+      node.parent = shape.get(last.parent)
+      node.slot = last.slot
+    }
+    return !shape.hasCircle()
+  }
+
+  /** Where a node was put, without the places below nodes that are not there. */
+  #placesOf(id: string, shape: TreeShape): readonly Placement[] {
+    const all = this.#parts.places.of(id)
+    const isThere = ({ parent }: Placement): boolean => shape.get(parent) !== undefined
+    if (all.every(isThere)) return all
+    for (const { parent } of all) if (shape.get(parent) === undefined) this.#missing.add(parent)
+    return all.filter(isThere)
+  }
+
+  /** Where all nodes stand. */
+  #settleAll(shape: TreeShape): ReadonlyMap<string, Placement> {
+    this.#standings.clear()
+    this.#missing.clear()
+    const placements = new Map(Array.from(shape.all(), ({ id }) => [id, this.#placesOf(id, shape)]))
+    return this.#standings.settle(placements.keys(), { of: (id) => placements.get(id) ?? [], parentOf: () => ROOT })
+  }
+
+  #settle(changed: ReadonlySet<string>): void {
+    if (this.#shape === undefined || changed.size === 0) return
+    if (this.#site.patches !== undefined) this.#rearrange(changed)
+    else for (const id of changed) this.#stale.add(id)
+  }
+
+  #rearrange(changed: ReadonlySet<string>): void {
+    const shape = this.#shape as TreeShape
+    const kept: string[] = []
+    const lost: TreeNode[] = []
+    for (const id of changed) {
+      const node = shape.node(id)
+      // A node exists while its presence or one of its places does.
+      if (this.isPresent(id) || this.#parts.places.of(id).length > 0) kept.push(id)
+      else lost.push(node)
+    }
+    for (const node of lost) shape.drop(node)
+    const affectsOthers =
+      lost.some((node) => this.#standings.hasCircles || shape.allChildren(node).length > 0) ||
+      kept.some((id) => this.#missing.has(id))
+    const moves = new Map<TreeNode, Standing>()
+    for (const [id, { parent, slot }] of affectsOthers ? this.#settleAll(shape) : this.#settleFew(kept, shape)) {
+      this.#addMove(moves, shape.node(id), shape.node(parent), slot)
+    }
+    if (moves.size > 0) shape.rearrange(moves)
+  }
+
+  /** Where some nodes stand now, and others because of them. */
+  #settleFew(changed: readonly string[], shape: TreeShape): ReadonlyMap<string, Placement> {
+    const found = new Map<string, readonly Placement[]>()
+    const of = (id: string): readonly Placement[] => {
+      const known = found.get(id) ?? this.#placesOf(id, shape)
+      found.set(id, known)
+      return known
+    }
+    const parentOf = (id: string): string => shape.get(id)?.parent?.id ?? ROOT
+    return this.#standings.settle(changed, { of, parentOf })
+  }
+
+  /** Adds a node if it stands elsewhere than before, or appears or disappears. */
+  #addMove(moves: Map<TreeNode, Standing>, node: TreeNode, parent: TreeNode, slot: number): void {
+    const isPresent = this.isPresent(node.id)
+    if (node.parent === parent && node.slot === slot) {
+      // A node that shows because of its children does not change when it becomes present.
+      if (isPresent && node.shows) node.isPresent = true
+      if (isPresent === node.isPresent) return
+    }
+    moves.set(node, { parent, slot, isPresent })
+  }
+}

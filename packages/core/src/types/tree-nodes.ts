@@ -1,0 +1,132 @@
+/** The nodes of a tree, and the elementary writes to them. Nothing here checks arguments or records undo steps. */
+import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+import { NodePlaces } from './node-places.ts'
+import { SiblingOrder } from './sibling-order.ts'
+import { Slot, Slots } from './slots.ts'
+import { Struct } from './struct.ts'
+import * as tags from './tag-numbers.ts'
+import { TreeLayout, type TreeParts } from './tree-layout.ts'
+import { ROOT, type ShapeListener, type TreeNode, type TreeShape } from './tree-shape.ts'
+
+export class TreeNodes implements TreeParts {
+  readonly places: NodePlaces
+  readonly records: Slots = new Slots()
+  readonly order: SiblingOrder
+  readonly layout: TreeLayout
+  readonly #tree: Container
+
+  constructor(tree: Container, listener: ShapeListener) {
+    const { site, removable, depth } = tree[$.place]
+    this.#tree = tree
+    this.places = new NodePlaces(site)
+    // Slots hold nothing, so they are no deeper than the tree.
+    this.order = new SiblingOrder({ ...tree[$.placeOf](ROOT, removable), depth })
+    this.layout = new TreeLayout(site, this, listener)
+  }
+
+  get shape(): TreeShape {
+    return this.layout.shape
+  }
+
+  /** The node with an id, if it shows. */
+  shown(id: string): TreeNode | undefined {
+    const node = this.shape.get(id)
+    return node?.parent !== undefined && node.shows ? node : undefined
+  }
+
+  /** The content and the presence of a node, deleted or not. */
+  slotOf(id: string): Slot | undefined {
+    return this.records.get(id, tags.struct)
+  }
+
+  /** The content of a node, made now if there is none. */
+  recordFor(id: string): Container {
+    const known = this.slotOf(id)?.child
+    if (known !== undefined) return known
+    const record = new Struct(this.#tree[$.placeOf](id, true))
+    this.records.add(new Slot(id, tags.struct, this.#tree[$.place].site.made++, record))
+    return record
+  }
+
+  /** Writes the place of a node. The caller updates the shape. */
+  put(id: string, parent: string, slot: number): void {
+    this.#tree[$.touch]()
+    this.places.put(id, parent, slot)
+  }
+
+  /** Makes a node below a parent, as its last child or before one. `write` writes the content. */
+  make(id: string, parent: TreeNode, before: TreeNode | undefined, write: () => void): void {
+    this.layout.add(id, parent, before === undefined && this.#isOrdered(parent), () => {
+      const slot = this.#newSlot(parent, before)
+      this.put(id, parent.id, slot)
+      write()
+      return slot
+    })
+  }
+
+  /**
+   * Moves a node below another one, which is not below it.
+   * @param former a slot that the node had. It returns there, and `before` is ignored.
+   */
+  move(node: TreeNode, parent: TreeNode, before?: TreeNode, former?: number): void {
+    const { shape } = this
+    const slot = former === undefined ? this.#newSlot(parent, before) : this.order.replace(former)
+    this.put(node.id, parent.id, slot)
+    shape.cut(node)
+    shape.link(node, parent, slot, before === undefined && former === undefined && this.#isOrdered(parent))
+  }
+
+  /** Whether the slot of the last child is known. Damaged places lead to none, and those children come last. */
+  #isOrdered({ children }: TreeNode): boolean {
+    const last = children.at(-1)
+    return last === undefined || this.order.has(last.slot)
+  }
+
+  #newSlot({ children }: TreeNode, before: TreeNode | undefined): number {
+    return before === undefined ? this.order.addBehind(children.at(-1)?.slot) : this.order.addBefore(before.slot)
+  }
+
+  /**
+   * Writes again where nodes stand that gave way to concurrent moves. Otherwise the next move could open their circle
+   * another way, and they would jump although nobody has moved them.
+   */
+  confirmPlaces(): void {
+    for (const node of this.layout.takeYielding()) {
+      if (node.parent === undefined) continue
+      node.slot = this.order.replace(node.slot)
+      this.put(node.id, node.parent.id, node.slot)
+    }
+  }
+
+  /**
+   * Removes the presence of a node, as far as the author of the change in progress has seen it. Its content stays.
+   * Does not make the keys above the tree present, which may be about to be removed. Only within `settling`.
+   */
+  conceal(id: string): void {
+    const slot = this.slotOf(id)
+    if (slot === undefined || slot.state.dot === 0) return
+    slot.state.remove(this.#tree[$.place].site)
+    // The next edit must make the node present again.
+    if (slot.child !== undefined) slot.child[$.stamp] = 0
+    this.records.enqueue(slot)
+    this.layout.noteChanged(id)
+  }
+
+  /** Removes the content and the places of nodes. */
+  erase(ids: readonly string[]): void {
+    // First, so that subscribers get no patches of the content.
+    this.layout.settling(() => {
+      for (const id of ids) this.conceal(id)
+    })
+    this.layout.settling(() => {
+      for (const id of ids) {
+        const slot = this.slotOf(id)
+        slot?.child?.[$.reset]()
+        if (slot !== undefined) this.records.enqueue(slot)
+        this.places.forget(id)
+        this.layout.noteChanged(id)
+      }
+    })
+  }
+}
