@@ -206,6 +206,11 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#wake()
   }
 
+  /** For files, which belong to one incarnation. */
+  get incarnation(): string | undefined {
+    return this.#replica.incarnation
+  }
+
   sow(seed: Seed): void {
     this.#replica.sow?.(seed)
   }

@@ -105,7 +105,8 @@ class ClientFiles implements Files {
       refuse('CLIENT_ARGUMENT', `a file has at most ${fileBytesMax} bytes, and this one has ${blob.size}`)
     }
     const { name = '' } = blob as Partial<File>
-    const incarnation = await storedIncarnation(this.#parts.context, idOf(document))
+    const open = [...this.#parts.documents.living].findLast(({ id }) => id === idOf(document))
+    const incarnation = open?.incarnation ?? (await storedIncarnation(this.#parts.context, idOf(document)))
     const hash = await hashOf(blob)
     const file = { hash, size: blob.size, type: blob.type || 'application/octet-stream', name, ...details }
     const key = { scope: await this.#owner.scope(), document: idOf(document), hash }

@@ -86,6 +86,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return this.#copy.state.doc
   }
 
+  get incarnation(): string | undefined {
+    return this.#copy.state.synced ? this.doc.incarnation : undefined
+  }
+
   get pending(): number {
     return countEdits(this.#copy.state.pending)
   }

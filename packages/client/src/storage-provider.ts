@@ -75,6 +75,8 @@ export interface DocReplica<S extends FieldSpecs> {
   readonly isReady: boolean
   readonly isLive: boolean
   readonly contact?: ServerContact
+  /** Undefined until the server has had the document, and where tabs share it. */
+  readonly incarnation?: string | undefined
   readonly doc: SchemaDoc<S, JsonValue>
   readonly pending: number
   /** The same as people count. */

@@ -95,3 +95,22 @@ test('a server that knows no incarnations of files gets the file', async () => {
   expect(spy.mock.calls.join()).toContain('?incarnation=')
   expect((await openFiles(server.client('bob')).read('plan', photo)).size).toBe(3)
 })
+
+test.each(['open', 'closed'])('the incarnation is known of a document that is %s', async (state) => {
+  const server = await startPeople({ files: 'memory:' })
+  const line = await startProxy(Number(new URL(server.url).port))
+  onTestFinished(() => line.close())
+  const client = server.client('ann', { url: line.url, ...(state === 'closed' && { storage: memoryStore() }) })
+  const files = openFiles(client, { limits: { retryMsMin: 10, retryMsMax: 100 } })
+  const plan = client.open('plan', schema)
+  await plan.ready
+  plan.change((root) => root.title.set('Plan'))
+  await plan.saved()
+  if (state === 'closed') await plan.close()
+  line.cut()
+  await files.add('plan', Uint8Array.of(1))
+  await server.client('backend').delete('plan')
+  await server.call('bob', 'PUT', 'docs/plan', { type: 'doc', value: {} })
+  line.restore()
+  await expect(files.saved()).rejects.toMatchObject({ problem: { code: 'INCARNATION_MISMATCH' } })
+})

@@ -137,3 +137,23 @@ test('files of an earlier release are sent by the person whom they name, and by 
   await (await visit('backend')).files().saved()
   expect(await unsent()).toEqual([])
 })
+
+test('a file is not sent to another server, whose client has a storage of its own', async () => {
+  const { line, visit, senders, isStored } = await start()
+  const ann = await visit('ann')
+  await expect.poll(() => ann.client.status.online).toBe(true)
+  line.cut()
+  const file = await ann.files().add('team', new Blob(['scan']))
+  ann.doc.change((root) => root.files.push(file))
+  await ann.client.close()
+  senders.clear()
+  const { url } = await startPeople({ files: 'memory:' })
+  const storage = { name: 'other', open: async () => memoryStore() }
+  const other = await visit('ann', { url, storage })
+  await expect.poll(() => other.client.status.online).toBe(true)
+  await other.files().saved()
+  expect([...senders]).toEqual([])
+  line.restore()
+  await (await visit('ann')).files().saved()
+  expect(await isStored(file)).toBe(true)
+})
