@@ -1,5 +1,6 @@
 /** Reads environment variables as the OpenTelemetry SDK specifies: a value that is not valid is reported and ignored. */
 import { readFileSync } from 'node:fs'
+import { secretText } from '@joinery/node/text-file'
 import type { Environment } from './environment.ts'
 import { listed, set } from './options.ts'
 
@@ -58,7 +59,7 @@ export class OtelVariables {
   file(name: string): string | undefined {
     const path = this.text(name)
     try {
-      return path === undefined ? undefined : readFileSync(path, 'utf8')
+      return path === undefined ? undefined : secretText(readFileSync(path))
     } catch (error) {
       this.#warn(`${name} is ignored: the file cannot be read (${(error as NodeJS.ErrnoException).code})`)
       return undefined

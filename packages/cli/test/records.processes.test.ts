@@ -177,9 +177,17 @@ describe('a written table', () => {
       metadata: { ...metadata, name: 'Größe', at: '2026-01-02T10:00:00Z', port: '80' },
     }
     expect(tableText(['id'], [row])).toBe(
-      '\ufeffid,metadata.at,metadata.day:json,metadata.formula:json,metadata.gene:json,metadata.guid:json,metadata.name,metadata.port,metadata.size:json,metadata.zip:json\r\n' +
-        'vm-1,2026-01-02T10:00:00Z,"""2026-01-02""","""=1+1""","""SEPT2""","""11436577327154390729""",Größe,80,7,"""007"""\r\n',
+      '\ufeffid,metadata.at:json,metadata.day:json,metadata.formula:json,metadata.gene:json,metadata.guid:json,metadata.name,metadata.port,metadata.size:json,metadata.zip:json\r\n' +
+        'vm-1,"""2026-01-02T10:00:00Z""","""2026-01-02""","""=1+1""","""SEPT2""","""11436577327154390729""",Größe,80,7,"""007"""\r\n',
     )
+  })
+
+  test('quote every text that a spreadsheet reads as a number, a time, a truth value or an error', () => {
+    const isQuoted = (text: string): boolean => tableText([], [{ texts: {}, metadata: { a: text } }]).includes('a:json')
+    const numbers = ['1E+5', '1.5e3', '2e-3', '123456789012', '1.5', 'R$ 5', '5 EUR', 'WAHR', '#N/A', '#DIV/0!']
+    const times = ['12:30 PM', '9am', '1 a', '2026-01-02T10:00:00', '2 Jan 2026 3:00 PM', 'Monday, March 2nd', '1. Okt']
+    expect([...numbers, ...times].filter((text) => !isQuoted(text))).toEqual([])
+    expect(['t3', 'e2e', 'web-1', '4 GB', '1.2.3-beta', '#ff0000', 'Monday', '8080'].filter(isQuoted)).toEqual([])
   })
 
   test('can be read again with the same values', async () => {
@@ -203,6 +211,11 @@ describe('a written table', () => {
       }),
     )
   })
+})
+
+test('reads the prefix and the suffix of a column in any case, and keeps the case of the field', async () => {
+  const metadata = { Owner: 'shop', rack: 12 }
+  expect(await read('ID,METADATA.Owner,Metadata.rack:JSON\na,shop,12\n')).toEqual([{ id: 'a', metadata }])
 })
 
 test('reads numbers in the formats of spreadsheets', async () => {

@@ -90,7 +90,7 @@ function columnsOf({ cells, line }: Row, separator: Separator, shape: RecordShap
 
 /** Undefined for an unknown name. */
 function columnOf(title: string, separator: Separator, { key, table }: RecordShape): Column | undefined {
-  const isJson = title.endsWith(JSON_COLUMN)
+  const isJson = title.toLowerCase().endsWith(JSON_COLUMN)
   const name = isJson ? title.slice(0, -JSON_COLUMN.length) : title
   const isSame = (other: string): boolean => other.toLowerCase() === name.trim().toLowerCase()
   const number = table.numbers.find(isSame)
@@ -98,7 +98,9 @@ function columnOf(title: string, separator: Separator, { key, table }: RecordSha
   const asText = table.areCellsExact ? (cell: string) => cell : textIn
   const read = isJson ? jsonIn : number !== undefined ? (cell: string) => numberIn(cell, separator) : asText
   if (field !== undefined) return { title, field, isMetadata: false, read }
-  if (name.startsWith(METADATA)) return { title, field: name.slice(METADATA.length), isMetadata: true, read }
+  // The name of the field keeps its case.
+  if (name.toLowerCase().startsWith(METADATA))
+    return { title, field: name.slice(METADATA.length), isMetadata: true, read }
   return table.othersAreMetadata ? { title, field: name, isMetadata: true, read } : undefined
 }
 

@@ -4,16 +4,12 @@
  */
 import type { JsonValue } from '@joinery/core'
 import { stringify } from 'csv-stringify/sync'
+import { survivesSpreadsheet } from './spreadsheet-text.ts'
 
 export interface TableRow {
   readonly texts: Readonly<Record<string, string>>
   readonly metadata: Readonly<Record<string, JsonValue>>
 }
-
-const letter = /\p{L}/u
-const date = /^\P{L}*(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)\p{L}*\P{L}*$/iu
-const other = /^(?:[-+=@'"]|true$|false$|\d+e\d+$)/i
-const DIGITS_KEPT = 15
 
 /**
  * Starts with a byte order mark, by which spreadsheets recognise UTF-8.
@@ -53,15 +49,10 @@ interface Column {
 }
 
 function columnOf(name: string, values: readonly (JsonValue | undefined)[]): Column {
-  const isText = !name.endsWith(':json') && values.every((value) => value === undefined || isPlain(value))
+  const isText =
+    !name.toLowerCase().endsWith(':json') &&
+    values.every((value) => value === undefined || (typeof value === 'string' && survivesSpreadsheet(value)))
   return isText
     ? { title: name, cells: values.map((value) => (value as string | undefined) ?? '') }
     : { title: `${name}:json`, cells: values.map((value) => (value === undefined ? '' : JSON.stringify(value))) }
-}
-
-/** Whether a spreadsheet keeps the text unchanged. */
-function isPlain(value: JsonValue): boolean {
-  if (typeof value !== 'string' || value === '' || value !== value.trim() || other.test(value) || date.test(value))
-    return false
-  return letter.test(value) || (String(Number(value)) === value && value.length <= DIGITS_KEPT)
 }

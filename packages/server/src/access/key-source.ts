@@ -63,7 +63,8 @@ async function fileText(path: string): Promise<Fetched> {
   try {
     const bytes = await readFile(path)
     // PowerShell saves UTF-16. The decoder drops a byte order mark.
-    return { text: new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes) }
+    const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8'
+    return { text: new TextDecoder(encoding).decode(bytes) }
   } catch (error) {
     throw new WrongKeySet((error as Error).message, { cause: error })
   }

@@ -37,9 +37,11 @@ function saved(content: Buffer | string): string {
   return join(directory, 'jwks.json')
 }
 
-test.each(['utf8', 'utf16le'] as const)('a file in %s may have a byte order mark', async (encoding) => {
+test.each(['UTF-8', 'UTF-16LE', 'UTF-16BE'])('a file in %s may have a byte order mark', async (encoding) => {
   const login = await startIssuer()
-  const { tokens } = await started(saved(Buffer.from(`\ufeff${JSON.stringify({ keys: login.keys })}\r\n`, encoding)))
+  const text = `\ufeff${JSON.stringify({ keys: login.keys })}\r\n`
+  const bytes = Buffer.from(text, encoding === 'UTF-8' ? 'utf8' : 'utf16le')
+  const { tokens } = await started(saved(encoding === 'UTF-16BE' ? bytes.swap16() : bytes))
   expect(await tokens.admit(await login.sign('anna'))).toMatchObject({ subject: 'user:anna' })
 })
 

@@ -1,0 +1,27 @@
+/** Which texts a spreadsheet keeps unchanged when it opens and saves a CSV file. In doubt, a text is not kept. */
+
+const formula = /^[-+=@'"]/
+const errorValue = /^#(?:N\/?[AV]|[\p{L}/0]+[!?])$/iu
+const truthValue = /^(?:true|false|wahr|falsch|vrai|faux|verdadero|verdadeiro|vero|falso|waar|onwaar)$/i
+/** Longer numbers are saved as `1.23457E+11`, and in many locales `1.5` is a date. */
+const shortInteger = /^(?:0|[1-9]\d{0,10})$/
+
+const month = /^(?:jan|feb|mar|mär|mrz|apr|may|mai|jun|jul|aug|sep|oct|okt|nov|dec|dez)\p{L}*$/iu
+const weekday = /^(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?$/i
+/** Exponents, `T` and `Z` of ISO 8601, halves of the day, ordinals, currencies, and the units of East Asian dates. */
+const numberPart = /^(?:e|t|z|[ap]m?|m|st|nd|rd|th|r|kr|zł|chf|eur|usd|gbp|[年月日時时分秒])$/iu
+
+export function survivesSpreadsheet(text: string): boolean {
+  if (text !== text.trim() || formula.test(text) || errorValue.test(text) || truthValue.test(text)) return false
+  return shortInteger.test(text) || !mayBeNumber(text)
+}
+
+/** Whether all letters of a text, if it has any, may belong to a number, a date or a time. */
+function mayBeNumber(text: string): boolean {
+  const words = text.match(/\p{L}+/gu) ?? []
+  const isDate = (word: string): boolean => month.test(word) || weekday.test(word)
+  if (!/\p{N}/u.test(text)) return words.length === 0 || (words.length === 1 && month.test(words[0] as string))
+  // A name such as `t3` or `e2e`: no number begins with these letters.
+  if (/^[etapm]\d/i.test(text)) return false
+  return words.every((word) => isDate(word) || numberPart.test(word))
+}
