@@ -56,6 +56,8 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly schema: Schema<S>
   readonly types: TypeTable | undefined
   readonly seed: Seed | undefined
+  /** Ends the incarnation of a document that is created here, and names the migrations that it begins with. */
+  readonly incarnationSuffix?: string
   /** Type of the document as the server knows it. */
   readonly type: string
   readonly context: ClientContext

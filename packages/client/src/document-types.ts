@@ -31,7 +31,8 @@ export interface OpenOptions {
   readonly seed?: Seed
   /**
    * What brings an old document into the form of the schema (`defineMigration` of `@joinery/core`), oldest first. A document takes each once, as soon as
-   * somebody who may write opens it with a connection. Until then new fields are empty.
+   * somebody who may write opens it with a connection. Until then new fields are empty. A document that this client
+   * creates takes none of them.
    */
   readonly migrations?: readonly Migration[]
 }
@@ -53,6 +54,8 @@ export interface DocStatus {
    * first time without a connection: do not show it as empty then. Meaningful once the document is ready.
    */
   readonly known?: boolean
+  /** True while the document lacks one of the `migrations` that it was opened with. Absent without `migrations`. */
+  readonly needsMigration?: boolean
   /**
    * Changes made here that the server has not stored, as people count: what was typed in one text, or set in one value, is one change until something else
    * changes.

@@ -20,7 +20,7 @@ import { Listeners, Watched } from './listeners.ts'
 import { Loaded } from './loaded.ts'
 import { undoName } from './local/records.ts'
 import { showsOnlySeed } from './local/replica-state.ts'
-import { takeMigrations, typesOfMigrations } from './migrations.ts'
+import { Migrator, typesOfMigrations } from './migrations.ts'
 import { exposeDocument } from './parts.ts'
 import { PresenceState } from './presence.ts'
 import { Readers } from './readers.ts'
@@ -31,7 +31,10 @@ import type { DocReplica, OpenStorage } from './storage-provider.ts'
 import { UndoHistory } from './undo.ts'
 
 export interface LiveDocumentOptions<S extends FieldSpecs>
-  extends Pick<ReplicaOptions<S>, 'id' | 'schema' | 'type' | 'types' | 'seed' | 'context' | 'after'> {
+  extends Pick<
+    ReplicaOptions<S>,
+    'id' | 'schema' | 'type' | 'types' | 'seed' | 'incarnationSuffix' | 'context' | 'after'
+  > {
   /** Whether the client is connected. */
   readonly connection: () => 'connecting' | 'online' | 'offline'
   readonly onStatus: () => void
@@ -53,14 +56,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   readonly #undo: DocUndo
   readonly #endHide: () => void
   readonly #loaded = new Loaded()
-  /** Until the document has taken its migrations. */
-  #hasMigrations = false
-  #isMigrating = false
-  /** A step has thrown: `loaded` rejects. */
-  #migrationError: ClientError | undefined
-  /** The server has not taken a migration: the document can be used in its old form. */
-  #migrationFailure: ClientError | undefined
-  #wake = (): void => {}
+  #migrator: Migrator<S> | undefined
   #loadError: ClientError | undefined
   #known = false
   #error: { readonly of: unknown; readonly is: ClientError } | undefined
@@ -199,11 +195,10 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#events.clear()
     this.#status.clear()
     this.#endHide()
+    this.#migrator?.close()
     this.#loaded.settle(new ClientError('CLIENT_CLOSED', 'the document was closed'))
     await this.#undoHistory.flush()
     await this.#replica.close()
-    // A migration that waits for its next attempt ends.
-    this.#wake()
   }
 
   /** For files, which belong to one incarnation. */
@@ -217,27 +212,14 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   /** Takes migrations, unless it was opened with some before. */
   migrate(migrations: readonly Migration[]): void {
-    if (this.#hasMigrations) return
-    this.#hasMigrations = true
-    this.#isMigrating = true
+    if (this.#migrator !== undefined) return
     const { id, context, types = typesOfMigrations(migrations) } = this.#options
-    const changed = (): Promise<void> =>
-      new Promise((resolve) => {
-        this.#wake = resolve
-      })
-    const onFailure = (error: ClientError | undefined): void => {
-      this.#migrationFailure = error
-      this.touch()
-    }
-    takeMigrations({ id, context, types, migrations, replica: this.#replica, changed, onFailure })
-      .catch((error: unknown) => {
-        if (!(error instanceof ClientError)) throw error
-        this.#migrationError = error
-      })
-      .finally(() => {
-        this.#isMigrating = false
-        this.touch()
-      })
+    const onStatus = (): void => this.touch()
+    this.#migrator = new Migrator({ id, context, types, migrations, replica: this.#replica, onStatus })
+    if (!this.isReady) return
+    if (this.#migrator.isWaiting) this.#loaded.reopen()
+    // Not at once: a component may be rendering, while others show the document.
+    void Promise.resolve().then(onStatus)
   }
 
   /** The storage was taken away: the document goes on in this one. */
@@ -260,19 +242,18 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     if (this.#status === undefined) return
     this.#replica.touch?.()
     this.#presence.live(this.#replica.isLive)
+    this.#migrator?.touch()
     this.#status.touch()
     this.access.touch()
     this.#lookForServer()
-    this.#wake()
     this.#options.onStatus()
   }
 
   #lookForServer(): void {
     const { contact, isReady } = this.#replica
-    const error = this.#loadError ?? this.#migrationError ?? (contact === 'refused' ? this.#refusalError() : undefined)
-    // Without a connection, or behind a proxy that answers in place of the server, the document is shown in its old form.
-    const isReachable = this.#options.connection() !== 'offline' && this.#migrationFailure?.code !== 'CLIENT_BAD_ANSWER'
-    const isWaiting = this.#isMigrating && isReachable
+    const error = this.#loadError ?? this.#migrator?.error ?? (contact === 'refused' ? this.#refusalError() : undefined)
+    // Without a connection, the document is shown in its old form.
+    const isWaiting = this.#options.connection() !== 'offline' && this.#migrator?.isWaiting
     if (error !== undefined || (isReady && contact === 'seen' && !isWaiting)) this.#loaded.settle(error)
   }
 
@@ -284,7 +265,8 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       pending: replica.unsaved ?? replica.pending,
       storedAtMs: replica.storedAtMs,
       durable: replica.undurable,
-      lastError: this.#loadError ?? this.#migrationError ?? this.#refusalError() ?? this.#migrationFailure,
+      lastError: this.#loadError ?? this.#migrator?.error ?? this.#refusalError() ?? this.#migrator?.failure,
+      ...(this.#migrator && { needsMigration: this.#migrator.isBehind }),
       refused: replica.refusedCount,
     }
   }

@@ -7,7 +7,7 @@ import { refuse } from '@joinery/http-client/common'
 import { LiveDocument, type LiveDocumentOptions } from './document.ts'
 import type { OpenOptions } from './document-types.ts'
 import { Listeners } from './listeners.ts'
-import { typesOfMigrations } from './migrations.ts'
+import { incarnationSuffixOf, typesOfMigrations } from './migrations.ts'
 import type { OpenStorage } from './storage-provider.ts'
 
 /** A document of any schema. */
@@ -86,6 +86,7 @@ export class Documents {
       type: options.type ?? 'doc',
       types: options.types ?? (options.migrations && typesOfMigrations(options.migrations)),
       seed: options.seed,
+      incarnationSuffix: incarnationSuffixOf(options.migrations),
       context,
       connection,
       onStatus,

@@ -16,6 +16,13 @@ export class Loaded {
     return promise
   }
 
+  /** There is more to wait for. Whoever is waiting already goes on waiting. */
+  reopen(): void {
+    const end = this.#end
+    this.promise = this.#begin()
+    this.promise.then(() => end(), end)
+  }
+
   /** @param error why the document cannot be read, if so. */
   settle(error?: ClientError): void {
     if (this.#error !== undefined && this.#error !== error) this.promise = this.#begin()

@@ -12,5 +12,8 @@ export {
   type JsonObject,
   jsonOf,
 } from './document/json/values.ts'
+export { storedMigration } from './document/migration.ts'
+export { planOf } from './document/migration-plan.ts'
+export { separatorOf } from './document/seed.ts'
 export { childOf, idRunsOf, isUnwritten, tagOf, textPathOf } from './engine-access.ts'
 export { hiddenValues } from './hidden-values.ts'

@@ -39,7 +39,10 @@ export async function readVersion(id: string, version: number, options: Document
 /** Resolves when the server has taken a migration, now or earlier. Throws as `send`. */
 export async function migrateDocument(id: string, change: Uint8Array, options: DocumentRequestOptions): Promise<void> {
   const path = `/docs/${encodeURIComponent(id)}/migrations`
-  await send({ method: 'POST', path, body: JSON.stringify({ change: toBase64(change) }) }, options)
+  // A large migration takes longer to upload and to apply: as long again for each MiB.
+  const requestTimeoutMs = Math.min(2 ** 31 - 1, options.requestTimeoutMs * Math.ceil(change.length / 2 ** 20))
+  const body = JSON.stringify({ change: toBase64(change) })
+  await send({ method: 'POST', path, body }, { ...options, requestTimeoutMs })
 }
 
 export interface HistoryQuery {

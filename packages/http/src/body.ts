@@ -20,6 +20,8 @@ export interface BodyReader {
 export interface BodyOf {
   readonly tenant: string
   readonly contentLength: string | undefined
+  /** By default `bodyBytesMax`. */
+  readonly bytesMax?: number | undefined
 }
 
 type BodyLimits = Pick<HttpLimits, 'bodyBytesMax' | 'bodiesBufferedBytesMax' | 'bodiesBufferedTenantBytesMax'>
@@ -27,22 +29,20 @@ type BodyLimits = Pick<HttpLimits, 'bodyBytesMax' | 'bodiesBufferedBytesMax' | '
 /** Counts what is buffered over all requests: one reader per server. */
 export function bodyReader(limits: BodyLimits): BodyReader {
   const buffered = new Budget(limits.bodiesBufferedBytesMax, limits.bodiesBufferedTenantBytesMax)
-  const tooLarge = (): HttpError =>
-    new HttpError('BODY_TOO_LARGE', `a body has at most ${limits.bodyBytesMax} bytes`, {
-      extra: { bodyBytesMax: limits.bodyBytesMax },
-    })
+  const tooLarge = (bodyBytesMax: number): HttpError =>
+    new HttpError('BODY_TOO_LARGE', `a body has at most ${bodyBytesMax} bytes`, { extra: { bodyBytesMax } })
   return {
-    async read(source, { tenant, contentLength }) {
+    async read(source, { tenant, contentLength, bytesMax = limits.bodyBytesMax }) {
       if (source === null) return new Uint8Array()
-      if (contentLength !== undefined && Number(contentLength) > limits.bodyBytesMax) {
+      if (contentLength !== undefined && Number(contentLength) > bytesMax) {
         await discard(source)
-        throw tooLarge()
+        throw tooLarge(bytesMax)
       }
       let isTooLarge = false
-      const body = new GrowingBytes(limits.bodyBytesMax, (bytes) => hold(buffered, tenant, bytes))
+      const body = new GrowingBytes(bytesMax, (bytes) => hold(buffered, tenant, bytes))
       try {
         for await (const chunk of brokenOff(chunksOf(source))) {
-          if (body.length + chunk.byteLength > limits.bodyBytesMax) {
+          if (body.length + chunk.byteLength > bytesMax) {
             isTooLarge = true
             break
           }
@@ -53,7 +53,7 @@ export function bodyReader(limits: BodyLimits): BodyReader {
         body.release()
       }
       await discard(source)
-      throw tooLarge()
+      throw tooLarge(bytesMax)
     },
   }
 }

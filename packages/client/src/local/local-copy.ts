@@ -88,6 +88,10 @@ export class LocalCopy<S extends FieldSpecs> {
     return this.#state
   }
 
+  get seed(): Seed | undefined {
+    return this.#seed
+  }
+
   /** What the server lets this device do; undefined before it said so. */
   get access(): AccessState | undefined {
     return this.#access
@@ -128,7 +132,7 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   /** A document that nobody has written in, of an incarnation of its own unless one is named. */
-  blank(actor: Actor, incarnation: string = this.drawName()): SchemaDoc<S> {
+  blank(actor: Actor, incarnation: string = this.drawName() + (this.#options.incarnationSuffix ?? '')): SchemaDoc<S> {
     const doc = new SchemaDoc<S>({ ...this.#docOptions(actor), incarnation })
     if (this.#seed !== undefined) doc.apply(this.#seed.change(incarnation))
     return doc

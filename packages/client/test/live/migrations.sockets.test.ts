@@ -137,7 +137,7 @@ it('the answer names the store, which earlier clients require and earlier server
   })
   await doc.loaded
   expect([doc.root.summary.value, doc.status.lastError]).toEqual(['Ours', undefined])
-  expect(storeIds).toEqual([expect.any(String), expect.any(String)])
+  expect([...new Set(storeIds)]).toEqual([expect.any(String)])
 })
 
 it.each([

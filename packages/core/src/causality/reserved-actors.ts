@@ -17,6 +17,10 @@ export function migrationReplica(name: string): ReplicaId {
   return replicaId(`${MIGRATION}${name}`)
 }
 
+export function migrationName(replica: ReplicaId): string {
+  return replica.slice(MIGRATION.length)
+}
+
 /** Whether an actor is that of a migration, or claims to be. */
 export function isMigrationActor(actor: ActorId): boolean {
   return replicaOf(actor).startsWith(MIGRATION)

@@ -2,6 +2,7 @@
 import { Reader } from '../codec/reader.ts'
 import * as limits from '../limits.ts'
 import type { Change } from './change.ts'
+import { retirementBy } from './retired-fields.ts'
 
 /** A root field by name and type number. */
 export interface FieldName {
@@ -10,8 +11,14 @@ export interface FieldName {
 }
 
 /** Throws `CORE_DECODE_*`. Costs the number of fields, not their content. */
-export function changedFields({ bytes, payloadAt }: Pick<Change, 'bytes' | 'payloadAt'>): readonly FieldName[] {
-  return readFieldNames(new Reader(bytes, payloadAt))
+export function changedFields(
+  change: Pick<Change, 'bytes' | 'payloadAt'> & Partial<Pick<Change, 'header'>>,
+): readonly FieldName[] {
+  const fields = readFieldNames(new Reader(change.bytes, change.payloadAt))
+  // The mark that retires a field has no content, but changes what the field shows.
+  const retired = change.header && retirementBy(change.header.actor)
+  if (retired === undefined) return fields
+  return [...fields, { name: retired.path[0] as string, tag: retired.path.length === 1 ? retired.to : 0 }]
 }
 
 /** Reads the names of the fields in the block of a root, to its end. */

@@ -3,10 +3,10 @@
  * document contains, with an author that is named by it: replicas that are equal make the same one. Replicas that differ make different ones, and
  * both would show when they meet, so that a host accepts only the first of each name.
  */
-import { replicaOf } from '../causality/actor.ts'
-import { isMigrationActor, migrationReplica } from '../causality/reserved-actors.ts'
-import type { VersionVector } from '../causality/version-vector.ts'
+import { type ActorId, replicaOf } from '../causality/actor.ts'
+import { isMigrationActor, migrationReplica, unnamed } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { offsetsOf, overwritten } from '../codec/replace-bytes.ts'
 import type { Place, TypeTable } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Spec } from '../kernel/spec.ts'
@@ -16,13 +16,11 @@ import * as tags from '../types/tag-numbers.ts'
 import { type Change, openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent, unnamedActor } from './content-actor.ts'
 import { SchemaDoc } from './doc.ts'
+import { beganWith, emptyMigration, hasAuthor, incarnationSuffix, type Versioned } from './migration-marks.ts'
+import { type MigrationPlan, PLAN } from './migration-plan.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
+import { hideRetiredFields, retirementAuthors } from './retired-fields.ts'
 import { type FieldSpecs, type Fields, type RootFields, type Schema, typesIn } from './schema.ts'
-
-/** Documents, as far as their version matters. */
-interface Versioned {
-  version(): VersionVector
-}
 
 export interface Migration<S extends FieldSpecs = FieldSpecs> {
   readonly name: string
@@ -30,7 +28,7 @@ export interface Migration<S extends FieldSpecs = FieldSpecs> {
   readonly to: Schema<S>
   /** The types that old documents have, beside those of `to`. */
   readonly types: TypeTable
-  /** Whether a document has been migrated. */
+  /** Whether a document has been migrated, or was created by a client that had this migration. */
   isDone(doc: Versioned): boolean
   /**
    * The change that migrates a document, from its snapshot. The same for the same snapshot. Throws what the step throws.
@@ -65,7 +63,10 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
 ): Migration<To> {
   const replica = migrationReplica(name)
   const [old, present] = [typesIn(from), typesIn(to)]
-  const types: TypeTable = (tag, place) => present(tag, place) ?? old(tag, place)
+  const types: TypeTable = (tag, place) => {
+    hideRetiredFields(place.site)
+    return present(tag, place) ?? old(tag, place)
+  }
 
   function change(snapshot: Uint8Array, known: TypeTable = types): Uint8Array {
     const load = <S extends FieldSpecs>(schema: Schema<S>, table: TypeTable): SchemaDoc<S> =>
@@ -79,15 +80,22 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
     const made = openChange(doc.change((root) => refusePromise(step(root, before)), options) as Uint8Array)
     return changeBy(contentActor(made), made, doc.incarnation)
   }
-  const isDone = (doc: Versioned): boolean => {
-    for (const [actor] of doc.version().entries()) if (replicaOf(actor) === replica) return true
-    return false
+  const isDone = (doc: Versioned): boolean => beganWith(replica, doc.incarnation) || hasAuthor(doc, replica)
+  const plan: MigrationPlan = {
+    suffix: incarnationSuffix(replica),
+    skip: ({ incarnation }) => emptyMigration(replica, incarnation),
+    retirements: (position) =>
+      retirementAuthors(from, to, position).map((author) => ({
+        isDone: (doc) => hasAuthor(doc, author),
+        change: ({ incarnation }) => emptyMigration(author, incarnation),
+      })),
   }
-  return { name, to, types, isDone, change }
+  return Object.assign({ name, to, types, isDone, change }, { [PLAN]: plan })
 }
 
 /**
- * A value of a field that only the new schema has, as in documents that began with it. What a migration writes counts as older, so this value stays.
+ * A value of a field that only the new schema has, which may have been written before the document is migrated. What a
+ * migration writes counts as older, so this value stays.
  */
 class NewValue extends LwwRegister {
   override set(value: JsonValue, stamp: Stamp = { timeMicros: CONTENT_MICROS }): void {
@@ -109,5 +117,25 @@ function typeIn(schema: Spec, tag: number, { parent, step }: Place): Spec | unde
 
 /** Whether a change is a migration, and not just under the name of one. */
 export function isMigration(change: Change): boolean {
-  return isMigrationActor(change.header.actor) && isNamedByContent(change)
+  const { actor } = change.header
+  return isMigrationActor(actor) && isNamedByContent(withIdsOf(change, actor, unnamed(replicaOf(actor))))
+}
+
+/**
+ * The change that a server stores for a migration that it is sent. Ids that the step has stored get the final name of
+ * their author, which the step could not know. A document that began with the migration gets an empty change instead:
+ * clients of earlier releases do not read that in the incarnation, and wait for the author to appear.
+ */
+export function storedMigration(change: Change): { readonly bytes: Uint8Array; readonly isSkipped: boolean } {
+  const { actor, incarnation } = change.header
+  const replica = replicaOf(actor)
+  const isSkipped = beganWith(replica, incarnation)
+  const bytes = isSkipped ? emptyMigration(replica, incarnation) : withIdsOf(change, unnamed(replica), actor).bytes
+  return { bytes, isSkipped }
+}
+
+/** The change with another author in the element ids that its content has as text. */
+function withIdsOf(change: Change, before: ActorId, after: ActorId): Change {
+  const { bytes, payloadAt } = change
+  return { ...change, bytes: overwritten(bytes, offsetsOf(bytes, `@${before}`, payloadAt), `@${after}`) }
 }

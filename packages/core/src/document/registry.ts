@@ -15,6 +15,7 @@ import { type TypeName, tags } from '../types/tags.ts'
 import { Text } from '../types/text.ts'
 import { Tree } from '../types/tree.ts'
 import { TwoPhaseSet } from '../types/two-phase-set.ts'
+import { hideRetiredFields } from './retired-fields.ts'
 
 const constructors = new Map<number, new (place: Place) => Container>([
   [numbers.gcounter, GCounter],
@@ -33,6 +34,7 @@ const constructors = new Map<number, new (place: Place) => Container>([
 /** A `TypeTable` of all types; undefined for a number this build does not know. */
 export function allTypes(tag: number, place: Place): Container | undefined {
   if (place.removable) requireResettable({ resettable: numbers.isResettable(tag) })
+  hideRetiredFields(place.site)
   if (isRegister(tag)) return openRegister(tag, place)
   const Type = constructors.get(tag)
   return Type === undefined ? undefined : new Type(place)

@@ -11,6 +11,7 @@ import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent, NOWHERE, unna
 import { SchemaDoc } from './doc.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
 import type { FieldSpecs, Fields, Schema } from './schema.ts'
+import { separateSeed } from './separate-seed.ts'
 
 /** Initial content of documents. */
 export interface Seed<S extends FieldSpecs = FieldSpecs> {
@@ -19,6 +20,13 @@ export interface Seed<S extends FieldSpecs = FieldSpecs> {
   readonly actor: ActorId
   /** The change for a document of this incarnation, to be applied before any other. */
   change(incarnation: string): Uint8Array
+}
+
+const SEPARATE: unique symbol = Symbol()
+
+/** `separateSeed`, which is reached through a seed, so that pages without seeds do not contain it. */
+export function separatorOf(seed: Seed | undefined): typeof separateSeed | undefined {
+  return (seed as { readonly [SEPARATE]?: typeof separateSeed } | undefined)?.[SEPARATE]
 }
 
 /**
@@ -35,7 +43,8 @@ export function defineSeed<S extends FieldSpecs, R>(
   if (contentActor(openChange(makeUnnamed(schema, fill))) !== actor) {
     refuse('CORE_PRECONDITION_FAILED', 'a seed must be the same each time: it has random ids, or the time')
   }
-  return { schema, actor, change: (incarnation) => changeBy(actor, change, incarnation) }
+  const seed = { schema, actor, change: (incarnation: string) => changeBy(actor, change, incarnation) }
+  return Object.assign(seed, { [SEPARATE]: separateSeed })
 }
 
 function makeUnnamed<S extends FieldSpecs, R>(

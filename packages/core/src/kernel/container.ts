@@ -65,6 +65,8 @@ export class ContainerSite extends Site {
    * `observes` could tell apart.
    */
   twin: ((container: Container) => unknown) | undefined
+  /** Whether a migration has retired a field. Type tables set it, so that other bundles do not hold its code. */
+  isRetired: ((field: Container) => boolean) | undefined
   /** How to undo the effects of the change in progress, where there is an undo manager. */
   inverses: Effect[] | undefined
 }

@@ -1,5 +1,5 @@
 /** Ids of list elements and text units as text: `counter@actor`, the dot that created them. */
-import { type ActorId, parseActorId } from '../causality/actor.ts'
+import { type ActorId, parseActorId, replicaOf } from '../causality/actor.ts'
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
@@ -19,7 +19,7 @@ export function findElementId(site: Site, id: string): number | undefined {
   const split = typeof id === 'string' ? id.indexOf('@') : -1
   const counter = Number(id.slice(0, Math.max(0, split)))
   if (!Number.isInteger(counter) || counter < 1 || counter > limits.dotCounterMax) malformed(id)
-  const actor = site.actors.find(actorOf(id, split))
+  const actor = findAuthor(site, actorOf(id, split))
   return actor === undefined ? undefined : packDot(actor, counter)
 }
 
@@ -31,6 +31,17 @@ export function lookUpElementId(site: Site, id: string): number | undefined {
     // A malformed id names no element.
     return undefined
   }
+}
+
+/**
+ * An id that a seed or migration has stored names its author by the provisional name, whose epoch is all dashes. It
+ * means the only author of that replica; among several seeds it is ambiguous, and finds nothing.
+ */
+function findAuthor({ actors }: Site, actor: ActorId): number | undefined {
+  const named = actors.find(actor)
+  if (named !== undefined || !/^joinery:.*~-{16}$/s.test(actor)) return named
+  const [only, other] = actors.ids.filter((id) => replicaOf(id) === replicaOf(actor))
+  return other === undefined ? actors.find(only as ActorId) : undefined
 }
 
 function actorOf(id: string, split: number): ActorId {

@@ -300,14 +300,15 @@ const NO_CONTAINERS: Container[] = []
 const byName = (a: Field, b: Field): number => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1)
 
 /**
- * The field that shows, of those with one name: the one with the type that the schema has, if it is not empty; else the non-empty one with the
- * largest type number.
+ * The field that shows, of those with one name: the one with the type that the schema has, if it is not empty; else the
+ * non-empty one with the largest type number that no migration has retired.
  */
 function shownOf(fields: readonly Field[], tag: number | undefined): Field | undefined {
   let shown: Field | undefined
   for (const field of fields) {
     if (field.container[$.isBottom]()) continue
     if (field.container[$.tag] === tag) return field
+    if (field.container[$.place].site.isRetired?.(field.container)) continue
     if (shown === undefined || field.container[$.tag] > shown.container[$.tag]) shown = field
   }
   return shown

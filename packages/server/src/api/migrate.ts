@@ -1,5 +1,6 @@
 /** Migrations of documents: changes that clients make for everybody, of which a document takes the first of each name. */
-import { CoreError, encodeBundle, isMigration, openChange } from '@joinery/core'
+import { type Change, CoreError, encodeBundle, isMigration, openChange } from '@joinery/core'
+import { storedMigration } from '@joinery/core/internal'
 import { quotaExceeded, SessionRefusal } from '@joinery/sync'
 import { ServerError, type ServerErrorCode } from '../errors.ts'
 import { QuotaError } from '../quotas/errors.ts'
@@ -7,8 +8,9 @@ import type { SessionDocuments } from '../session-documents.ts'
 import type { Caller } from '../types.ts'
 
 /**
- * Takes a migration, or says that the document had taken another one of this name. Throws `BODY_INVALID` for any other change, `NOT_FOUND`,
- * `PRECONDITION_FAILED` where the change depends on others that are not here, and `PERMISSION_DENIED`.
+ * Takes a migration. Returns false if the document had taken another one of this name, or began with it. Throws
+ * `BODY_INVALID` for any other change, `NOT_FOUND`, `PRECONDITION_FAILED` if the change depends on others that are not
+ * here, and `PERMISSION_DENIED`.
  */
 export async function migrateDocument(
   live: Pick<SessionDocuments, 'open'>,
@@ -16,16 +18,16 @@ export async function migrateDocument(
   id: string,
   change: Uint8Array,
 ): Promise<boolean> {
-  requireMigration(change)
+  const { bytes, isSkipped } = storedMigration(openMigration(change))
   try {
     const wanted = { id, type: 'doc', actor: '', from: { by: 'nothing' } } as const
     const { document } = await live.open(caller, wanted)
     try {
       if (document.incarnation === '') throw new ServerError('NOT_FOUND', 'there is nothing to migrate')
       const made = { principal: caller, source: {}, type: 'doc', mayRecover: false }
-      const { refusal } = await document.submit({ ...made, payload: encodeBundle([change]) })
+      const { refusal } = await document.submit({ ...made, payload: encodeBundle([bytes]) })
       if (refusal !== undefined) throw refusal
-      return true
+      return !isSkipped
     } finally {
       document.release()
     }
@@ -51,11 +53,12 @@ const codes: Readonly<Partial<Record<string, ServerErrorCode>>> = {
   shutting_down: 'SHUTTING_DOWN',
 }
 
-function requireMigration(change: Uint8Array): void {
+function openMigration(bytes: Uint8Array): Change {
   try {
-    if (isMigration(openChange(change))) return
+    const change = openChange(bytes)
+    if (isMigration(change)) return change
   } catch (cause) {
     if (!(cause instanceof CoreError)) throw cause
   }
-  throw new ServerError('BODY_INVALID', '`change` is no migration')
+  throw new ServerError('BODY_INVALID', '`change` is not a migration')
 }

@@ -77,6 +77,8 @@ export interface Answer {
 export interface Endpoint<Query, Body> extends EndpointDescription<Query, Body> {
   /** Only whoever runs the server may use it. The request names the tenant that it is about. */
   readonly isForOperators?: boolean
+  /** Replaces the server's limit of that name. */
+  readonly bodyBytesMax?: number
   /** Refusals beyond those every endpoint has. */
   readonly refusals: readonly (
     | ServerErrorCode
@@ -147,7 +149,7 @@ async function inputOf<Query, Body>(
   const who = endpoint.path.includes('{who}') ? whoOf(c, endpoint.path) : ''
   const hash = endpoint.path.includes('{hash}') ? hashOf(c) : ''
   const query = checkQuery(c, endpoint.query)
-  const bytes = endpoint.body === undefined ? new Uint8Array() : await readBody(c, to, caller)
+  const bytes = endpoint.body === undefined ? new Uint8Array() : await readBody(c, to, caller, endpoint.bodyBytesMax)
   const body = endpoint.body === undefined ? undefined : checkBody(bytes, endpoint.body, options)
   const idempotency = endpoint.method === 'get' ? undefined : idempotencyOf(c, bytes, options)
   const header = (name: string): string | undefined => c.req.header(name)
@@ -160,9 +162,14 @@ async function inputOf<Query, Body>(
   return { ...made, accepted, lastEventId, gone, visit }
 }
 
-async function readBody(c: HttpContext, { bodies }: Endpoints, { tenant }: Caller): Promise<Uint8Array> {
+async function readBody(
+  c: HttpContext,
+  { bodies }: Endpoints,
+  { tenant }: Caller,
+  bytesMax?: number,
+): Promise<Uint8Array> {
   checkMediaType(c.req.header('content-type'), c.req.header('content-encoding'))
-  return await bodies.read(sourceOf(c), { tenant, contentLength: c.req.header('content-length') })
+  return await bodies.read(sourceOf(c), { tenant, contentLength: c.req.header('content-length'), bytesMax })
 }
 
 function checkBody<Body>(bytes: Uint8Array, schema: z.ZodType<Body>, { limits }: AppOptions): Body {

@@ -1,5 +1,6 @@
 /** The endpoint through which clients migrate documents. */
 import { z } from '@hono/zod-openapi'
+import { limits } from '@joinery/core'
 import { migrateDocument } from '../../api/migrate.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { noQuery } from '../schemas/requests.ts'
@@ -10,8 +11,13 @@ const migration = z.strictObject({
     .openapi({ format: 'byte', description: 'What `migration.change(snapshot)` of core returns, base64.' }),
 })
 
+/** The largest change in base64, and the JSON around it. */
+const bodyBytesMax = Math.ceil(limits.changeBytesMax / 3) * 4 + 1_024
+
 const answer = z.object({
-  accepted: z.boolean().openapi({ description: 'False where the document had taken another migration of this name.' }),
+  accepted: z
+    .boolean()
+    .openapi({ description: 'False if the document had taken another migration of this name, or began with it.' }),
   storeId: z.string(),
 })
 
@@ -24,6 +30,7 @@ export function addMigrationRoute(to: Endpoints): void {
     description: 'Clients do this by themselves for documents that they open with migrations.',
     query: noQuery,
     body: migration,
+    bodyBytesMax,
     answers: { 200: { description: 'The document is migrated.', schema: answer } },
     refusals: ['NOT_FOUND', 'GONE', 'TYPE_MISMATCH', 'PRECONDITION_FAILED', 'LIMIT_EXCEEDED'],
     async handle({ caller, document, body: { change } }) {

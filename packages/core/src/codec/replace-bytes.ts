@@ -1,0 +1,21 @@
+/** Finds and replaces text in encoded content without decoding it. */
+import { encodeUtf8 } from './utf8.ts'
+
+/** The offsets of all occurrences of a text. */
+export function* offsetsOf(bytes: Uint8Array, text: string, from: number): Generator<number> {
+  const wanted = encodeUtf8(text)
+  const first = wanted[0] as number
+  for (let at = bytes.indexOf(first, from); at >= 0; at = bytes.indexOf(first, at + 1)) {
+    let same = 1
+    while (same < wanted.length && bytes[at + same] === wanted[same]) same += 1
+    if (same === wanted.length) yield at
+  }
+}
+
+/** A copy with a text written at each offset. No length changes, so the encoding around it stays valid. */
+export function overwritten(bytes: Uint8Array, offsets: Iterable<number>, text: string): Uint8Array {
+  const copy = Uint8Array.from(bytes)
+  const written = encodeUtf8(text)
+  for (const at of offsets) copy.set(written, at)
+  return copy
+}

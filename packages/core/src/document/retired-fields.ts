@@ -1,0 +1,99 @@
+/**
+ * Retired fields. A migration that gives a field another type leaves the old field for clients of the old release, so
+ * the document has two fields of that name. A mark says which one is obsolete; only a schema that asks for that type
+ * still shows it. The name of the mark's author is `joinery:migration:~[position,from,to,...path]`.
+ */
+import { type ActorId, type ReplicaId, replicaOf } from '../causality/actor.ts'
+import { isMigrationActor, migrationName, migrationReplica } from '../causality/reserved-actors.ts'
+import { takesMore } from '../codec/utf8.ts'
+import type { Container, ContainerSite } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+import type { Spec } from '../kernel/spec.ts'
+import * as tags from '../types/tag-numbers.ts'
+
+/** The longest name of a migration. */
+const NAME_BYTES_MAX = 110
+
+interface Retirement {
+  /** The index of the migration. A later one may bring a type back. */
+  readonly position: number
+  /** The type numbers before and after. */
+  readonly from: number
+  readonly to: number
+  /** Field names from the root, without the keys, indices and ids in between. */
+  readonly path: readonly string[]
+}
+
+/** The authors of the marks for all fields whose type differs in two schemas. Paths that are too long get none. */
+export function retirementAuthors(from: Spec, to: Spec, position: number): ReplicaId[] {
+  return Array.from(retypedFields(from, to, []), (field) => `~${JSON.stringify([position, ...field])}`)
+    .filter((name) => !takesMore(name, NAME_BYTES_MAX))
+    .map(migrationReplica)
+}
+
+function* retypedFields(from: Spec, to: Spec, path: readonly string[]): Generator<readonly (number | string)[]> {
+  if (from.fields === undefined || to.fields === undefined) {
+    const [before, after] = [from.inner?.[0], to.inner?.[0]]
+    const isUniform = from.inner?.length === 1 && to.inner?.length === 1
+    if (isUniform && before && after && before.tag === after.tag) yield* retypedFields(before, after, path)
+    return
+  }
+  for (const [name, before] of Object.entries(from.fields)) {
+    const after = Object.hasOwn(to.fields, name) ? to.fields[name] : undefined
+    if (after?.tag === before.tag) yield* retypedFields(before, after, [...path, name])
+    else if (after !== undefined) yield [before.tag, after.tag, ...path, name]
+  }
+}
+
+/** What an author's name retires; undefined for all other authors. */
+export function retirementBy(actor: ActorId): Retirement | undefined {
+  const name = isMigrationActor(actor) ? migrationName(replicaOf(actor)) : ''
+  if (!/^~\[\d+,\d+,\d+,"/.test(name)) return undefined
+  try {
+    const [position, from, to, ...path] = JSON.parse(name.slice(1)) as [number, number, number, ...string[]]
+    return { position, from, to, path }
+  } catch {
+    // It is an ordinary migration with an unusual name.
+    return undefined
+  }
+}
+
+/** Makes a document hide its retired fields. Type tables call this, so that pages without migrations need not. */
+export function hideRetiredFields(site: ContainerSite): void {
+  site.isRetired ??= retiredIn(site)
+}
+
+function retiredIn(site: ContainerSite): (field: Container) => boolean {
+  const { ids } = site.actors
+  let marks: (Retirement & { readonly author: number })[] = []
+  let count = 0
+  let last: ActorId | undefined
+  return (field) => {
+    if (ids.length !== count || ids[count - 1] !== last) {
+      count = ids.length
+      last = ids[count - 1]
+      marks = ids.flatMap((id, author) => {
+        const retirement = retirementBy(id)
+        return retirement === undefined ? [] : [{ ...retirement, author }]
+      })
+      marks.sort((a, b) => a.position - b.position || site.actors.compare(a.author, b.author))
+    }
+    let isRetired = false
+    for (const { from, to, path, author } of marks) {
+      const tag = field[$.tag]
+      // The table also has actors that other changes merely mention.
+      if ((tag === from || tag === to) && isAt(field, path) && site.context?.prefix(author)) isRetired = tag !== to
+    }
+    return isRetired
+  }
+}
+
+function isAt(field: Container, path: readonly string[]): boolean {
+  let left = path.length
+  for (let at = field[$.place]; at.parent !== undefined; at = at.parent[$.place]) {
+    if (at.parent[$.tag] !== tags.struct) continue
+    left -= 1
+    if (at.step !== path[left]) return false
+  }
+  return left === 0
+}
