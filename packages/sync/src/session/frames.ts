@@ -21,8 +21,8 @@ export const protocolVersions = {
   shortening: 4,
   permitting: 4,
   longCredentials: 5,
-  histories: 5,
-  comparing: 5,
+  histories: 6,
+  comparing: 6,
 } as const
 
 /** Required features: a bit that one side sets and the other does not know ends the connection. */
@@ -106,7 +106,7 @@ export type From =
       readonly storeId: string
       readonly incarnation: string
       readonly version: number
-      /** The version vector, which shows whether the log is still the one that the client has read. Since version 5. */
+      /** The version vector, which shows whether the log is still the one that the client has read. Since version 6. */
       readonly entries?: readonly (readonly [string, number])[]
     }
   | { readonly by: 'vector'; readonly incarnation: string; readonly entries: readonly (readonly [string, number])[] }
@@ -284,7 +284,7 @@ export interface AccessState {
   readonly fields: readonly FieldAccess[]
   /** Where the role comes from, for people. */
   readonly reason: string
-  /** Present while the client has stored changes that the server has lost. Says so, for people. Since version 5. */
+  /** Present while the client has stored changes that the server has lost. Says so, for people. Since version 6. */
   readonly lacking?: string | undefined
 }
 

@@ -68,7 +68,7 @@ export interface StoredThere {
   version(): VersionVector
   /** All of it; undefined where there is none to be had, or the server does not take it. */
   snapshot(): Uint8Array | undefined
-  /** The same as parts to load, if there is no snapshot because the document has unknown types. Protocol version 5. */
+  /** The same as parts to load, if there is no snapshot because the document has unknown types. Protocol version 6. */
   history?(): readonly Uint8Array[] | undefined
 }
 

@@ -93,8 +93,8 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.pending = pending
     this.following = subscriptions
     this.#heardMs = scheduler.nowMs()
-    const { oldest, longCredentials } = protocolVersions
-    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : longCredentials)
+    const { oldest, comparing } = protocolVersions
+    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : comparing)
     this.#subscriptions = new Subscriptions(this, this.#batches)
     this.#frames = new TokenBucket(limits.framesPerSecondMax, limits.framesBurstMax, this.#heardMs)
     this.#timer = scheduler.after(limits.helloMsMax, () =>

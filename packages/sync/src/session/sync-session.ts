@@ -81,7 +81,7 @@ export class SyncSession implements DocumentSession {
   readonly #packer: Packer | undefined
   #link: Link | undefined
   /** The newest version of the protocol that is offered. */
-  #newest: number = protocolVersions.longCredentials
+  #newest: number = protocolVersions.comparing
   #welcome: Welcome | undefined
   #goodbye: Goodbye | undefined
   #failures = 0

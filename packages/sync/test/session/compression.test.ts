@@ -120,7 +120,8 @@ describe('a session', () => {
   it.each([
     [1, true, 1],
     [2, true, 2],
-    [9, true, 5],
+    [5, true, 5],
+    [9, true, 6],
     [2, false, 1],
   ])('of a client that speaks up to %i, with a packer: %s, speaks %i', async (max, hasPacker, version) => {
     const host = new TestHost(hasPacker ? { packer: packer() } : {})
