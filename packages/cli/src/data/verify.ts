@@ -3,7 +3,7 @@ import { type FileHandle, open } from 'node:fs/promises'
 import { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from '@joinery/server/internal'
 import type { Scope } from '@joinery/storage/archive'
 import type { StoreUrl } from '@joinery/storage/url'
-import { type DamagedRecord, DamagedStoreError, requireFinished } from '@joinery/sync'
+import { type DamagedRecord, DamagedRecordError, DamagedStoreError, requireFinished } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { printLine } from '../output.ts'
@@ -13,7 +13,7 @@ import { requireNew } from './archive-file.ts'
 import { DamagedDataError, describeRecord, openDespiteDamage } from './damage.ts'
 import { MISSING_ADVICE } from './damaged-files.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
-import { filesKnownTo } from './files-source.ts'
+import { filesKnownTo, type KnownFiles } from './files-source.ts'
 import { interrupted, interruption } from './interruption.ts'
 import { progress } from './progress.ts'
 import { lastingStore } from './stores.ts'
@@ -75,6 +75,7 @@ const REPLACED = [
   ['sign-out/', 'all tokens issued until now are revoked'],
   ['limits/', 'the tenant is blocked, or the limits for all tenants are removed; set them again with joinery limits'],
   ['own/webhooks/', 'the webhook is removed; add it again'],
+  ['own/file-list/', 'it is removed; the loss of this file would go unnoticed until it is added again'],
   ['own/', 'it is removed; servers write it again'],
   ['future-token/', 'nothing is lost'],
 ] as const
@@ -172,7 +173,8 @@ async function verifyOpened(
     findings.add(kind, describeRecord(record), { damaged: type, tenant, id, lost, isRepaired }, isRepaired)
   }
   try {
-    await files.openFrom(url, { ...flags, ...(await filesKnownTo(opened)) }, scope)
+    const known = await filesUnlessDamaged(opened, environment)
+    if (known !== undefined) await files.openFrom(url, { ...flags, ...known }, scope)
     if (extract !== undefined) extracted = await open(extract, 'ax', 0o600)
     const onProgress = (documents: number) => shown.update('verifying', documents)
     const options = { scope, extracts: extract !== undefined, onFinding, onProgress, signal }
@@ -193,6 +195,17 @@ async function verifyOpened(
     shown.end()
     await extracted?.close()
     await files.close()
+  }
+}
+
+/** A damaged record of the files' place must not keep the other records from being verified and repaired. */
+async function filesUnlessDamaged(opened: Opened, { stderr }: Environment): Promise<KnownFiles | undefined> {
+  try {
+    return await filesKnownTo(opened)
+  } catch (error) {
+    if (!(error instanceof DamagedRecordError)) throw error
+    stderr.write('Warning: files are not verified, because the record of their place is damaged.\n')
+    return undefined
   }
 }
 
