@@ -94,8 +94,8 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
   }
 
   /** Deletes elements and inserts others in their place, as in an array. Returns the plain data of the deleted ones. */
-  splice(start: number, ...rest: [count?: number, ...values: V[]]): J[] {
-    const [count = 0, ...values] = rest.length === 0 && start !== undefined ? [this.length] : rest
+  splice(...args: [start: number, count?: number, ...values: V[]]): J[] {
+    const [start, count = args.length === 1 ? this.length : 0, ...values] = args
     const from = this[$.clamped](start)
     const length = Math.min(count, this.length - from)
     const deleted = Array.from({ length }, (_, i) => this[$.jsonAt](from + i))

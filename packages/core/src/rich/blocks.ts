@@ -54,7 +54,7 @@ export function readHead(value: JsonValue | undefined): Required<NodeHead> | und
   const { type, attrs } = (value ?? {}) as { readonly type?: unknown; readonly attrs?: unknown }
   if (typeof type !== 'string') return undefined
   const isObject = typeof attrs === 'object' && attrs !== null && !Array.isArray(attrs)
-  return { type, attrs: isObject ? (attrs as Attributes) : {} }
+  return Object.freeze({ type, attrs: isObject ? (attrs as Attributes) : Object.freeze({}) })
 }
 
 /** The stored text of a block. */

@@ -5,7 +5,7 @@ import type { OrMap } from '../types/or-map.ts'
 import { isSameHead, type NodeHead, readHead, type Wrapper } from './blocks.ts'
 
 const AROUND = '/in'
-const NONE: readonly Container[] = []
+const NONE: readonly Container[] = Object.freeze([])
 
 /** A container that is there. */
 export interface Container extends Wrapper {
@@ -53,9 +53,9 @@ export class Containers {
     for (let id: string | undefined = innermost; id !== undefined && !found.has(id); id = this.#around(id)) {
       this.#read.add(id)
       const head = readHead(this.#map.getLww(id))
-      if (head !== undefined) found.set(id, { ref: id, ...head })
+      if (head !== undefined) found.set(id, Object.freeze({ ref: id, ...head }))
     }
-    return [...found.values()].reverse()
+    return Object.freeze([...found.values()].reverse())
   }
 
   get isEmpty(): boolean {

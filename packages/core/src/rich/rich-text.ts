@@ -7,7 +7,7 @@
  * type on both sides. If somebody writes in a block that others delete, that text stays. Space: some 60 bytes per format.
  */
 import { isSameJson } from '../codec/difference.ts'
-import type { JsonValue } from '../codec/json.ts'
+import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
@@ -123,8 +123,8 @@ export class RichText extends Handle {
 
   /** Inserts an object, such as an image. */
   embed(position: number, { type, attrs }: NodeHead): void {
+    const value = normalizeJson({ type, ...(attrs && { attrs }) } as JsonValue)
     this.insert(position, EMBED)
-    const value = { type, ...(attrs && { attrs }) } as JsonValue
     this.#formats.write({ name: EMBEDDED, value, from: position, to: position + 1 })
   }
 

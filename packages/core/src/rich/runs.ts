@@ -35,8 +35,12 @@ function firstEnding(ranges: readonly Range[], position: number): number {
   return low
 }
 
-/** The text from a unit to before another in runs of equal formatting. @param formats the oldest first. */
-export function runsOf(text: Text, from: number, to: number, formats: readonly Format[]): Run[] {
+/**
+ * The text from a unit to before another in runs of equal formatting. They are frozen, because they are both cached and
+ * returned to applications.
+ * @param formats the oldest first.
+ */
+export function runsOf(text: Text, from: number, to: number, formats: readonly Format[]): readonly Run[] {
   const inline = formats.filter(
     (format) => format.from < to && format.to > from && (isMark(format.name) || format.name === EMBEDDED),
   )
@@ -50,7 +54,7 @@ export function runsOf(text: Text, from: number, to: number, formats: readonly F
   for (const [i, start] of sorted.slice(0, -1).entries()) {
     for (const run of runsWith(units.slice(start, sorted[i + 1]), shownAt(inline, from + start))) addRun(runs, run)
   }
-  return runs
+  return Object.freeze(runs.map((run) => Object.freeze(run)))
 }
 
 /** A border within a text, and never inside a surrogate pair. */
@@ -73,7 +77,7 @@ function shownAt(formats: readonly Format[], unit: number): Shown {
     else if (value === null) delete marks[name]
     else marks[name] = value
   }
-  return { marks, embed }
+  return { marks: Object.freeze(marks), embed }
 }
 
 /** Text, and the embeds in it. */

@@ -54,7 +54,7 @@ function headAt(marker: number, formats: readonly Format[]): Pick<StoredBlock, '
   const attrs = Object.entries(rest).map(([name, value]) => [name.slice(BLOCK.length), value])
   return {
     type: `${type}`,
-    attrs: Object.fromEntries(attrs),
+    attrs: Object.freeze(Object.fromEntries(attrs)),
     inside: typeof inside === 'string' ? inside : undefined,
     place,
   }
