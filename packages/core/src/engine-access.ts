@@ -1,9 +1,11 @@
-/** What other packages read from containers beyond their public members. None of it changes a container. */
-import type { Container } from './kernel/container.ts'
+/** What other packages need of containers beyond their public members. Only `keepPresent` changes one. */
+import type { Container, Place } from './kernel/container.ts'
 import * as $ from './kernel/members.ts'
 import type { Path } from './kernel/patch.ts'
 import type { RichText } from './rich/rich-text.ts'
+import type { OrMap } from './types/or-map.ts'
 import type { Rga } from './types/rga.ts'
+import type { Struct } from './types/struct.ts'
 import type { Text } from './types/text.ts'
 
 /** The number of a container's type, as in `tags`. */
@@ -19,6 +21,26 @@ export function isUnwritten(container: Container): boolean {
 /** The container that shows under a field name, key, index or node id; undefined if there is none. */
 export function childOf(container: Container, step: string | number): Container | undefined {
   return container[$.find]?.(step)
+}
+
+/** The parent of a container, its step from there, and whether it is below a key that can be removed. */
+export function placeOf(container: Container): Pick<Place, 'parent' | 'step' | 'removable'> {
+  return container[$.place]
+}
+
+/** The fields of a record that hold something, by name. A name occurs once for each type that it was written with. */
+export function fieldsOf(record: Struct): [name: string, field: Container][] {
+  return record[$.parts]().map(({ name, container }) => [name, container])
+}
+
+/** The values of a map that are containers, without listing its keys. */
+export function* containersIn(map: OrMap): Iterable<Container> {
+  for (const { key, child } of map[$.slots].all()) if (child && map[$.find](key) === child) yield child
+}
+
+/** Makes the keys above a container present, as an edit in it would. */
+export function keepPresent(container: Container): void {
+  container[$.touch]()
 }
 
 /** The ids of a range of a list or text, by default all of it, as runs of consecutive ids. */

@@ -1,5 +1,6 @@
 /** What the other packages need of this one beyond its public API. It is not published. */
 
+export { matchElements, unmoved } from './document/json/match-elements.ts'
 export { sawAllInsertions, sawElement, sawValue } from './document/json/seen.ts'
 export {
   below,
@@ -15,5 +16,16 @@ export {
 export { storedMigration } from './document/migration.ts'
 export { planOf } from './document/migration-plan.ts'
 export { separatorOf } from './document/seed.ts'
-export { childOf, idRunsOf, isUnwritten, tagOf, textPathOf } from './engine-access.ts'
+export {
+  childOf,
+  containersIn,
+  fieldsOf,
+  idRunsOf,
+  isUnwritten,
+  keepPresent,
+  placeOf,
+  tagOf,
+  textPathOf,
+} from './engine-access.ts'
 export { hiddenValues } from './hidden-values.ts'
+export { fromTree } from './rich/tree.ts'

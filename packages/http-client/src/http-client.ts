@@ -6,8 +6,9 @@
  *     client.view('shopping')?.value // ['milk'], online or not
  *     await pushed.saved()
  */
-import type { JsonValue } from '@joinery/core'
+import type { JsonValue, Path } from '@joinery/core'
 import type { DocumentType, LaterType, Operation } from '@joinery/sync'
+import { contentRequests } from './content.ts'
 import { ClientError, refuse } from './errors.ts'
 import { type Fetch, type Host, systemFetch, systemHost } from './host.ts'
 import { createTransport, type Transport } from './http/transport.ts'
@@ -24,13 +25,17 @@ import { discardRefused, listRefused, retryRefused } from './refused.ts'
 import { createSender, type Sender } from './sender.ts'
 import type {
   ClientStatus,
+  ContentRequests,
   DocumentPage,
+  DocumentState,
   DocumentValue,
   HttpClient,
   LogPage,
   Mutation,
   Pulled,
   RefusedRequests,
+  RichTextFormat,
+  RichTextValue,
   View,
 } from './types.ts'
 import { viewJson } from './view/document-view.ts'
@@ -84,6 +89,7 @@ class QueueingClient implements HttpClient {
   readonly #transport: Transport
   readonly #sender: Sender
   readonly #reads: Reads
+  readonly #content: ContentRequests
   readonly #autoSend: boolean
   readonly #listeners = new Set<() => void>()
   readonly #closing = new AbortController()
@@ -111,6 +117,7 @@ class QueueingClient implements HttpClient {
     const parts = { outbox: this.#outbox, transport: this.#transport, contact: this.#contact.bind(this) }
     this.#sender = createSender(parts)
     this.#reads = createReads({ ...parts, closing: this.#closing.signal })
+    this.#content = contentRequests({ ...parts, closing: this.#closing.signal })
     this.#autoSend = autoSend
     if (autoSend) this.#sender.wake()
   }
@@ -167,6 +174,29 @@ class QueueingClient implements HttpClient {
   async log(id: string, options?: Parameters<HttpClient['log']>[1]): Promise<LogPage> {
     this.#requireOpen()
     return this.#reads.log(checkId(id), options)
+  }
+
+  async getRecords(id: string): Promise<DocumentValue> {
+    this.#requireOpen()
+    return this.#content.getRecords(checkId(id))
+  }
+
+  async getRichText<F extends RichTextFormat>(id: string, path: Path, format: F): Promise<RichTextValue<F>> {
+    this.#requireOpen()
+    return this.#content.getRichText(checkId(id), path, format)
+  }
+
+  async setRichText<F extends RichTextFormat>(
+    read: RichTextValue<F>,
+    value: RichTextValue<F>['value'],
+  ): Promise<DocumentState> {
+    this.#requireOpen()
+    return this.#content.setRichText(read, value)
+  }
+
+  async restore(id: string, version: number): Promise<DocumentValue> {
+    this.#requireOpen()
+    return this.#content.restore(checkId(id), version)
   }
 
   view(id: string): View | undefined {

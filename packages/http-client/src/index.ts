@@ -6,6 +6,7 @@ export { type MemoryQueueMedium, memoryQueue, memoryQueueMedium } from './queue/
 export type { Queue, QueueChange } from './queue/port.ts'
 export type {
   ClientStatus,
+  ContentRequests,
   DocumentPage,
   DocumentState,
   DocumentType,
@@ -18,5 +19,7 @@ export type {
   Pulled,
   RefusedRequest,
   RefusedRequests,
+  RichTextFormat,
+  RichTextValue,
   View,
 } from './types.ts'

@@ -3,7 +3,7 @@ import type { ClientError } from './errors.ts'
 import { readLogPage, readPage, readValue } from './http/answers.ts'
 import { Refusal, toClientError, Unavailable } from './http/failure.ts'
 import { retryWaitMs } from './http/retry-after.ts'
-import type { JsonObject, Transport } from './http/transport.ts'
+import type { JsonObject, Transport, WireRequest } from './http/transport.ts'
 import { learn, learnDeleted } from './outbox/learn.ts'
 import type { Outbox } from './outbox/outbox.ts'
 import { RESETS } from './outbox/settle.ts'
@@ -100,12 +100,16 @@ async function newsSince(
   }
 }
 
-/** Throws `Refusal`, and `ClientError` when the server cannot be reached. */
-async function read<A>(options: ReadsOptions, path: string, parse: (json: JsonObject) => A): Promise<A> {
+function read<A>(options: ReadsOptions, path: string, parse: (json: JsonObject) => A): Promise<A> {
+  return request(options, { method: 'GET', path }, parse)
+}
+
+/** Sends a request that is safe to repeat. Throws `Refusal`, and `ClientError` when the server cannot be reached. */
+export async function request<A>(options: ReadsOptions, sent: WireRequest, parse: (json: JsonObject) => A): Promise<A> {
   const { outbox, transport, contact, closing } = options
   for (let attempt = 1; ; attempt += 1) {
     try {
-      const answer = parse(await transport.send({ method: 'GET', path }))
+      const answer = parse(await transport.send(sent))
       contact(true, undefined)
       return answer
     } catch (error) {
@@ -130,15 +134,15 @@ function pause({ host }: Outbox, ms: number, closing: AbortSignal): Promise<void
   })
 }
 
-function rethrowRefused(error: unknown): never {
+export function rethrowRefused(error: unknown): never {
   throw toClientError(error)
 }
 
-function pathOf(id: string): string {
+export function pathOf(id: string): string {
   return `/docs/${encodeURIComponent(id)}`
 }
 
-function queryOf(members: Readonly<Record<string, string | number | undefined>>): string {
+export function queryOf(members: Readonly<Record<string, string | number | undefined>>): string {
   return Object.entries(members)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}=${encodeURIComponent(value as string | number)}`)

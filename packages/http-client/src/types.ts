@@ -1,5 +1,5 @@
 /** What goes in and out of a client. The JSON is that of `docs/guides/http-api.md`. */
-import type { JsonValue } from '@joinery/core'
+import type { JsonValue, Path, RichDocument } from '@joinery/core'
 import type { DocumentType, LaterType, Operation } from '@joinery/sync'
 import type { ClientError, Problem } from './errors.ts'
 
@@ -111,7 +111,34 @@ export interface ClientStatus {
   readonly lastError: ClientError | undefined
 }
 
-export interface HttpClient {
+export type RichTextFormat = 'markdown' | 'html' | 'prosemirror'
+
+/** A rich text at one version of its document. */
+export interface RichTextValue<F extends RichTextFormat = RichTextFormat> extends DocumentState {
+  readonly path: Path
+  readonly format: F
+  readonly value: F extends 'prosemirror' ? RichDocument : string
+}
+
+/**
+ * Requests that are sent at once instead of queued, and show in `view` after the next `get` or `pull`. They throw
+ * `CLIENT_OFFLINE` and `CLIENT_REFUSED`.
+ */
+export interface ContentRequests {
+  /** Reads the server's value, in which each record of a list has its id as the member `$id`. */
+  getRecords(id: string): Promise<DocumentValue>
+  /** Reads the rich text at a path: a field, then keys, indices or ids. */
+  getRichText<F extends RichTextFormat>(id: string, path: Path, format: F): Promise<RichTextValue<F>>
+  /** Writes the difference between a text that was read and a new value. What others have typed since stays. */
+  setRichText<F extends RichTextFormat>(
+    read: RichTextValue<F>,
+    value: RichTextValue<F>['value'],
+  ): Promise<DocumentState>
+  /** Makes a document what it was at an earlier version, as a new version, without waiting for queued writes. */
+  restore(id: string, version: number): Promise<DocumentValue>
+}
+
+export interface HttpClient extends ContentRequests {
   /** Queues a whole value: creates the document or overwrites what is there when it arrives. Durable when it resolves. */
   put(id: string, type: DocumentType | LaterType, value: JsonValue): Promise<Mutation>
   /** Queues the deletion of a document. */

@@ -113,6 +113,8 @@ export interface OpsAnswer extends DocumentState {
   readonly idRuns?: readonly IdRun[]
   /** The same ids one by one, which takes long for large documents. */
   readonly ids?: readonly string[]
+  /** The ids of the records and nodes that `create` operations have made, in their order. */
+  readonly createdIds?: readonly string[]
   /** The steps from the value at a version to the current value. */
   readonly changes?: { readonly from: number; readonly steps: readonly ValueChange[] }
   /** Operations of others after `since`, oldest first; at most one page. */
@@ -140,6 +142,12 @@ export interface GetOptions {
   readonly ids?: boolean | undefined
   /** Add the document as `Doc.load` reads it. */
   readonly bytes?: boolean | undefined
+  /** Give each record of a list its id, as the member `$id`. */
+  readonly recordIds?: boolean | undefined
+  /** Return only the rich text at a path (a field, then keys, indices or ids) as the value, in a format. */
+  readonly richText?:
+    | { readonly path: readonly (string | number)[]; readonly format: 'markdown' | 'html' | 'prosemirror' }
+    | undefined
   /** An earlier version, as it was. */
   readonly version?: number | undefined
 }

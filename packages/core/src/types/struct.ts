@@ -97,8 +97,8 @@ export class Struct extends LazyContainer implements Parent {
     return container
   }
 
-  /** The fields that are not empty, by name, then type. */
-  #sorted(): Field[] {
+  /** The fields that are not empty, by name, then type. @internal */
+  [$.parts](): Field[] {
     return [...this.#fields.values()]
       .flat()
       .filter(({ container }) => !container[$.isBottom]())
@@ -144,7 +144,7 @@ export class Struct extends LazyContainer implements Parent {
 
   /** @internal */
   [$.copy](): JsonValue {
-    return this.#sorted().map(({ name, container }) => [name, container[$.tag], container[$.copy]()])
+    return this[$.parts]().map(({ name, container }) => [name, container[$.tag], container[$.copy]()])
   }
 
   /** @internal */
@@ -221,7 +221,7 @@ export class Struct extends LazyContainer implements Parent {
   protected [$.writeContent](out: Encoder): void {
     const { writer } = out
     if (this[$.place].parent === undefined) this.#tidy()
-    const fields = this.#sorted()
+    const fields = this[$.parts]()
     writer.varint(fields.length)
     for (const { container } of fields) {
       const body = beginField(writer, container)

@@ -55,6 +55,14 @@ export function evaluate(type: OperationType, value: JsonValue | undefined, op: 
   return leaf.json()
 }
 
+/** The same for any type that `of` can name. */
+function evaluateNamed(name: JsonValue | undefined, value: JsonValue | undefined, op: Operation): JsonValue {
+  if (name === 'richtext') refuse('CLIENT_OP_INVALID', 'rich text cannot be queued: write it with setRichText()')
+  if (name !== 'record') return evaluate(operationType(name), value, op)
+  if (op.type !== 'set' || !isTree(op.values)) refuse('CLIENT_OP_INVALID', 'expected "set" with "values" for a record')
+  return { ...(isTree(value) && value), ...op.values }
+}
+
 function evaluateMap(map: JsonTree, op: Operation): JsonTree {
   const { type, key } = op
   if (type === 'merge' || type === 'patch') return evaluatePatch(map, op)
@@ -65,7 +73,7 @@ function evaluateMap(map: JsonTree, op: Operation): JsonTree {
   } else if (type === 'remove') delete map[key]
   else if (type === 'update') {
     if (!isTree(op.op)) refuse('CLIENT_OP_INVALID', '"op" is an operation')
-    setMember(map, key, evaluate(operationType(op.of), ownMember(map, key), op.op))
+    setMember(map, key, evaluateNamed(op.of, ownMember(map, key), op.op))
   } else refuse('CLIENT_OP_INVALID', `"${String(type)}" is not an operation of a map`)
   return map
 }
@@ -76,10 +84,13 @@ function evaluatePatch(map: JsonTree, op: Operation): JsonTree {
   return leaf.json() as JsonTree
 }
 
-/** Nested sequences have no ids over HTTP: positions count in what is shown. */
+/** Nested sequences have no ids over HTTP: positions count in what is shown, and ids take effect when saved. */
 function evaluateSequence(type: 'rga' | 'text', value: JsonValue | undefined, op: Operation): JsonValue {
   const sequence = sequenceOf(type, value ?? (type === 'text' ? '' : []), undefined)
-  applyToSequence(sequence, op, 0)
+  if (op.type === 'create') {
+    const index = op.index ?? sequence.units.length
+    applyToSequence(sequence, { index, ...op, type: 'insert', values: [op.values ?? {}] }, 0)
+  } else if (op.type !== 'move') applyToSequence(sequence, op, 0)
   return sequenceJson(sequence)
 }
 
@@ -93,9 +104,11 @@ export function evaluateDocument(root: JsonTree, { path, of, ...op }: Operation)
   for (const step of steps.slice(0, -1)) at = descend(at, step)
   const last = steps.at(-1) as JsonValue
   const nested = op.type === 'update' ? { ...op, of: of as JsonValue } : op
-  const target = operationType(op.type === 'update' ? 'ormap' : typeAtEnd(of))
-  if (Array.isArray(at) && typeof last === 'number') at[last] = evaluate(target, at[last] as JsonValue, nested)
-  else if (isTree(at)) setMember(at, String(last), evaluate(target, ownMember(at, String(last)), nested))
+  const target = op.type === 'update' ? 'ormap' : typeAtEnd(of)
+  if (Array.isArray(at) && typeof last === 'number') at[last] = evaluateNamed(target, at[last] as JsonValue, nested)
+  else if (isTree(at)) setMember(at, String(last), evaluateNamed(target, ownMember(at, String(last)), nested))
+  // The view has no ids, so the operation is only checked.
+  else if (['record', 'richtext'].includes(target as string)) evaluateNamed(target, undefined, nested)
 }
 
 /** The part of a value below a step, made an object where there is none yet. */

@@ -4,7 +4,7 @@ import { documentAttributes } from '../documents/attributes.ts'
 import type { Caller, DocumentValue, GetOptions } from '../types.ts'
 import { VersionError } from '../version-errors.ts'
 import { readStored, type StoredReading } from './read-stored.ts'
-import { showDocument } from './show-document.ts'
+import { showAsked } from './show-document.ts'
 
 export interface VersionOptions extends GetOptions {
   readonly version: number
@@ -22,11 +22,12 @@ export function readVersion(
     checkVersion(head, version)
     const past = await loader.at(head, version)
     if (past?.doc === undefined) return undefined
-    return showDocument({ head: { ...head, version }, doc: past.doc }, store.identity.storeId, shown)
+    return showAsked({ head: { ...head, version }, doc: past.doc }, store.identity.storeId, shown)
   })
 }
 
-function checkVersion(head: DocumentHead, version: number): void {
+/** Throws `VERSION_UNKNOWN`, `VERSION_GONE`. */
+export function checkVersion(head: DocumentHead, version: number): void {
   const { base } = documentAttributes(head)
   if (version > head.version || version === 0) {
     throw new VersionError('VERSION_UNKNOWN', `the document has versions ${base + 1} to ${head.version}`)

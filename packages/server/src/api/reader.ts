@@ -31,7 +31,7 @@ import type {
 import { readVersion } from './earlier-version.ts'
 import { news } from './news.ts'
 import { readableDocuments } from './readable-documents.ts'
-import { showDocument } from './show-document.ts'
+import { showAsked, showDocument } from './show-document.ts'
 import { watchValues } from './watch-values.ts'
 
 export interface ReaderOptions extends ServiceContext {
@@ -57,7 +57,7 @@ export class Reader {
     const { version } = options
     if (version !== undefined) return readVersion(this.#options, caller, id, { ...options, version })
     await this.#options.gate.require(reading(caller, id, 'http'))
-    return this.read(caller, id, async (existing) => showDocument(existing, this.#storeId, options))
+    return this.read(caller, id, (existing) => showAsked(existing, this.#storeId, options))
   }
 
   async list(caller: Caller, options: DocumentListOptions): Promise<DocumentListAnswer> {

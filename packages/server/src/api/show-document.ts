@@ -1,20 +1,35 @@
 /** A document as a GET answers it. */
-import { documentValue } from '@joinery/sync'
+import { documentValue, rootOf } from '@joinery/sync'
 import { documentAttributes, stateOf } from '../documents/attributes.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
 import type { ExistingDocument } from '../documents/loaded-document.ts'
+import { withRecordIds } from '../records/record-ids.ts'
+import { loadConverters } from '../rich-text/load.ts'
+import { richTextIn } from '../rich-text/read.ts'
 import type { DocumentValue, GetOptions } from '../types.ts'
 
 export function showDocument(
   { head, doc }: Pick<ExistingDocument, 'head' | 'doc'>,
   storeId: string,
-  { ids, bytes }: Pick<GetOptions, 'ids' | 'bytes'> = {},
+  { ids, bytes, recordIds }: Pick<GetOptions, 'ids' | 'bytes' | 'recordIds'> = {},
 ): DocumentValue {
   const { type } = documentAttributes(head)
+  const value = documentValue(doc, type)
   return withLazyIds({
     ...stateOf(head, storeId),
-    value: documentValue(doc, type),
+    value: recordIds ? withRecordIds(type === 'doc' ? doc.find([]) : rootOf(doc, type), value) : value,
     ...(ids && idsOf(doc, type)),
     ...(bytes && { bytes: Buffer.from(doc.snapshot()).toString('base64') }),
   })
+}
+
+/** The same, or only the rich text that the options name. The document must not change meanwhile. */
+export async function showAsked(
+  existing: Pick<ExistingDocument, 'head' | 'doc'>,
+  storeId: string,
+  options: GetOptions,
+): Promise<DocumentValue> {
+  if (options.richText === undefined) return showDocument(existing, storeId, options)
+  const value = richTextIn(existing.doc, options.richText, await loadConverters())
+  return { ...stateOf(existing.head, storeId), value }
 }

@@ -1,6 +1,6 @@
 /** The writing half of the document service: whole values, operations, and deletion. */
 import { type Actor, Doc } from '@joinery/core'
-import { type DocumentHead, documentValue, type NewEntry, putDocument } from '@joinery/sync'
+import { type DocumentHead, documentValue, type NewEntry } from '@joinery/sync'
 import { Arrivals } from '../documents/arrivals.ts'
 import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../documents/attributes.ts'
 import type { Committer } from '../documents/commit.ts'
@@ -20,9 +20,10 @@ import type { Gate } from '../policy/gate.ts'
 import type { WritePreview } from '../policy/policy.ts'
 import { fieldsOf, operating, putting, reading } from '../policy/requests.ts'
 import { quotaErrorOf } from '../quotas/refusals.ts'
+import { put } from '../records/operations.ts'
 import type { Caller, DocumentState, Operation, OpsAnswer, OpsRequest, PutAnswer, PutRequest } from '../types.ts'
-import { authorView } from './author-view.ts'
 import { entriesOf, entryAttributes, entryOf, type Moment } from './entries.ts'
+import { convertersFor, prepare } from './prepare.ts'
 import { recordChanges } from './value-changes.ts'
 
 export interface WriterOptions extends ServiceContext {
@@ -56,7 +57,7 @@ export class Writer {
     )
     const again = async (before: ShortAnswer): Promise<PutAnswer> => {
       const doc = this.#newDocument()
-      this.#put(caller, doc, request)
+      await this.#put(caller, doc, request)
       return { created: false, ...before, value: documentValue(doc, type) }
     }
     return this.#options.committer.commitRequest({ caller, id, idempotency, again }, async (loaded) => {
@@ -68,7 +69,7 @@ export class Writer {
       if (loaded?.doc !== undefined) checkType(loaded, type)
       await this.#requireRoom(caller, created)
       const doc = loaded?.doc ?? this.#newDocument()
-      const entries = [this.#put(caller, doc, request)]
+      const entries = [await this.#put(caller, doc, request)]
       await this.#requireRoom(caller, created, entries)
       const value = documentValue(doc, type)
       const answer = (head: DocumentHead): PutAnswer => ({ ...this.#state(head), value, created })
@@ -76,9 +77,10 @@ export class Writer {
     })
   }
 
-  #put(caller: Caller, doc: Doc, { type, value, message }: PutRequest): NewEntry {
+  async #put(caller: Caller, doc: Doc, { type, value, message }: PutRequest): Promise<NewEntry> {
+    const converters = await convertersFor(value)
     const op: Operation = { type: 'put', value }
-    return entryOf(caller, doc, op, this.#moment(message), (context) => putDocument(doc, type, value, context))
+    return entryOf(caller, doc, op, this.#moment(message), (context) => put(doc, type, value, context), { converters })
   }
 
   async remove(
@@ -122,7 +124,7 @@ export class Writer {
       }
       requireNone(denial(this.#rights(id, loaded).of(caller), 'reader'))
       const others = await this.#others(caller, { ...loaded, doc: loaded.doc }, since.version)
-      return { ...this.#state(loaded.head), ...shown(loaded.doc, request), ...others }
+      return { ...before, ...this.#state(loaded.head), ...shown(loaded.doc, request), ...others }
     }
     return this.#options.committer.commitRequest({ caller, id, idempotency, again }, async (loaded) => {
       const rights = this.#rights(id, loaded)
@@ -134,9 +136,11 @@ export class Writer {
       await this.#requireRoom(caller, loaded === undefined)
       const others =
         loaded === undefined ? { ops: [], truncated: false } : await this.#others(caller, existing, since.version)
-      const view = await authorView(this.#options.pasts, existing, since.version, request)
+      const view = await prepare(this.#options.pasts, existing, request)
       const moment = this.#moment(request.message)
-      const apply = (): NewEntry[] => request.ops.flatMap((op) => entriesOf(caller, doc, { type, op, view }, moment))
+      const createdIds: string[] = []
+      const apply = (): NewEntry[] =>
+        request.ops.flatMap((op) => entriesOf(caller, doc, { type, op, view }, moment, (made) => createdIds.push(made)))
       const from = request.changesFrom
       const { result: entries, changes } =
         loaded !== undefined && from === existing.head.version
@@ -155,6 +159,7 @@ export class Writer {
       const answer = (head: DocumentHead): OpsAnswer => ({
         ...this.#state(head),
         ...(known ?? shown(doc, request)),
+        ...(createdIds.length > 0 && { createdIds }),
         ...others,
       })
       return { doc, type, entries, access: rights.created, answer }
@@ -162,9 +167,9 @@ export class Writer {
   }
 
   #previewOps(caller: Caller, id: string, request: OpsRequest): Promise<WritePreview> {
-    const { type, ops, since } = request
+    const { type, ops } = request
     const write = async (copy: ExistingDocument): Promise<void> => {
-      const view = await authorView(this.#options.pasts, copy, since.version, request)
+      const view = await prepare(this.#options.pasts, copy, request)
       for (const op of ops) entriesOf(caller, copy.doc, { type, op, view }, this.#moment())
     }
     return this.#options.previews.of({ tenant: caller.tenant, id }, { type, write })

@@ -21,6 +21,7 @@ interface Slot {
 /** The state in the answer to a write, without the document. */
 export interface ShortAnswer extends DocumentState {
   readonly created?: boolean
+  readonly createdIds?: readonly string[]
 }
 
 /** The stored answer, or only its state if it was long. */
@@ -69,8 +70,9 @@ export async function answered(
   return kept
 }
 
-function shortened({ id, type, version, incarnation, storeId, created }: ShortAnswer): ShortAnswer {
-  return { id, type, version, incarnation, storeId, ...(created === undefined ? {} : { created }) }
+function shortened({ id, type, version, incarnation, storeId, created, createdIds }: ShortAnswer): ShortAnswer {
+  const made = { ...(created !== undefined && { created }), ...(createdIds && { createdIds }) }
+  return { id, type, version, incarnation, storeId, ...made }
 }
 
 const PAGE = 1_000

@@ -30,6 +30,8 @@ import { addMigrationRoute } from './routes/migrations.ts'
 import { addOperationRoutes } from './routes/operations.ts'
 import { addPeopleRoutes } from './routes/people.ts'
 import { addLimitsRoutes } from './routes/quotas.ts'
+import { addRestoreRoute } from './routes/restore.ts'
+import { addRichTextRoute } from './routes/rich-text.ts'
 import { routeOf } from './routes/route-of.ts'
 import { addRuleRoutes } from './routes/rules.ts'
 import { addWebhookRoutes } from './routes/webhooks.ts'
@@ -84,6 +86,8 @@ export function createApp(given: AppOptions, { version }: { readonly version: st
   const endpoints = { app, options, load, grants, streams, bodies: bodyReader(limits) }
   addDocumentRoutes(endpoints)
   addOperationRoutes(endpoints)
+  addRichTextRoute(endpoints)
+  addRestoreRoute(endpoints)
   addMigrationRoute(endpoints)
   addEventRoutes(endpoints)
   if (options.service.collections !== undefined) addListRoute(endpoints, options.service.collections)

@@ -4,7 +4,7 @@ import { conditionErrors } from '@joinery/http'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { errorTable } from '../../src/errors.ts'
 import { fileErrors } from '../../src/files/errors.ts'
-import { documentTypes, operations } from '../../src/http/schemas/operations.ts'
+import { documentTypes, nestedOperations, operations } from '../../src/http/schemas/operations.ts'
 import { quotaErrors } from '../../src/quotas/errors.ts'
 import { versionErrors } from '../../src/version-errors.ts'
 import { webhookErrors } from '../../src/webhooks/errors.ts'
@@ -56,9 +56,11 @@ test('it is 3.1 and names every route', () => {
     'get /v1/docs/{docID}/access/{who}',
     'get /v1/docs/{docID}/events',
     'get /v1/docs/{docID}/ops',
+    'get /v1/docs/{docID}/richtext',
     'get /v1/ops',
     'post /v1/docs/{docID}/migrations',
     'post /v1/docs/{docID}/ops',
+    'post /v1/docs/{docID}/restore',
     'put /v1/access/rules',
     'put /v1/docs/{docID}',
     'put /v1/docs/{docID}/access/{who}',
@@ -95,7 +97,7 @@ test('every /v1 route names its headers, and every type has its request', () => 
 })
 
 test('examples pass the schemas they stand in', () => {
-  const all = Object.values(operations)
+  const all = [...Object.values(operations), ...Object.values(nestedOperations)]
   let tried = 0
   for (const [name, schema] of Object.entries(api.components.schemas)) {
     if (!name.endsWith('Operation') || schema.example === undefined || name === 'PathOperation') continue

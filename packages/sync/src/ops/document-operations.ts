@@ -37,7 +37,7 @@ export function applyToDocument(doc: Doc, type: DocumentType, op: Operation, con
     if (op.path !== undefined) invalid('"path" is for documents of type "doc"')
     return applyOperation(rootOf(doc, type), op, context)
   }
-  const target = mapErrors(() => openPath(doc, op, context))
+  const target = mapErrors(() => openPath(doc, op, context, PLAIN_TYPES))
   return applyOperation(target, op, context)
 }
 
@@ -57,28 +57,34 @@ export function putDocument(doc: Doc, type: DocumentType, value: JsonValue, cont
     writeValue(rootOf(doc, type), value, context)
     return
   }
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    invalid('the value of a "doc" is an object of { "type", "value" } by field')
-  }
-  const fields = Object.entries(value).map(([name, field]) => ({ name, ...typedValue(field) }))
-  for (const name of Object.keys(doc.toJSON() as object)) {
-    const field = doc.find([name])
-    if (field !== undefined && !Object.hasOwn(value, name)) resetField(field, context)
-  }
-  for (const { name, type: fieldType, value: fieldValue } of fields) {
+  for (const [name, field] of putFields(doc, value, (omitted) => resetField(omitted, context))) {
+    const spec = specOf<Container>(operationType(field.type))
     writeValue(
-      mapErrors(() => doc.field(name, specOf(fieldType))),
-      fieldValue,
+      mapErrors(() => doc.field(name, spec)),
+      field.value as JsonValue,
       context,
     )
   }
+}
+
+/** Resets the fields that the value of a `doc` leaves out, and returns the others, each as `{ type, value }`. */
+export function putFields(doc: Doc, value: JsonValue, reset: (field: Container) => void): [string, Operation][] {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    invalid('the value of a "doc" is an object of { "type", "value" } by field')
+  }
+  const fields = Object.entries(value).map(([name, field]): [string, Operation] => [name, typedValue(field)])
+  for (const name of Object.keys(doc.toJSON() as object)) {
+    const field = doc.find([name])
+    if (field !== undefined && !Object.hasOwn(value, name)) reset(field)
+  }
+  return fields
 }
 
 /**
  * A register at the root cannot become unwritten again; null reads the same. Counters and sets that only grow cannot be reset, either, and
  * return to their initial value if operations lead there. Throws `VALUE_UNREACHABLE`.
  */
-function resetField(field: Container, context: OperationContext): void {
+export function resetField(field: Container, context: OperationContext): void {
   if (field instanceof LwwRegister) writeValue(field, null, context)
   else if (field instanceof GCounter || field instanceof PnCounter || field instanceof BoundedCounter) {
     writeValue(field, 0, context)
@@ -86,54 +92,48 @@ function resetField(field: Container, context: OperationContext): void {
   else mapErrors(() => field.observedReset())
 }
 
-function typedValue(field: JsonValue): { readonly type: OperationType; readonly value: JsonValue } {
+function typedValue(field: JsonValue): Operation {
   if (typeof field !== 'object' || field === null || Array.isArray(field)) invalid('a field is { "type", "value" }')
-  const { type, value } = field as Operation
-  if (value === undefined) invalid('a field needs a "value"')
-  return { type: operationType(type), value }
+  if ((field as Operation).value === undefined) invalid('a field needs a "value"')
+  return field as Operation
 }
+
+/** Decides the types of the containers on a path. */
+export interface PathTypes {
+  /** The type for a name in `of`. Throws `TYPE_UNKNOWN`. */
+  named(name: JsonValue | undefined): TypeName
+  /** The type of a container that `of` does not name, and that does not exist yet. */
+  absent(parent: Container, step: string): TypeName
+}
+
+const PLAIN_TYPES: PathTypes = { named: operationType, absent: () => 'ormap' }
 
 const names = new Map<number, TypeName>(Object.entries(tags).map(([name, tag]) => [tag, name as TypeName]))
 
-function openPath(doc: Doc, op: Operation, context: OperationContext): Container {
-  const { path } = op
-  if (!Array.isArray(path) || path.length === 0) invalid('"path" is an array that begins with the name of a field')
-  const types = pathTypes(op.of, path.length)
-  let at: Container | undefined
-  for (const [i, step] of (path as readonly JsonValue[]).entries()) {
-    at = at === undefined ? openField(doc, step, types[i]) : openStep(at, step, types[i], context)
+/** The container that an operation of a `doc` names. */
+export function openPath(doc: Doc, op: Operation, context: OperationContext, types: PathTypes): Container {
+  const { path, of } = op
+  if (!Array.isArray(path) || typeof path[0] !== 'string') {
+    invalid('"path" is an array that begins with the name of a field')
   }
-  return at as Container
+  if (Array.isArray(of) && of.length !== path.length) invalid('"of" names as many types as "path" has steps')
+  let at = doc.find([]) as Container
+  for (const [i, step] of (path as readonly JsonValue[]).entries()) {
+    // `of` names the type of the last container, or of every one along the path.
+    const named = Array.isArray(of) ? types.named(of[i]) : i === path.length - 1 ? types.named(of) : undefined
+    at = at instanceof Rga ? openElement(at, step, context) : openStep(at, step, named, types)
+  }
+  return at
 }
 
-/** `of` names the type of the last container, or of every one along the path; others default to what is there, or a map. */
-function pathTypes(of: JsonValue | undefined, length: number): (OperationType | undefined)[] {
-  if (!Array.isArray(of)) return Array.from({ length }, (_, i) => (i === length - 1 ? operationType(of) : undefined))
-  if (of.length !== length) invalid('"of" names as many types as "path" has steps')
-  return of.map((name) => operationType(name))
-}
-
-function openField(doc: Doc, step: JsonValue, type: OperationType | undefined): Container {
-  if (typeof step !== 'string') invalid('"path" begins with the name of a field')
-  return doc.field(step, specOf(type ?? typeAt(doc.find([step]))))
-}
-
-function typeAt(container: Container | undefined): TypeName {
-  return (container === undefined ? undefined : names.get(tagOf(container))) ?? 'ormap'
-}
-
-function openStep(
-  at: Container,
-  step: JsonValue,
-  type: OperationType | undefined,
-  context: OperationContext,
-): Container {
-  if (at instanceof Struct && typeof step === 'string') return at.field(step, specOf(type ?? typeAt(childOf(at, step))))
-  if (at instanceof OrMap && typeof step === 'string') return at.open(step, specOf(type ?? typeAt(childOf(at, step))))
-  if (at instanceof Rga) return openElement(at, step, context)
-  if (at instanceof Tree && typeof step === 'string')
-    return childOf(at, step) ?? invalid(`no node ${JSON.stringify(step)}`)
-  return invalid(`nothing can be below ${JSON.stringify(step)}`)
+function openStep(at: Container, step: JsonValue, named: TypeName | undefined, types: PathTypes): Container {
+  if (typeof step !== 'string' || !(at instanceof Struct || at instanceof OrMap || at instanceof Tree)) {
+    invalid(`nothing can be below ${JSON.stringify(step)}`)
+  }
+  if (at instanceof Tree) return childOf(at, step) ?? invalid(`no node ${JSON.stringify(step)}`)
+  const present = named === undefined ? childOf(at, step) : undefined
+  const spec = specOf<Container>(named ?? (present && names.get(tagOf(present))) ?? types.absent(at, step))
+  return at instanceof Struct ? at.field(step, spec) : at.open(step, spec)
 }
 
 function openElement(at: Rga, step: JsonValue, context: OperationContext): Container {

@@ -33,7 +33,7 @@ export function applyTreeOperation(tree: Tree, op: Operation, stamp: StampContex
     onlyMembers(op, 'id', 'parent', 'before', 'values')
     const id = optional(op, 'id')
     const node = tree.create(undefined, { ...placeIn(op), ...(id !== undefined && { id }) })
-    setFields(node, fieldsOf(op.values ?? {}), stamp)
+    setFields(node, fieldsIn(op.values ?? {}), stamp)
     return { ...op, id: node.id }
   }
   const id = text(op, 'id')
@@ -82,7 +82,7 @@ interface WantedNode {
 }
 
 function wantedNode(value: JsonValue): WantedNode {
-  const { id, children = [], ...fields } = fieldsOf(value)
+  const { id, children = [], ...fields } = fieldsIn(value)
   if (id !== undefined && typeof id !== 'string') invalid('the "id" of a node is text')
   return { id, fields, children }
 }
@@ -97,6 +97,11 @@ export function writeTree(
   stamp: StampContext,
   write: (target: Container, value: JsonValue) => void,
 ): void {
+  arrangeTree(tree, value, (node, fields) => writeFields(node, fields, stamp, write))
+}
+
+/** The same for the places of the nodes alone. Their fields are passed to `writeNode`. */
+export function arrangeTree(tree: Tree, value: JsonValue, writeNode: (node: Struct, fields: Fields) => void): void {
   const wanted = new Set<string>()
   const writeBelow = (parent: string | undefined, list: JsonValue): void => {
     if (!Array.isArray(list)) invalid('the nodes of a tree are an array')
@@ -110,7 +115,7 @@ export function writeTree(
       })
       if (wanted.has(id)) invalid(`the node ${JSON.stringify(id)} is there twice`)
       wanted.add(id)
-      writeFields(nodeOf(tree, id), node.fields, stamp, write)
+      writeNode(nodeOf(tree, id), node.fields)
       placed.push([id, node])
       before = id
     }
@@ -150,8 +155,8 @@ function writeFields(
   setFields(node, Object.fromEntries(Object.entries(fields).filter(([name]) => !Object.hasOwn(known, name))), stamp)
 }
 
-function fieldsOf(values: JsonValue): Fields {
+export function fieldsIn(values: JsonValue): Fields {
   return typeof values === 'object' && values !== null && !Array.isArray(values)
     ? (values as Fields)
-    : invalid('the fields of a node are an object')
+    : invalid('expected an object with the fields of a record or node')
 }

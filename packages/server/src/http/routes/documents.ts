@@ -5,7 +5,7 @@ import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { pageOf } from '../page-of.ts'
 import { documentList, documentState, documentValue } from '../schemas/answers.ts'
 import { documentType, jsonValue } from '../schemas/operations.ts'
-import { atVersion, bytes, ids, message, noQuery, pageLimit } from '../schemas/requests.ts'
+import { atVersion, bytes, ids, message, noQuery, pageLimit, recordIds } from '../schemas/requests.ts'
 
 const DOCUMENT = '/v1/docs/{docID}'
 
@@ -23,10 +23,11 @@ function addPut(to: Endpoints): void {
     path: DOCUMENT,
     operationId: 'putDocument',
     summary: 'Create or overwrite a document',
-    description: 'On an existing document: what is there now is reset and the value written, both as one change.',
+    description:
+      'On an existing document: what is there now is reset and the value written, both as one change. Records stay records, matched by `$id` or by content.',
     query: noQuery,
     body: z.strictObject({ type: documentType, value: jsonValue, message }).openapi('PutRequest', {
-      description: `\`value\` is what the type shows; for \`doc\` an object of \`{ "type": T, "value": any }\` by field.`,
+      description: `\`value\` is what the type shows; for \`doc\` an object of \`{ "type": T, "value": any }\` by field. T may also be \`record\` or \`richtext\`, and a field with records may have \`types\` (RecordTypes).`,
       example: { type: 'orset', value: ['buy-milk'] },
     }),
     answers: {
@@ -61,7 +62,7 @@ function addGet(to: Endpoints): void {
     operationId: 'getDocument',
     summary: 'Read a document',
     description: 'Its value as it is now, or as it was at an earlier version.',
-    query: z.strictObject({ ids, bytes, version: atVersion }),
+    query: z.strictObject({ ids, recordIds, bytes, version: atVersion }),
     answers: { 200: { description: 'The document.', schema: documentValue } },
     refusals: ['NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'CONDITION_FAILED'],
     async handle({ caller, document, query, conditions }) {

@@ -6,11 +6,13 @@ import { ServerError } from '../../errors.ts'
 import type { Caller, LogAnswer } from '../../types.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { logAnswer, opsAnswer, tenantLogAnswer } from '../schemas/answers.ts'
+import { nestedOperations } from '../schemas/operations.ts'
 import { ids, opsBody, pageLimit, since, snapshot, wait } from '../schemas/requests.ts'
 
 const OPERATIONS = '/v1/docs/{docID}/ops'
 
 export function addOperationRoutes(to: Endpoints): void {
+  for (const [name, schema] of Object.entries(nestedOperations)) to.app.openAPIRegistry.register(name, schema)
   addApply(to)
   addLog(to)
   addTenantLog(to)
@@ -36,6 +38,7 @@ function addApply(to: Endpoints): void {
       'CLOCK_SKEW',
       'GONE',
       'TYPE_MISMATCH',
+      'VALUE_UNREACHABLE',
       'PRECONDITION_FAILED',
       'CONDITION_FAILED',
       'STORE_MISMATCH',

@@ -52,6 +52,14 @@ export const documentValue: z.ZodType<unknown> = stateShape
   .extend({ value: jsonValue, ids, idRuns, bytes })
   .openapi('DocumentValue')
 
+export const richTextValue: z.ZodType<unknown> = stateShape
+  .extend({
+    value: z
+      .union([z.string(), z.looseObject({})])
+      .openapi({ description: 'A string of Markdown or HTML, or a ProseMirror node of type `doc`.' }),
+  })
+  .openapi('RichTextValue')
+
 const grant = {
   who: z.string().openapi({ description: '`user:ID`, `group:NAME`, `node:NAME`, `key:ID`, or `*` for everybody.' }),
   role: z.enum(roles),
@@ -144,6 +152,10 @@ export const opsAnswer: z.ZodType<unknown> = stateShape
     ids,
     idRuns,
     changes,
+    createdIds: z
+      .array(z.string())
+      .optional()
+      .openapi({ description: 'Ids of the records and nodes that `create` operations have made, in their order.' }),
     ops: z.array(z.strictObject(logged)).openapi({ description: 'What other nodes did after `since`, oldest first.' }),
     truncated: z
       .boolean()

@@ -30,6 +30,12 @@ export const valueType = z.enum(VALUE_TYPES).openapi('ValueType', {
   description: 'A type that a value inside a document can have.',
 }) as unknown as z.ZodType<ValueType>
 
+/** What a `doc` or a map can hold, but no document can be. */
+const STRUCT_TYPES = ['record', 'richtext'] as const
+type ContentType = ValueType | (typeof STRUCT_TYPES)[number]
+const structType = z.enum(STRUCT_TYPES)
+const contentType = z.union([valueType, structType])
+
 export const documentTypes = [...VALUE_TYPES, 'doc'] as readonly DocumentType[]
 
 export const documentType = z.enum([...VALUE_TYPES, 'doc']).openapi('DocumentType', {
@@ -72,7 +78,9 @@ const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
 /** Containers nest 32 deep in core, and the last step is no container of a path. */
 const PATH_STEPS_MAX = 32
 const key = z.string()
-const elementId = z.string().openapi({ description: 'Id of an element, as `?ids=true` shows them.' })
+const elementId = z
+  .string()
+  .openapi({ description: 'Id of an element, as `?ids=true` shows them, or the `$id` of a record.' })
 /** Beyond 2^53, so not a safe integer: what a double loses there are fractions of a microsecond. */
 const wholeNumber = z
   .number()
@@ -117,7 +125,7 @@ const insertElements = z
   .strictObject({ type: z.literal('insert'), ...placed, values: listOf(jsonValue) })
   .refine(onePlace, PLACE)
   .openapi('InsertElementsOperation', {
-    description: `Inserts elements; ${PLACE}.`,
+    description: `Inserts elements; ${PLACE}. In a list that holds records, objects become records.`,
     example: { type: 'insert', index: 0, values: ['a', 'b'] },
   })
 const insertText = z
@@ -126,6 +134,62 @@ const insertText = z
   .openapi('InsertTextOperation', {
     description: `Inserts text; ${PLACE}.`,
     example: { type: 'insert', index: 0, text: 'Hello' },
+  })
+const values = z.looseObject({}).openapi('RecordValues', {
+  description:
+    'Values by field, as GET shows them. A rich text is `{"markdown": s}`, `{"html": s}` or `{"prosemirror": node}`.',
+})
+const types = z.looseObject({}).openapi('RecordTypes', {
+  description:
+    'Types by field, for fields that no other record has yet; the default is `lww`. A type is a name, an object like this one for a record, or `["rga", T]`, `["ormap", T]` or `["tree", T]` for a collection of values of type T.',
+  example: { title: 'text', notes: 'richtext', steps: ['rga', { done: 'ewflag' }] },
+})
+const beside = { after: elementId.nullable().optional(), before: elementId.nullable().optional() }
+const atMostOnePlace = (op: {
+  readonly index?: unknown
+  readonly after?: unknown
+  readonly before?: unknown
+}): boolean => [op.index, op.after, op.before].filter((place) => place !== undefined).length <= 1
+const createRecord = z
+  .strictObject({ type: z.literal('create'), values: values.optional(), types: types.optional(), ...placed, ...beside })
+  .refine(atMostOnePlace, 'takes at most one of "index", "after" and "before"')
+  .openapi('CreateRecordOperation', {
+    description:
+      'Creates a record at `index`, `after` an id (null: the start) or `before` one; by default at the end. The answer has its id in `createdIds`.',
+    example: { type: 'create', values: { title: 'Bread', done: false } },
+  })
+const moveElement = z
+  .strictObject({ type: z.literal('move'), id: elementId, ...beside })
+  .refine(atMostOnePlace, 'takes at most one of "after" and "before"')
+  .openapi('MoveElementOperation', {
+    description: 'Moves an element `after` an id (null: the start) or `before` one; by default to the end.',
+  })
+const setFields = z
+  .strictObject({ type: z.literal('set'), values, types: types.optional() })
+  .openapi('SetFieldsOperation', {
+    description:
+      'Writes some fields of a record, each by its own type. With `since`, only what differs from that version.',
+    example: { type: 'set', values: { done: true } },
+  })
+const setRichText = z
+  .strictObject({
+    type: z.literal('set'),
+    markdown: z.string().optional(),
+    html: z.string().optional(),
+    prosemirror: z.looseObject({ type: z.literal('doc') }).optional(),
+    names: z.enum(['basic', 'tiptap']).optional().openapi({
+      description:
+        'Names of new nodes and marks: those of `prosemirror-schema-basic` or of TipTap. By default as in the text.',
+    }),
+  })
+  .refine(
+    (op) => [op.markdown, op.html, op.prosemirror].filter((content) => content !== undefined).length === 1,
+    'takes one of "markdown", "html" and "prosemirror"',
+  )
+  .openapi('SetRichTextOperation', {
+    description:
+      'Writes the difference between this and the rich text at `since`, given as one of `markdown`, `html` and `prosemirror`. What the format cannot express stays.',
+    example: { type: 'set', markdown: '# Soup\n\nAdd **salt**.' },
   })
 const RANGE = 'takes either "index" (with "count") or "ids"'
 const deleteElements = z
@@ -166,8 +230,8 @@ const jsonPatch = z
 
 /** The nested operation is checked by the type it names. */
 const updateKey = z
-  .strictObject({ type: z.literal('update'), key, of: valueType, op: z.looseObject({}) })
-  .superRefine((op, context) => forwardIssues(context, operations[op.of].safeParse(op.op), ['op']))
+  .strictObject({ type: z.literal('update'), key, of: contentType, op: z.looseObject({}) })
+  .superRefine((op, context) => forwardIssues(context, contentOperations[op.of].safeParse(op.op), ['op']))
   .openapi('UpdateKeyOperation', {
     description:
       'Applies an operation `op` of type `of` to the value at a key, which begins to be when it is not there.',
@@ -182,10 +246,11 @@ const createNode = z
     type: z.literal('create'),
     id: nodeId.optional(),
     ...nodePlace,
-    values: z.looseObject({}).optional(),
+    values: values.optional(),
+    types: types.optional(),
   })
   .openapi('CreateNodeOperation', {
-    description: `Creates a node with plain values, ${PLACED}.`,
+    description: `Creates a node, ${PLACED}. The answer has its id in \`createdIds\`.`,
     example: { type: 'create', values: { title: 'Recipes' } },
   })
 const moveNode = z
@@ -196,8 +261,8 @@ const restoreNode = z
   .strictObject({ type: z.literal('restore'), id: nodeId })
   .openapi('RestoreNodeOperation', { description: 'Brings a deleted node back, with everything deleted with it.' })
 const updateNode = z
-  .strictObject({ type: z.literal('update'), id: nodeId, key, of: valueType, op: z.looseObject({}) })
-  .superRefine((op, context) => forwardIssues(context, operations[op.of].safeParse(op.op), ['op']))
+  .strictObject({ type: z.literal('update'), id: nodeId, key, of: contentType, op: z.looseObject({}) })
+  .superRefine((op, context) => forwardIssues(context, contentOperations[op.of].safeParse(op.op), ['op']))
   .openapi('UpdateNodeOperation', {
     description: 'Applies an operation `op` of type `of` to the field `key` of a node.',
     example: { type: 'update', id: '1.k3f9qz2xlp', key: 'title', of: 'lww', op: { set: 'Recipes' } },
@@ -216,14 +281,29 @@ export const operations: Readonly<Record<ValueType, z.ZodType<Operation>>> = {
   ewflag: z.discriminatedUnion('type', [enable, disable]),
   dwflag: z.discriminatedUnion('type', [enable, disable]),
   ormap: z.discriminatedUnion('type', [setKey, removeKey, updateKey, mergePatch, jsonPatch]),
-  rga: z.discriminatedUnion('type', [insertElements, deleteElements]),
+  rga: z.discriminatedUnion('type', [insertElements, deleteElements, createRecord, moveElement]),
   text: z.discriminatedUnion('type', [insertText, deleteElements]),
   tree: z.discriminatedUnion('type', [createNode, moveNode, deleteNode, restoreNode, updateNode]),
 } as unknown as Readonly<Record<ValueType, z.ZodType<Operation>>>
 
+const contentOperations = { ...operations, record: setFields, richtext: setRichText } as unknown as Readonly<
+  Record<ContentType, z.ZodType<Operation>>
+>
+
+/** Operations that only others contain, so that the description has to list them by themselves. */
+export const nestedOperations: Readonly<Record<string, z.ZodType>> = {
+  SetFieldsOperation: setFields,
+  SetRichTextOperation: setRichText,
+}
+
 const path = listOf(z.union([z.string(), count]), { min: 1, max: PATH_STEPS_MAX })
 // Programs that were generated from the first release know its types as one choice.
-const of = z.union([z.enum(RELEASED_TYPES), listOf(valueType, { min: 1, max: PATH_STEPS_MAX }), z.literal('tree')])
+const of = z.union([
+  z.enum(RELEASED_TYPES),
+  listOf(z.enum([...VALUE_TYPES, ...STRUCT_TYPES]), { min: 1, max: PATH_STEPS_MAX }),
+  z.literal('tree'),
+  structType,
+])
 
 /** An operation of the type at its path; keys of maps are reached by the path, not by `update`. */
 export const pathOperation: z.ZodType<Operation> = z
@@ -232,10 +312,10 @@ export const pathOperation: z.ZodType<Operation> = z
     const { path: _path, of: types, ...rest } = op
     const type = Array.isArray(types) ? types.at(-1) : types
     if (rest.type === 'update') context.addIssue('reaches below a key by its "path", not by "update"')
-    else if (type !== undefined) forwardIssues(context, operations[type as ValueType].safeParse(rest), [])
+    else if (type !== undefined) forwardIssues(context, contentOperations[type as ContentType].safeParse(rest), [])
   })
   .openapi('PathOperation', {
     description:
-      'An operation of the type at `path`, with two members more: `path` is the field, then keys, indices or element ids; `of` the type at the path, or the types of all along it (others default to what is there, or `ormap`).',
+      'An operation of the type at `path`, with two members more: `path` is the field, then keys, indices or element ids; `of` the type at the path, or the types of all along it (others default to what is there, to what other records have there, or to `ormap`). The type `record` has SetFieldsOperation, and `richtext` SetRichTextOperation.',
     example: { path: ['tags'], of: 'orset', type: 'add', elem: 'home' },
   }) as unknown as z.ZodType<Operation>

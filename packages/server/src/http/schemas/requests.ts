@@ -56,7 +56,11 @@ export const noQuery: z.ZodType<object> = z.strictObject({})
 
 export const ids: z.ZodType<boolean | undefined> = flag
   .optional()
-  .openapi({ type: 'boolean', description: 'Show ids of elements (`rga`, `text`).' })
+  .openapi({ type: 'boolean', description: 'Show ids of elements, if the document is an `rga` or a `text`.' })
+
+export const recordIds: z.ZodType<boolean | undefined> = flag
+  .optional()
+  .openapi({ type: 'boolean', description: 'Give each record of a list its id, as the member `$id`.' })
 
 export const bytes: z.ZodType<boolean | undefined> = flag
   .optional()

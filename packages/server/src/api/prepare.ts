@@ -1,0 +1,43 @@
+/** Loads what the operations of a request need, because a change of a document cannot wait for anything. */
+import type { Doc, JsonValue } from '@joinery/core'
+import type { ExistingDocument } from '../documents/loaded-document.ts'
+import type { PastStates } from '../documents/past-states.ts'
+import { hasContent } from '../rich-text/content.ts'
+import { type Converters, loadConverters } from '../rich-text/load.ts'
+import type { OpsRequest } from '../types.ts'
+import { VersionError } from '../version-errors.ts'
+import { type AuthorView, authorView } from './author-view.ts'
+import { checkVersion } from './earlier-version.ts'
+
+export interface Prepared extends AuthorView {
+  readonly converters: Converters | undefined
+  /** The version that the request restores. */
+  readonly earlier: Doc | undefined
+}
+
+export async function prepare(pasts: PastStates, existing: ExistingDocument, request: OpsRequest): Promise<Prepared> {
+  const { ops, since } = request
+  const isRich = ops.some((op) => JSON.stringify([op.of, op.op]).includes('"richtext"'))
+  return {
+    ...(await authorView(pasts, existing, since.version, request)),
+    converters: await (isRich ? loadConverters() : convertersFor(ops)),
+    earlier: await restoredVersion(pasts, existing, request),
+  }
+}
+
+export async function convertersFor(value: JsonValue): Promise<Converters | undefined> {
+  return hasContent(value) ? loadConverters() : undefined
+}
+
+/** A restore is a request with the one operation `revert`. */
+async function restoredVersion(
+  pasts: PastStates,
+  { head }: ExistingDocument,
+  { ops: [op, another], since }: OpsRequest,
+): Promise<Doc | undefined> {
+  if (op?.type !== 'revert' || !Number.isSafeInteger(op.version) || another || since.version > 0) return undefined
+  checkVersion(head, op.version as number)
+  const past = await pasts.at(head, op.version as number)
+  if (past?.doc === undefined) throw new VersionError('VERSION_GONE', `version ${op.version} is no longer kept`)
+  return past.doc
+}

@@ -1,0 +1,46 @@
+/** The endpoint that restores an earlier version of a document. */
+import { z } from '@hono/zod-openapi'
+import { entityTag, preconditionOf } from '../../entity-tag.ts'
+import { addEndpoint, type Endpoints } from '../endpoint.ts'
+import { documentValue } from '../schemas/answers.ts'
+import { message, noQuery } from '../schemas/requests.ts'
+
+export function addRestoreRoute(to: Endpoints): void {
+  const { service } = to.options
+  addEndpoint(to, {
+    method: 'post',
+    path: '/v1/docs/{docID}/restore',
+    operationId: 'restoreVersion',
+    summary: 'Restore an earlier version of a document',
+    description: 'Writes the difference to that version as a new version. Every value gets the type that it had.',
+    query: noQuery,
+    body: z
+      .strictObject({ version: z.number().int().min(1).max(Number.MAX_SAFE_INTEGER), message })
+      .openapi('RestoreRequest', { example: { version: 1 } }),
+    answers: { 200: { description: 'Stored durably.', schema: documentValue } },
+    refusals: [
+      'NOT_FOUND',
+      'GONE',
+      'VERSION_UNKNOWN',
+      'VERSION_GONE',
+      'PRECONDITION_FAILED',
+      'CONDITION_FAILED',
+      'LIMIT_EXCEEDED',
+      'IDEMPOTENCY_STALE',
+      'IDEMPOTENCY_MISMATCH',
+    ],
+    async handle({ caller, document, body, idempotency, conditions }) {
+      const { type } = await service.get(caller, document)
+      const { id, version, incarnation, storeId, snapshot } = await service.ops(caller, document, {
+        type,
+        ops: [{ type: 'revert', version: body.version }],
+        message: body.message,
+        since: { version: 0 },
+        idempotency,
+        precondition: preconditionOf(conditions),
+      })
+      const answer = { id, type, version, incarnation, storeId, value: snapshot ?? null }
+      return { status: 200, body: answer, headers: { ETag: entityTag(answer) } }
+    },
+  })
+}

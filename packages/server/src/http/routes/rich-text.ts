@@ -1,0 +1,45 @@
+/** The endpoint that reads a rich text as Markdown, HTML or ProseMirror JSON. Operations write it. */
+import { z } from '@hono/zod-openapi'
+import { entityTag } from '../../entity-tag.ts'
+import { FORMATS } from '../../rich-text/content.ts'
+import { addEndpoint, type Endpoints } from '../endpoint.ts'
+import { richTextValue } from '../schemas/answers.ts'
+import { atVersion } from '../schemas/requests.ts'
+
+const steps = z.array(z.union([z.string(), z.number().int().min(0)])).min(1)
+
+function parsePath(text: string): unknown {
+  try {
+    return text.startsWith('[') ? JSON.parse(text) : [text]
+  } catch {
+    // The caller refuses it, like any other value that is not a path.
+    return undefined
+  }
+}
+
+const path = z
+  .string()
+  .transform((text, context) => {
+    const { data } = steps.safeParse(parsePath(text))
+    if (data === undefined) context.addIssue('is not the name of a field, or a JSON array of names, indices and ids')
+    return data ?? z.NEVER
+  })
+  .openapi({ type: 'string', description: 'The name of a field, or the `path` of an operation as JSON.' })
+
+export function addRichTextRoute(to: Endpoints): void {
+  const { service } = to.options
+  addEndpoint(to, {
+    method: 'get',
+    path: '/v1/docs/{docID}/richtext',
+    operationId: 'readRichText',
+    summary: 'Read a rich text of a document',
+    description: 'To write it, send a SetRichTextOperation with the `version` of this answer as `since`.',
+    query: z.strictObject({ path, format: z.enum(FORMATS).default('markdown'), version: atVersion }),
+    answers: { 200: { description: 'The text; empty if the field was never written.', schema: richTextValue } },
+    refusals: ['NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'POSITION_INVALID', 'TYPE_MISMATCH'],
+    async handle({ caller, document, query: { version, ...richText } }) {
+      const found = await service.get(caller, document, { version, richText })
+      return { status: 200, body: found, headers: { ETag: entityTag(found) } }
+    },
+  })
+}

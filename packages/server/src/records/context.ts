@@ -1,0 +1,31 @@
+import type { Container } from '@joinery/core'
+import { type OperationContext, OperationError, type OperationErrorCode } from '@joinery/sync'
+import type { Converters } from '../rich-text/load.ts'
+
+export interface WriteContext extends OperationContext {
+  /** Loaded if the request may contain rich text. */
+  readonly converters: Converters | undefined
+  /** The document at `since`, if it has changed since. */
+  readonly past: Past | undefined
+}
+
+export interface Past {
+  /** The same container as the author saw it; undefined if it did not exist. Throws `SINCE_COMPACTED`. */
+  readonly find: (container: Container) => Container | undefined
+  /** What earlier operations of the request have written, so that `find` is out of date for it. */
+  readonly written: Set<Container>
+}
+
+export function convertersOf({ converters }: WriteContext): Converters {
+  if (converters === undefined) throw new Error('the converters of rich text were not loaded for this request')
+  return converters
+}
+
+export function refuse(code: OperationErrorCode, message: string): never {
+  throw new OperationError(code, message)
+}
+
+/** Refuses a value, and names its place. */
+export function misfit(at: Container, expected: string, ...steps: readonly string[]): never {
+  refuse('VALUE_INVALID', `expected ${expected} at ${JSON.stringify([...at.path(), ...steps])}`)
+}

@@ -1,0 +1,155 @@
+/**
+ * Makes a document what it was at an earlier version, container by container, so that everything keeps its type. Only
+ * differences are written: records and characters that are still there keep their ids.
+ */
+import {
+  type Block,
+  type Container,
+  type Doc,
+  isMigrationActor,
+  isSameJson,
+  type JsonValue,
+  MvRegister,
+  OrMap,
+  Rga,
+  Struct,
+  Text,
+  Tree,
+} from '@joinery/core'
+import { childOf, fieldsOf, keepPresent, placeOf, tagOf } from '@joinery/core/internal'
+import { OperationError, writeValue } from '@joinery/sync'
+import { arrangeTree, mapErrors } from '@joinery/sync/internal'
+import { mergeInto } from '../rich-text/merge.ts'
+import { blocksOf, isRichText, mayBeRichText, richTextOf } from '../rich-text/stored.ts'
+import { arrange } from './arrange.ts'
+import { refuse, type WriteContext } from './context.ts'
+import { specFor, typeOf } from './types.ts'
+import { clear } from './write.ts'
+
+/** Call it inside `doc.change`. Throws `PRECONDITION_FAILED` for a version before a migration. */
+export function restoreDocument(doc: Doc, earlier: Doc, context: WriteContext): void {
+  if (doc.chain().some(({ actor }) => isMigrationActor(actor) && earlier.known(actor) === 0)) {
+    refuse('PRECONDITION_FAILED', 'the document was migrated after this version, and would not be migrated again')
+  }
+  mapErrors(() => restoreFields(doc.find([]) as Struct, earlier.find([]) as Struct, context))
+}
+
+function restore(target: Container, source: Container, context: WriteContext): void {
+  if (target instanceof Struct) restoreStruct(target, source as Struct, context)
+  else if (target instanceof Rga) restoreList(target, source as Rga, context)
+  else if (target instanceof OrMap) restoreMap(target, source as OrMap, context)
+  else if (target instanceof Text) restoreText(target, source as Text)
+  else if (target instanceof Tree) {
+    arrangeTree(target, source.toJSON(), (node) => restoreFields(node, childOf(source, node.id) as Struct, context))
+  } else restoreValue(target, source.toJSON(), context)
+}
+
+function restoreStruct(target: Struct, source: Struct, context: WriteContext): void {
+  if (!([target, source].every(mayBeRichText) && [target, source].some(isRichText))) {
+    restoreFields(target, source, context)
+    return
+  }
+  const [now, then] = [richTextOf(target), richTextOf(source)]
+  const [shown, sent] = [now, then].map((rich) => blocksOf(rich.toJSON().content, rich.blocks())) as [Block[], Block[]]
+  mergeInto(now, { base: now, shown, sent })
+}
+
+function restoreFields(target: Struct, source: Struct, context: WriteContext): void {
+  const fields = fieldsOf(source)
+  const known = new Set(fields.map(([name, field]) => `${tagOf(field)} ${name}`))
+  for (const [name, field] of fieldsOf(target)) {
+    if (!known.has(`${tagOf(field)} ${name}`)) empty(field, context)
+  }
+  for (const [name, field] of fields) restore(target.field(name, specFor(typeOf(field))), field, context)
+}
+
+function empty(field: Container, context: WriteContext): void {
+  if (field instanceof Struct && !isRichText(field)) for (const [, inner] of fieldsOf(field)) empty(inner, context)
+  else asFarAsPossible(() => clear(field, context))
+}
+
+function restoreValue(target: Container, value: JsonValue, context: WriteContext): void {
+  if (value !== null && isSameJson(target.toJSON(), value)) return
+  if (target instanceof MvRegister) {
+    const [first] = value as JsonValue[]
+    if (first === undefined) clear(target, context)
+    else writeValue(target, first, context)
+    return
+  }
+  if (typeOf(target) === 'gcounter' && placeOf(target).removable) clear(target, context)
+  asFarAsPossible(() => writeValue(target, value, context))
+}
+
+function asFarAsPossible(write: () => void): void {
+  try {
+    write()
+  } catch (error) {
+    // As the guide says, what can only grow keeps its value. One such counter must not prevent every restore.
+    if (!(error instanceof OperationError) || error.code !== 'VALUE_UNREACHABLE') throw error
+  }
+}
+
+function restoreMap(target: OrMap, source: OrMap, context: WriteContext): void {
+  for (const key of target.keys()) if (!source.has(key)) target.remove(key)
+  for (const key of source.keys()) {
+    const [now, then] = [childOf(target, key), childOf(source, key) as Container]
+    const isSameType = now !== undefined && tagOf(now) === tagOf(then)
+    if (!isSameType) target.remove(key)
+    if (typeOf(then) !== 'lww') {
+      const value = target.open(key, specFor(typeOf(then)))
+      if (!isSameType) keepPresent(value)
+      restore(value, then, context)
+    } else if (!isSameJson(now?.toJSON(), then.toJSON())) target.setLww(key, then.toJSON(), { replica: context.node })
+  }
+}
+
+function restoreList(target: Rga, source: Rga, context: WriteContext): void {
+  const origins = originsOf(target, source)
+  for (const [wanted, from] of origins.entries()) {
+    const then = childOf(source, wanted)
+    if (from !== undefined && then !== undefined) restore(childOf(target, from) as Container, then, context)
+  }
+  arrange(target, origins, (wanted, index) => {
+    const then = childOf(source, wanted)
+    if (then === undefined) target.insertAll(index, [source.get(wanted) as JsonValue])
+    else restore(target.create(index, specFor(typeOf(then))), then, context)
+  })
+}
+
+/** The present index of each earlier element: by its id, or that of an equal one, such as an earlier restore made. */
+function originsOf(target: Rga, source: Rga): (number | undefined)[] {
+  const keyOf = (list: Rga, index: number): string => {
+    const element = childOf(list, index)
+    return JSON.stringify([element && tagOf(element), element?.toJSON() ?? list.get(index)])
+  }
+  const indices = new Map(target.ids().map((id, index) => [id, index]))
+  const origins = source.ids().map((id) => indices.get(id))
+  const taken = new Set(origins)
+  const free = new Map<string, number[]>()
+  for (let index = target.length - 1; index >= 0; index -= 1) {
+    if (taken.has(index)) continue
+    const key = keyOf(target, index)
+    if (!free.get(key)?.push(index)) free.set(key, [index])
+  }
+  return origins.map((from, wanted) => from ?? free.get(keyOf(source, wanted))?.pop())
+}
+
+/** Characters never move, so those that both texts have are in the same order. */
+function restoreText(target: Text, source: Text): void {
+  const [now, then] = [target.toString(), source.toString()]
+  if (now === then) return
+  const indices = new Map(target.ids().map((id, index) => [id, index]))
+  const ids = source.ids()
+  let [end, wantedEnd] = [now.length, then.length]
+  for (let wanted = ids.length - 1; wanted >= -1; wanted -= 1) {
+    const index = wanted < 0 ? -1 : indices.get(ids[wanted] as string)
+    if (index === undefined) continue
+    const text = then.slice(wanted + 1, wantedEnd)
+    if (text !== now.slice(index + 1, end)) {
+      target.delete(index + 1, end - index - 1)
+      target.insert(index + 1, text)
+    }
+    end = index
+    wantedEnd = wanted
+  }
+}

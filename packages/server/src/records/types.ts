@@ -1,0 +1,52 @@
+/** The types that requests name, and the values that each takes. */
+import { type Container, type JsonValue, type Spec, specOf, type TypeName, tags } from '@joinery/core'
+import { isArray, isObject, tagOf } from '@joinery/core/internal'
+import { operationType } from '@joinery/sync'
+
+/** Records and rich texts are both stored as structs. */
+export type ContentType = Exclude<TypeName, 'struct'> | 'record' | 'richtext'
+
+const NAMES = new Map(Object.entries(tags).map(([name, tag]) => [tag, name === 'struct' ? 'record' : name]))
+
+export const typeOf = (container: Container): ContentType => NAMES.get(tagOf(container)) as ContentType
+
+/** Throws `TYPE_UNKNOWN`. */
+export function contentType(name: JsonValue | undefined): ContentType {
+  return name === 'record' || name === 'richtext' ? name : operationType(name)
+}
+
+export const storedType = (type: ContentType): TypeName => (type === 'record' || type === 'richtext' ? 'struct' : type)
+
+export const specFor = (type: ContentType): Spec<Container> => specOf(storedType(type))
+
+type Kind = readonly [description: string, test: (value: JsonValue) => boolean]
+
+const ANY: Kind = ['any value', () => true]
+const OBJECT: Kind = ['an object', isObject]
+const ARRAY: Kind = ['an array', isArray]
+const FLAG: Kind = ['true or false', (value) => typeof value === 'boolean']
+const COUNT: Kind = ['a non-negative integer', (value) => Number.isSafeInteger(value) && (value as number) >= 0]
+
+const KINDS: Readonly<Record<ContentType, Kind>> = {
+  lww: ANY,
+  mvreg: ANY,
+  record: OBJECT,
+  richtext: ['an object with "markdown", "html" or "prosemirror"', isObject],
+  ormap: OBJECT,
+  rga: ARRAY,
+  tree: ARRAY,
+  orset: ARRAY,
+  gset: ARRAY,
+  '2pset': ARRAY,
+  ewflag: FLAG,
+  dwflag: FLAG,
+  gcounter: COUNT,
+  bcounter: COUNT,
+  pncounter: ['an integer', Number.isSafeInteger],
+  text: ['a string', (value) => typeof value === 'string'],
+}
+
+export const takes = (type: ContentType, value: JsonValue): boolean => KINDS[type][1](value)
+
+/** For error messages. */
+export const valuesOf = (type: ContentType): string => `${KINDS[type][0]} (type "${type}")`

@@ -1,0 +1,184 @@
+/** Writes whole values so that records stay records, and new ones get the types of their siblings. */
+import {
+  type Container,
+  isSameJson,
+  Json,
+  type JsonValue,
+  MvRegister,
+  OrMap,
+  Rga,
+  Struct,
+  Text,
+  Tree,
+} from '@joinery/core'
+import {
+  below,
+  childOf,
+  fieldsOf,
+  fits,
+  isArray,
+  type JsonObject,
+  keepPresent,
+  matchElements,
+  placeOf,
+} from '@joinery/core/internal'
+import { writeValue } from '@joinery/sync'
+import { arrangeTree, resetField } from '@joinery/sync/internal'
+import { isContent } from '../rich-text/content.ts'
+import { isRichText, richTextOf } from '../rich-text/stored.ts'
+import { arrange } from './arrange.ts'
+import { convertersOf, misfit, type WriteContext } from './context.ts'
+import { ID, recordIdOf } from './record-ids.ts'
+import type { Shape } from './shape.ts'
+import { type ContentType, specFor, storedType, takes, typeOf, valuesOf } from './types.ts'
+
+/** Writes a value in the form that GET shows. Throws `VALUE_INVALID`, `VALUE_UNREACHABLE`. */
+export function write(target: Container, value: JsonValue, shape: Shape, context: WriteContext): void {
+  const type = typeOf(target)
+  if (!takes(type, value)) misfit(target, valuesOf(type))
+  if (target instanceof Struct) writeStruct(target, value as JsonObject, shape, context)
+  else if (target instanceof Rga) writeList(target, value as JsonValue[], shape, context)
+  else if (target instanceof OrMap) writeMap(target, value as JsonObject, shape, context)
+  else if (target instanceof Tree) {
+    arrangeTree(target, value, (node, fields) => writeRecord(node, fields, shape.inner, context, true))
+  } else if (target instanceof Text) target.set(value as string)
+  else if (!(target instanceof MvRegister && isArray(value))) writeValue(target, value, context)
+  else if (value.length === 0) clear(target, context)
+  else if (!isSameJson(target.toJSON(), value)) writeValue(target, value[0] as JsonValue, context)
+}
+
+/** Empties a field as far as its type allows. Throws `VALUE_UNREACHABLE`. */
+export function clear(field: Container, context: WriteContext): void {
+  if (placeOf(field).removable) field.observedReset()
+  else if (isRichText(field)) richTextOf(field as Struct).clear()
+  else if (field instanceof Struct) for (const [, inner] of fieldsOf(field)) clear(inner, context)
+  else if (field.toJSON() !== null) resetField(field, context)
+}
+
+function writeStruct(target: Struct, value: JsonObject, shape: Shape, context: WriteContext): void {
+  const isRich = shape.isRichTextFor(value)
+  if (isRich && isContent(value)) {
+    keepPresent(target)
+    convertersOf(context).writeRichText(target, target, value)
+  } else if (!isRich || (!isRichText(target) && Object.keys(value).join() === 'text')) {
+    writeRecord(target, value, shape, context)
+  } else if (!isSameJson(target.toJSON(), value)) {
+    // Stored formats refer to the ids of characters, which written text does not have.
+    misfit(target, `${valuesOf('richtext')}, or a request to /restore,`)
+  }
+}
+
+/**
+ * Gives a record these fields and no others.
+ * @param isLenient whether a value that its field's type does not take is written as a register. The nodes of a tree
+ * that is only used over HTTP need not be alike.
+ */
+export function writeRecord(
+  record: Struct,
+  values: JsonObject,
+  shape: Shape,
+  context: WriteContext,
+  isLenient = false,
+): void {
+  for (const [name, field] of fieldsOf(record)) if (!Object.hasOwn(values, name)) clear(field, context)
+  for (const [name, value] of fieldValues(values)) {
+    const present = childOf(record, name)
+    if (present !== undefined && isSameJson(present.toJSON(), value)) continue
+    const type = fieldTypeIn(record, name, shape)
+    const isRegister = isLenient && present === undefined && !shape.field(name).declaredType && !takes(type, value)
+    writeField(record.field(name, specFor(isRegister ? 'lww' : type)), value, shape.field(name), context)
+  }
+}
+
+/** Null empties a field that is not a register. */
+export function writeField(field: Container, value: JsonValue, shape: Shape, context: WriteContext): void {
+  if (value !== null || takes(typeOf(field), value)) write(field, value, shape, context)
+  else clear(field, context)
+}
+
+/** The members of a value that are fields. */
+export function fieldValues(values: JsonObject): [string, JsonValue][] {
+  return Object.entries(values).filter(([name]) => name !== ID || recordIdOf(values) === undefined)
+}
+
+/** @param shape of the record. */
+export function fieldTypeIn(record: Struct, name: string, shape: Shape): ContentType {
+  const present = childOf(record, name)
+  return shape.field(name).declaredType ?? (present === undefined ? shape.field(name).fieldType : typeOf(present))
+}
+
+function writeList(list: Rga, values: readonly JsonValue[], shape: Shape, context: WriteContext): void {
+  const type = values.some(recordIdOf) ? 'record' : shape.inner.elementType
+  if (type === undefined) {
+    writeValue(list, values, context)
+    return
+  }
+  const origins = originsOf(list, values).map((from, wanted) => {
+    const [element, value] = [from === undefined ? undefined : childOf(list, from), values[wanted] as JsonValue]
+    if (element === undefined || storedType(typeOf(element)) !== storedType(type) || !takes(type, value))
+      return undefined
+    if (!isSameJson(element.toJSON(), value)) write(element, value, shape.inner, context)
+    return from
+  })
+  arrange(list, origins, (wanted, index) => {
+    insertElement(list, index, { type, value: values[wanted] as JsonValue, shape: shape.inner }, context)
+  })
+}
+
+/** The present index of each value: by its `$id`, or else by its content. */
+function originsOf(list: Rga, values: readonly JsonValue[]): (number | undefined)[] {
+  const taken = new Set<number | undefined>()
+  const origins = values.map((value) => {
+    const index = list.indexOf(recordIdOf(value) ?? '')
+    return taken.has(index) ? undefined : taken.add(index) && index
+  })
+  // Beside records with ids, those without one are new.
+  if (values.some(recordIdOf)) return origins
+  return matchElements(list.toJSON(), values).map((origin) => (origin?.replaces ? undefined : origin?.from))
+}
+
+export interface Element {
+  readonly type: ContentType
+  readonly value: JsonValue
+  readonly shape: Shape
+}
+
+/** A value that the type does not take stays plain, unless the list can only hold records. */
+export function insertElement(list: Rga, index: number, { type, value, shape }: Element, context: WriteContext): void {
+  const isStrict = shape.isAlwaysRecord || shape.declaredType !== undefined
+  if (takes(type, value)) write(list.create(index, specFor(type)), value, shape, context)
+  else if (isStrict) misfit(list, `${valuesOf(type)} as each element`)
+  else list.insertAll(index, [value])
+}
+
+function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteContext): void {
+  const { inner } = shape
+  const { elementType } = inner
+  const removed = map.keys().filter((key) => !Object.hasOwn(members, key))
+  for (const [key, value] of Object.entries(members)) {
+    const present = childOf(map, key)
+    const type =
+      inner.declaredType ?? (present === undefined || typeOf(present) === 'lww' ? elementType : typeOf(present))
+    if (inner.isJson && fits(below(map, key), value)) new Json(map).set([key], value)
+    else writeKey(map, key, { type: type ?? 'lww', value, shape: inner }, context)
+  }
+  // Last, because new records take their types from these.
+  for (const key of removed) map.remove(key)
+}
+
+/** A value that the type does not take is written as a plain one, unless the map can only hold records. */
+export function writeKey(map: OrMap, key: string, { type, value, shape }: Element, context: WriteContext): void {
+  const present = childOf(map, key)
+  if (type === 'lww' || !takes(type, value)) {
+    if (type === 'record' && shape.isAlwaysRecord) misfit(map, valuesOf(type), key)
+    if (present !== undefined && typeOf(present) !== 'lww') map.remove(key)
+    map.setLww(key, value, { replica: context.node })
+    return
+  }
+  const target = map.open(key, specFor(type))
+  if (present === target && isSameJson(target.toJSON(), value)) return
+  // A counter that only grows starts again.
+  if (present !== target || type === 'gcounter') map.remove(key)
+  keepPresent(target)
+  write(target, value, shape, context)
+}

@@ -1,0 +1,188 @@
+/** Finds which units of one rich text became which units of another: first whole blocks, then words, then letters. */
+import { textDifference } from '@joinery/core'
+import { commonPairs, gapsOf, type Pair, uniqueKeys } from './common-pairs.ts'
+import { contentOf, type FlatText, type Line, NONE } from './flat-text.ts'
+
+export interface Alignment {
+  /** For each unit of the second text its index in the first, or `NONE`. Ascending, except in lines that moved. */
+  readonly origins: Int32Array
+  /** Lines of the second text that the first has elsewhere. */
+  readonly moved: ReadonlySet<Line>
+}
+
+interface Token {
+  readonly line: Line
+  readonly start: number
+  readonly text: string
+  readonly key: string
+}
+
+interface Tokenized {
+  readonly line: Line
+  readonly tokens: readonly Token[]
+}
+
+/** A word, or any other character. Scripts without spaces are compared by character. */
+const TOKEN = /(?:(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]){1,200}|./gsu
+
+export function align(before: FlatText, after: FlatText): Alignment {
+  const aligner = new Aligner(before, after)
+  const [keysA, keysB] = [before, after].map((flat) => flat.lines.map((line) => keyOf(flat, line))) as [
+    string[],
+    string[],
+  ]
+  const pairs = commonPairs(keysA, keysB)
+  for (const [i, k] of pairs) aligner.pairEqual(before.lines[i] as Line, after.lines[k] as Line)
+  const gaps = [...gapsOf(before.lines, after.lines, pairs)]
+  const [oldLines, newLines] = [gaps.flatMap(({ a }) => a), gaps.flatMap(({ b }) => b)]
+  const left = uniqueKeys(oldLines.map(({ index }) => keysA[index] as string))
+  const moved = new Set<Line>()
+  for (const [key, k] of uniqueKeys(newLines.map(({ index }) => keysB[index] as string))) {
+    const [from, to] = [oldLines[left.get(key) ?? NONE], newLines[k] as Line]
+    if (from === undefined || to.block.runs.length === 0) continue
+    aligner.pairEqual(from, to)
+    moved.add(from).add(to)
+  }
+  const stays = (line: Line): boolean => !moved.has(line)
+  for (const { a, b } of gaps) aligner.pairEdited(a.filter(stays), b.filter(stays))
+  return { origins: aligner.origins, moved }
+}
+
+function tokensOf(flat: FlatText, line: Line): Token[] {
+  const { start: marker, end } = line
+  return Array.from(flat.text.slice(marker + 1, end).matchAll(TOKEN), ({ 0: text, index }) => {
+    const start = marker + 1 + index
+    const embed = flat.runAt(start)?.embed
+    return { line, start, text, key: embed === undefined ? text : JSON.stringify([embed.type, embed.attrs?.src]) }
+  })
+}
+
+function keyOf(flat: FlatText, { block, start, end }: Line): string {
+  const embeds = block.runs.flatMap(({ embed }) => (embed === undefined ? [] : [embed.type, embed.attrs?.src]))
+  return JSON.stringify([block.type, embeds]) + flat.text.slice(start, end)
+}
+
+/** Splitting or joining blocks changes a first or a last word, and most other edits do not. */
+function endsOf({ tokens }: Tokenized): string {
+  return JSON.stringify([tokens.find(isWord)?.key, tokens.findLast(isWord)?.key])
+}
+
+const isWord = ({ text }: Token): boolean => !/^[\s\p{P}]/u.test(text)
+const keyOfToken = ({ key }: Token): string => key
+const inLine = (tokens: readonly Token[], line: Line | undefined): Token[] => tokens.filter((one) => one.line === line)
+
+/** Whether a line begins with the whole of the first of two lines, which happens to end with the same word. */
+function isSplit(whole: Tokenized | undefined, [part, rest]: readonly Tokenized[]): boolean {
+  if (whole === undefined || part === undefined || rest === undefined) return false
+  return part.tokens.length < whole.tokens.length && part.tokens.every(({ key }, i) => key === whole.tokens[i]?.key)
+}
+
+function commonWords(a: readonly Token[], b: readonly Token[]): Pair[] {
+  const wordsIn = (tokens: readonly Token[]): number[] => [...tokens.keys()].filter((i) => isWord(tokens[i] as Token))
+  const [inA, inB] = [wordsIn(a), wordsIn(b)]
+  const pairs = commonPairs(
+    inA.map((i) => a[i]?.key as string),
+    inB.map((k) => b[k]?.key as string),
+  )
+  return pairs.map(([i, k]) => [inA[i] as number, inB[k] as number])
+}
+
+class Aligner {
+  readonly origins: Int32Array
+  readonly #before: FlatText
+  readonly #after: FlatText
+
+  constructor(before: FlatText, after: FlatText) {
+    this.#before = before
+    this.#after = after
+    this.origins = new Int32Array(after.length).fill(NONE)
+  }
+
+  #pair(from: number, to: number, count: number): void {
+    for (let i = 0; i < count; i += 1) this.origins[to + i] = from + i
+  }
+
+  pairEqual(from: Line, to: Line): void {
+    this.#pair(from.start, to.start, to.end - to.start)
+  }
+
+  pairEdited(from: readonly Line[], to: readonly Line[]): void {
+    if (from.length === 0 || to.length === 0) return
+    const a = from.map((line) => ({ line, tokens: tokensOf(this.#before, line) }))
+    const b = to.map((line) => ({ line, tokens: tokensOf(this.#after, line) }))
+    const isAlike = ([i, k]: Pair): boolean => !isSplit(a[i], b.slice(k, k + 2)) && !isSplit(b[k], a.slice(i, i + 2))
+    for (const { next, ...gap } of gapsOf(a, b, commonPairs(a.map(endsOf), b.map(endsOf)).filter(isAlike))) {
+      this.#pairLines(gap.a, gap.b)
+      if (next !== undefined) this.#pairLines(a.slice(next[0], next[0] + 1), b.slice(next[1], next[1] + 1))
+    }
+  }
+
+  /** Only words say which lines belong together: most lines have the same spaces and punctuation. */
+  #pairLines(from: readonly Tokenized[], to: readonly Tokenized[]): void {
+    const [a, b] = [from.flatMap(({ tokens }) => tokens), to.flatMap(({ tokens }) => tokens)]
+    const pairs = commonWords(a, b)
+    for (const { start, next, ...gap } of gapsOf(a, b, pairs)) {
+      const [lastA, lastB] = [a[start[0] - 1]?.line, b[start[1] - 1]?.line]
+      const paired = this.#pairTokens(inLine(gap.a, lastA), inLine(gap.b, lastB))
+      if (next === undefined) continue
+      const [word, same] = [a[next[0]] as Token, b[next[1]] as Token]
+      if (word.line !== lastA || same.line !== lastB) {
+        this.#pairTokens(inLine(gap.a.slice(paired[0]), word.line), inLine(gap.b.slice(paired[1]), same.line))
+      }
+      this.#pair(word.start, same.start, same.text.length)
+    }
+    this.#pairMarkers(from, to)
+  }
+
+  /** Returns how many tokens of each side it has used up. */
+  #pairTokens(a: readonly Token[], b: readonly Token[]): Pair {
+    const all = commonPairs(a.map(keyOfToken), b.map(keyOfToken))
+    // A space between words that were both replaced is equal by chance.
+    const isAtEdge = ([i, k]: Pair): boolean => i + k === 0 || (i === a.length - 1 && k === b.length - 1)
+    const pairs = all.filter((pair) => a[pair[0]]?.key !== ' ' || isAtEdge(pair))
+    let used: Pair = [0, 0]
+    for (const { start, next, ...gap } of gapsOf(a, b, pairs)) {
+      if (this.#pairLetters(gap.a, gap.b)) used = [start[0] + 1, start[1] + 1]
+      if (next === undefined) continue
+      const [from, to] = [a[next[0]] as Token, b[next[1]] as Token]
+      this.#pair(from.start, to.start, to.text.length)
+      used = [next[0] + 1, next[1] + 1]
+    }
+    return used
+  }
+
+  /** Keeps the letters of a word that was corrected or continued. */
+  #pairLetters([from]: readonly Token[], [to]: readonly Token[]): boolean {
+    if (from === undefined || to === undefined || from.text === to.text) return false
+    const { start, end } = textDifference(from.text, to.text)
+    const shorter = Math.min(from.text.length, to.text.length)
+    if (start + end < shorter && (start + end < 2 || 2 * (start + end) < shorter)) return false
+    this.#pair(from.start, to.start, start)
+    this.#pair(from.start + from.text.length - end, to.start + to.text.length - end, end)
+    return true
+  }
+
+  /** A block goes with the first of its text that remains. Blocks of which nothing remains are paired in order. */
+  #pairMarkers(from: readonly Tokenized[], to: readonly Tokenized[]): void {
+    const places = new Map(from.map(({ line }, place) => [line, place]))
+    const sources = to.map(({ line }) => [
+      ...new Set(contentOf(line).flatMap((unit) => places.get(this.#sourceOf(unit) as Line) ?? [])),
+    ])
+    const used = new Set(sources.flat())
+    let next = 0
+    for (const [k, { line, tokens }] of to.entries()) {
+      const own = sources[k] as number[]
+      const place = own[0] ?? next
+      const source = from[place]
+      if (source === undefined || (own.length === 0 && used.has(place))) continue
+      if (place >= next) this.origins[line.start] = source.line.start
+      if (own.length === 0) this.#pairTokens(source.tokens, tokens)
+      next = (own.at(-1) ?? place) + 1
+    }
+  }
+
+  #sourceOf(unit: number): Line | undefined {
+    const origin = this.origins[unit] as number
+    return origin === NONE ? undefined : this.#before.lineAt(origin)
+  }
+}

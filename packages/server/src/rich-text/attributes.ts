@@ -1,0 +1,31 @@
+/** Three-way merges of formatting: what the author has changed is applied, and everything else stays as it is. */
+import { type Attributes, isSameJson, type JsonValue, type NodeHead } from '@joinery/core'
+import { isObject } from '@joinery/core/internal'
+
+/** Also for marks, whose values are `true` or attributes. Returns `current` itself if the author changed nothing. */
+export function mergeAttributes(shown: Attributes, sent: Attributes, current: Attributes): Attributes {
+  if (isSameJson(shown, sent)) return current
+  const merged = new Map(Object.entries(current))
+  for (const name of Object.keys(shown)) if (!Object.hasOwn(sent, name)) merged.delete(name)
+  for (const [name, value] of Object.entries(sent)) {
+    const [was, now] = [Object.hasOwn(shown, name) ? shown[name] : undefined, merged.get(name)]
+    if (isSameJson(was, value)) continue
+    merged.set(name, isObject(was) && isObject(value) && isObject(now) ? mergeAttributes(was, value, now) : value)
+  }
+  return Object.fromEntries(merged)
+}
+
+/** Returns `current` itself if the author changed nothing. */
+export function mergeHead<H extends NodeHead>(shown: NodeHead, sent: NodeHead, current: H): H {
+  const { attrs: present = {} } = current
+  const attrs = mergeAttributes(shown.attrs ?? {}, sent.attrs ?? {}, present)
+  if (shown.type !== sent.type) return { ...current, type: sent.type, attrs }
+  return attrs === present ? current : { ...current, attrs }
+}
+
+/** Whether a mark is another one with more attributes, such as a link with a `target`. */
+export function extendsMark(full: JsonValue | undefined, part: JsonValue): boolean {
+  return (
+    isObject(full) && isObject(part) && Object.entries(part).every(([name, value]) => isSameJson(full[name], value))
+  )
+}

@@ -1,0 +1,73 @@
+/** A diff of two sequences of keys that is exact for short ones and takes about linear time for long ones. */
+import { unmoved } from '@joinery/core/internal'
+
+export type Pair = readonly [a: number, b: number]
+
+/** Sequences with at most this product of lengths are compared exactly. Longer ones are first split at unique keys. */
+const CELLS_MAX = 40_000
+const SPLITS_MAX = 8
+
+/** The indices of keys that both sequences have in the same order, ascending. */
+export function commonPairs(a: readonly string[], b: readonly string[], splits: number = SPLITS_MAX): Pair[] {
+  const most = Math.min(a.length, b.length)
+  let [start, end] = [0, 0]
+  while (start < most && a[start] === b[start]) start += 1
+  while (end < most - start && a.at(-end - 1) === b.at(-end - 1)) end += 1
+  const [restA, restB] = [a.slice(start, a.length - end), b.slice(start, b.length - end)]
+  const middle = restA.length * restB.length <= CELLS_MAX ? longestCommon(restA, restB) : split(restA, restB, splits)
+  return [
+    ...Array.from({ length: start }, (_, i): Pair => [i, i]),
+    ...middle.map(([i, k]): Pair => [start + i, start + k]),
+    ...Array.from({ length: end }, (_, i): Pair => [a.length - end + i, b.length - end + i]),
+  ]
+}
+
+/** The stretches of two sequences before, between and after their pairs, each with the pair that follows it. */
+export function* gapsOf<A, B>(
+  a: readonly A[],
+  b: readonly B[],
+  pairs: readonly Pair[],
+): Generator<{ readonly a: A[]; readonly b: B[]; readonly start: Pair; readonly next: Pair | undefined }> {
+  let start: Pair = [0, 0]
+  for (const next of [...pairs, undefined]) {
+    yield { a: a.slice(start[0], next?.[0]), b: b.slice(start[1], next?.[1]), start, next }
+    if (next !== undefined) start = [next[0] + 1, next[1] + 1]
+  }
+}
+
+/** The index of each key that occurs once. */
+export function uniqueKeys(keys: readonly string[]): Map<string, number> {
+  const indices = new Map<string, number>()
+  for (const [index, key] of keys.entries()) indices.set(key, indices.has(key) ? -1 : index)
+  return new Map([...indices].filter(([, index]) => index >= 0))
+}
+
+function split(a: readonly string[], b: readonly string[], splits: number): Pair[] {
+  const [inA, inB] = [uniqueKeys(a), uniqueKeys(b)]
+  const origins = b.map((key) => (inA.has(key) && inB.has(key) ? { from: inA.get(key) as number } : undefined))
+  const anchors = unmoved(origins).map((k): Pair => [origins[k]?.from as number, k])
+  if (anchors.length === 0 || splits === 0) return anchors
+  return [...gapsOf(a, b, anchors)].flatMap(({ start, next, ...gap }) => [
+    ...commonPairs(gap.a, gap.b, splits - 1).map(([i, k]): Pair => [start[0] + i, start[1] + k]),
+    ...(next === undefined ? [] : [next]),
+  ])
+}
+
+function longestCommon(a: readonly string[], b: readonly string[]): Pair[] {
+  if (a.length === 0 || b.length === 0) return []
+  const width = b.length + 1
+  const lengths = new Uint16Array((a.length + 1) * width)
+  const at = (i: number, k: number): number => lengths[i * width + k] as number
+  for (let i = a.length - 1; i >= 0; i -= 1) {
+    for (let k = b.length - 1; k >= 0; k -= 1) {
+      lengths[i * width + k] = a[i] === b[k] ? at(i + 1, k + 1) + 1 : Math.max(at(i + 1, k), at(i, k + 1))
+    }
+  }
+  const pairs: Pair[] = []
+  for (let i = 0, k = 0; i < a.length && k < b.length; ) {
+    if (a[i] === b[k]) pairs.push([i++, k++])
+    else if (at(i, k + 1) > at(i + 1, k)) k += 1
+    else i += 1
+  }
+  return pairs
+}

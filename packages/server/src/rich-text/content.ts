@@ -1,0 +1,17 @@
+/** Rich text as requests have it. */
+import type { JsonValue } from '@joinery/core'
+import { isObject } from '@joinery/core/internal'
+
+export const FORMATS = ['markdown', 'html', 'prosemirror'] as const
+export type Format = (typeof FORMATS)[number]
+
+/** Whether a value is `{ markdown }`, `{ html }` or `{ prosemirror }`, perhaps with `names`. */
+export function isContent(value: JsonValue | undefined): boolean {
+  if (!isObject(value) || !FORMATS.some((format) => Object.hasOwn(value, format))) return false
+  return Object.keys(value).length === (Object.hasOwn(value, 'names') ? 2 : 1)
+}
+
+/** Whether there may be rich text anywhere in a value. */
+export function hasContent(value: JsonValue | undefined): boolean {
+  return typeof value === 'object' && value !== null && (isContent(value) || Object.values(value).some(hasContent))
+}

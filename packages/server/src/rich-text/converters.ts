@@ -1,0 +1,85 @@
+/** Reads and writes rich text as Markdown, HTML and ProseMirror JSON. Import it with `loadConverters`. */
+import type { Block, JsonValue, RichDocument, RichNode, Struct } from '@joinery/core'
+import { isObject, type JsonObject } from '@joinery/core/internal'
+import { fromHtml } from '@joinery/prosemirror/html'
+import { fromMarkdown, toHtml, toMarkdown } from '@joinery/prosemirror/markdown'
+import { OperationError } from '@joinery/sync'
+import { FORMATS, type Format } from './content.ts'
+import { mergeInto } from './merge.ts'
+import { blocksOf, richTextOf } from './stored.ts'
+
+type Names = 'basic' | 'tiptap'
+
+const EMPTY: RichDocument = { type: 'doc', content: [{ type: 'paragraph' }] }
+
+/** @param stored undefined for a text that was never written. */
+export function readRichText(stored: Struct | undefined, format: Format): JsonValue {
+  return render(stored === undefined ? EMPTY : richTextOf(stored).toJSON(), format)
+}
+
+/**
+ * Writes the difference between the text that the author read and what the author sent. Throws `VALUE_INVALID`.
+ * @param seen the same text at the author's version; undefined if it did not exist.
+ */
+export function writeRichText(stored: Struct, seen: Struct | undefined, content: JsonObject): void {
+  const format = FORMATS.find((name) => Object.hasOwn(content, name)) as Format
+  const target = richTextOf(stored)
+  // An empty text has nothing to merge with, and its first block takes what was sent.
+  const base =
+    seen === stored || target.length + (seen ? richTextOf(seen).length : 0) === 0 ? target : seen && richTextOf(seen)
+  const blocks = [...target.blocks(), ...(base === target ? [] : (base?.blocks() ?? []))]
+  const names = namesOf(content.names, blocks)
+  const read = (value: JsonValue): Block[] => blocksOf(parse(value, format, names), blocks)
+  const sent = read(content[format] as JsonValue)
+  mergeInto(target, { base, shown: base === undefined ? [] : read(render(base.toJSON(), format)), sent })
+}
+
+function render(document: RichDocument, format: Format): JsonValue {
+  if (format === 'prosemirror') return document as JsonValue
+  return format === 'markdown' ? toMarkdown(document) : toHtml(document)
+}
+
+function parse(value: JsonValue, format: Format, names: Names): readonly RichNode[] {
+  if (format === 'prosemirror') {
+    if (!isObject(value) || value.type !== 'doc') refuse('a node of type "doc"', format)
+    checkNode(value, format)
+    return (value as RichNode).content ?? []
+  }
+  if (typeof value !== 'string') refuse('a string', format)
+  return (format === 'markdown' ? fromMarkdown : fromHtml)(value, { names }).content
+}
+
+/** Names in camel case, `bold` and `italic` are TipTap's. */
+function namesOf(named: JsonValue | undefined, blocks: readonly Block[]): Names {
+  if (named === 'basic' || named === 'tiptap') return named
+  if (named !== undefined) refuse('"basic" or "tiptap"', 'names')
+  const used = blocks.flatMap(({ type, inside, runs }) => [
+    type,
+    ...inside.map((wrapper) => wrapper.type),
+    ...runs.flatMap(({ marks, embed }) => [...Object.keys(marks), embed?.type ?? '']),
+  ])
+  return used.some((name) => TIPTAP.test(name)) ? 'tiptap' : 'basic'
+}
+
+const TIPTAP = /^(?:bold|italic|(?:bullet|ordered|task)List|codeBlock|hardBreak|horizontalRule|tableRow)$/
+
+/** Formats whose names do not begin with a letter are the structure of the stored text, so no mark may have one. */
+function checkNode(node: JsonValue, at: string): void {
+  if (!isObject(node) || typeof node.type !== 'string' || !/^\p{L}/u.test(node.type)) {
+    refuse('an object with a "type" that begins with a letter', at)
+  }
+  if (node.attrs !== undefined && !isObject(node.attrs)) refuse('an object', `${at}.attrs`)
+  if (node.type === 'text' && typeof node.text !== 'string') refuse('a string', `${at}.text`)
+  for (const member of ['content', 'marks']) {
+    const { [member]: children = [] } = node
+    if (!Array.isArray(children)) refuse('an array', `${at}.${member}`)
+    for (const [i, child] of children.entries()) checkNode(child, `${at}.${member}[${i}]`)
+  }
+  if (node.type === 'doc' && (node as RichNode).content?.some(({ type }) => type === 'text')) {
+    refuse('blocks, such as paragraphs', `${at}.content`)
+  }
+}
+
+function refuse(expected: string, at: string): never {
+  throw new OperationError('VALUE_INVALID', `expected ${expected} as ${at}`)
+}

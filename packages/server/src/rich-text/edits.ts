@@ -1,0 +1,135 @@
+/** What an author has inserted and deleted, in terms of the units of the current text. */
+import { contentOf, type Line, NONE, range } from './flat-text.ts'
+import type { Versions } from './versions.ts'
+
+/** A unit of `sent`, or a line of `current` that moves. */
+export type Insertion = number | Line
+
+export interface Edits {
+  readonly deleted: ReadonlySet<number>
+  /** By the unit that they follow; `NONE` for the start. */
+  readonly inserted: ReadonlyMap<number, readonly Insertion[]>
+  readonly moved: ReadonlySet<Line>
+  /** The unit of `sent` for each that the author saw and kept, otherwise `NONE`. */
+  readonly kept: Int32Array
+}
+
+export function editsOf(versions: Versions): Edits {
+  const { shown, sent, current } = versions
+  const kept = new Int32Array(current.length).fill(NONE)
+  const isKept = new Uint8Array(shown.length)
+  for (let unit = 0; unit < sent.length; unit += 1) {
+    const was = versions.sentInShown(unit)
+    const now = versions.shownInCurrent(was)
+    if (was !== NONE) isKept[was] = 1
+    if (now !== NONE) kept[now] = unit
+  }
+  const deleted = new Set<number>()
+  for (const line of shown.lines) deleteIn(versions, line, (unit) => isKept[unit] === 1, deleted)
+  keepMarkers(versions, deleted)
+  return { deleted, kept, ...insertions(versions) }
+}
+
+/**
+ * The units of `base` that some units of `shown` stand for, such as a mention that was shown as its label.
+ * @param from the first of those units; the one before it has a counterpart, or is a marker.
+ */
+function hiddenBy(versions: Versions, from: number, to: number): number[] {
+  const before = versions.shownInBase(from - 1)
+  if (before === NONE) return []
+  const { end } = versions.base.lineAt(before)
+  const after = to < versions.shown.lineAt(from).end ? versions.shownInBase(to) : end
+  return range(before + 1, Math.max(before + 1, after))
+}
+
+/** The stretches of a line of `shown` that `base` does not have. */
+function standIns(versions: Versions, line: Line): number[][] {
+  const stretches: number[][] = []
+  for (const unit of contentOf(line)) {
+    if (versions.shownInBase(unit) !== NONE) continue
+    if (stretches.at(-1)?.at(-1) === unit - 1) stretches.at(-1)?.push(unit)
+    else stretches.push([unit])
+  }
+  return stretches
+}
+
+const hiddenIn = (versions: Versions, units: readonly number[]): number[] =>
+  hiddenBy(versions, units[0] as number, (units.at(-1) as number) + 1)
+
+function deleteIn(versions: Versions, line: Line, isKept: (unit: number) => boolean, deleted: Set<number>): void {
+  const units = range(line.start, line.end)
+  const gone = units.filter((unit) => !isKept(unit))
+  if (gone.length === 0) return
+  const marker = versions.shownInBase(line.start)
+  const isWhole = gone.length === units.length && marker !== NONE
+  const hidden = standIns(versions, line)
+    .flatMap((stretch) => (stretch.some(isKept) ? [] : hiddenIn(versions, stretch)))
+    .concat(isWhole ? contentOf(versions.base.lineAt(marker)) : [])
+  for (const unit of [...gone.map((each) => versions.shownInBase(each)), ...hidden]) {
+    deleted.add(versions.baseInCurrent(unit))
+  }
+  // What others have typed in a deleted block stays a block of its own.
+  const now = versions.baseInCurrent(marker)
+  if (isWhole && now !== NONE && contentOf(versions.current.lineAt(now)).some((unit) => !deleted.has(unit))) {
+    deleted.delete(now)
+  }
+  deleted.delete(NONE)
+}
+
+/** Text is only joined to a block that has text, not to a video that the author did not see between two paragraphs. */
+function keepMarkers({ current }: Versions, deleted: Set<number>): void {
+  let takesText = false
+  for (const line of current.lines) {
+    if (deleted.has(line.start) && !takesText && contentOf(line).some((unit) => !deleted.has(unit))) {
+      deleted.delete(line.start)
+    }
+    if (!deleted.has(line.start)) takesText = line.end > line.start + 1
+  }
+}
+
+function insertions(versions: Versions): Pick<Edits, 'inserted' | 'moved'> {
+  const { sent, current } = versions
+  const inserted = new Map<number, Insertion[]>()
+  const moved = new Set<Line>()
+  const anchors = anchorsOf(versions)
+  const anchorOf = (unit: number): number => anchors[versions.sentInShown(unit)] ?? NONE
+  const lastKept = new Map<Line, number>()
+  for (let unit = 0; unit < sent.length; unit += 1) {
+    if (anchorOf(unit) !== NONE) lastKept.set(current.lineAt(anchorOf(unit)), anchorOf(unit))
+  }
+  let anchor = NONE
+  const insert = (insertion: Insertion): void => {
+    if (!inserted.get(anchor)?.push(insertion)) inserted.set(anchor, [insertion])
+  }
+  for (const line of sent.lines) {
+    const units = range(line.start, line.end)
+    const first = units.map(anchorOf).find((unit) => unit !== NONE)
+    const isNew = (unit: number): boolean => versions.sentInShown(unit) === NONE
+    // A new block goes after all that the block before it has by now.
+    const isAtEnd = anchor !== NONE && lastKept.get(current.lineAt(anchor)) === anchor
+    if (isAtEnd && (first === undefined || versions.isMoved(line))) anchor = current.lineAt(anchor).end - 1
+    if (versions.isMoved(line)) {
+      const marker = anchorOf(line.start)
+      if (marker !== NONE) insert(current.lineAt(marker))
+      if (marker !== NONE) moved.add(current.lineAt(marker))
+      continue
+    }
+    // Others have deleted the block: what the author has written in it stays.
+    if (first === undefined && !isNew(line.start) && units.some(isNew)) insert(line.start)
+    for (const unit of units) {
+      if (isNew(unit)) insert(unit)
+      else if (anchorOf(unit) !== NONE) anchor = anchorOf(unit)
+    }
+  }
+  return { inserted, moved }
+}
+
+/** For each unit of `shown`, the unit of `current` after which an insertion behind it goes. */
+function anchorsOf(versions: Versions): Int32Array {
+  const anchors = Int32Array.from({ length: versions.shown.length }, (_, unit) => versions.shownInCurrent(unit))
+  for (const stretch of versions.shown.lines.flatMap((line) => standIns(versions, line))) {
+    const last = versions.baseInCurrent(hiddenIn(versions, stretch).at(-1) ?? NONE)
+    for (const unit of stretch) anchors[unit] = last
+  }
+  return anchors
+}

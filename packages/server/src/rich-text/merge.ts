@@ -1,0 +1,96 @@
+/**
+ * Writes an author's version of a rich text as the difference to what the author had read. What others have written
+ * since stays, and so does everything that the format left out: comments, suggestions, attributes and unknown nodes.
+ */
+import type { Block, RichText } from '@joinery/core'
+import { commonPairs, gapsOf } from './common-pairs.ts'
+import { type Edits, editsOf } from './edits.ts'
+import { contentOf, type Line } from './flat-text.ts'
+import { type MergedBlock, mergedBlocks } from './merged-blocks.ts'
+import { Versions } from './versions.ts'
+
+/** `RichText.replace` recognises moved blocks among this many. */
+const COMPARED_BLOCKS_MAX = 500
+const ATTEMPTS_MAX = 5
+
+export interface Revision {
+  /** The text that the author read; undefined if there was none yet. */
+  readonly base: RichText | undefined
+  /** What the format showed of it. */
+  readonly shown: readonly Block[]
+  readonly sent: readonly Block[]
+}
+
+export function mergeInto(target: RichText, { base, shown, sent }: Revision): void {
+  const versions = new Versions(base, shown, sent, target)
+  const edits = editsOf(versions)
+  const blocks = mergedBlocks(versions, edits)
+  const { length: count } = versions.current.lines
+  typeEdits(target, versions, edits)
+  const { length: size } = target.versions
+  if (size !== count || (edits.moved.size > 0 && size <= COMPARED_BLOCKS_MAX)) target.replace(0, size, blocks)
+  else replaceChanged(target, blocks, count)
+  settle(target, blocks)
+}
+
+/**
+ * Next to blocks that were moved, `replace` can leave a block in another place or with another type. What differs is
+ * written again; if that does not help, the change fails rather than store a text that nobody sent.
+ */
+function settle(target: RichText, blocks: readonly Block[]): void {
+  const outline = ({ type, inside, runs }: Block): string =>
+    JSON.stringify([
+      type,
+      inside.map((wrapper) => wrapper.type),
+      runs
+        .map(({ text }) => text)
+        .join('')
+        .replaceAll('\u2028', '\n'),
+    ])
+  const wanted = blocks.map(outline)
+  for (let attempt = 0; blocks.length > 0; attempt += 1) {
+    const present = target.blocks().map(outline)
+    const gaps = [...gapsOf(present, blocks, commonPairs(present, wanted))].filter(
+      ({ a, b }) => a.length + b.length > 0,
+    )
+    if (gaps.length === 0) return
+    if (attempt === ATTEMPTS_MAX) throw new Error('a rich text differs from the blocks that were written')
+    for (const { start, a, b } of gaps.reverse()) target.replace(start[0], start[0] + a.length, b)
+  }
+}
+
+/** Makes the edits within blocks one by one, as `replace` would rewrite all from the first to the last of them. */
+function typeEdits(target: RichText, { current, sent }: Versions, { deleted, inserted }: Edits): void {
+  const isGone = (line: Line): boolean => deleted.has(line.start) && contentOf(line).every((unit) => deleted.has(unit))
+  // From the end on, so that the positions before stay valid.
+  for (const line of current.lines.toSorted((a, b) => b.block.from - a.block.from)) {
+    if (isGone(line)) continue
+    let count = 0
+    for (let unit = line.end - 1; unit >= line.start; unit -= 1) {
+      if (unit > line.start && deleted.has(unit)) {
+        count += 1
+        continue
+      }
+      const position = line.block.from + unit - line.start
+      if (count > 0) target.delete(position, count)
+      count = 0
+      const insertions = inserted.get(unit) ?? []
+      const end = insertions.findIndex((each) => typeof each !== 'number' || sent.runAt(each) === undefined)
+      const text = (end < 0 ? insertions : insertions.slice(0, end)).map((each) => sent.text[each as number]).join('')
+      // A line feed would begin a block.
+      if (text !== '') target.insert(position, text.replaceAll('\n', '\u2028'))
+    }
+  }
+}
+
+/** Writes each stretch of blocks between unchanged ones, from the last to the first. */
+function replaceChanged(target: RichText, blocks: readonly MergedBlock[], count: number): void {
+  let [end, wantedEnd] = [count, blocks.length]
+  for (let i = blocks.length - 1; i >= -1; i -= 1) {
+    const index = i < 0 ? -1 : blocks[i]?.unchanged?.index
+    if (index === undefined) continue
+    if (index + 1 < end || i + 1 < wantedEnd) target.replace(index + 1, end, blocks.slice(i + 1, wantedEnd))
+    end = index
+    wantedEnd = i
+  }
+}

@@ -1,0 +1,180 @@
+/** The blocks that the current text has after an author's edits. */
+import type { Block, Marks, Run } from '@joinery/core'
+import { extendsMark, mergeAttributes, mergeHead } from './attributes.ts'
+import type { Edits } from './edits.ts'
+import { contentOf, type Line, NONE } from './flat-text.ts'
+import type { Versions } from './versions.ts'
+import { Wrappers } from './wrappers.ts'
+
+export interface MergedBlock extends Block {
+  /** The line of the current text that it equals, and whose place it has. */
+  readonly unchanged: Line | undefined
+}
+
+interface Draft extends Omit<Block, 'runs'> {
+  readonly runs: Run[]
+  unchanged: Line | undefined
+  /** Whether its wrappers are still those of `sent`. */
+  readonly isNew: boolean
+}
+
+export function mergedBlocks(versions: Versions, edits: Edits): MergedBlock[] {
+  return new Builder(versions, edits).build()
+}
+
+class Builder {
+  readonly #versions: Versions
+  readonly #edits: Edits
+  readonly #wrappers: Wrappers
+  /** The names of the marks that the author has seen or sent. */
+  readonly #known: ReadonlySet<string>
+  readonly #drafts: Draft[] = []
+  #last: { readonly key: readonly unknown[]; readonly marks: Marks } | undefined
+
+  constructor(versions: Versions, edits: Edits) {
+    this.#versions = versions
+    this.#edits = edits
+    this.#wrappers = new Wrappers(versions)
+    const runs = [...versions.shown.lines, ...versions.sent.lines].flatMap(({ block }) => block.runs)
+    this.#known = new Set(runs.flatMap(({ marks }) => Object.keys(marks)))
+  }
+
+  build(): MergedBlock[] {
+    this.#insertAfter(NONE)
+    for (const line of this.#versions.current.lines) if (!this.#edits.moved.has(line)) this.#addLine(line)
+    const drafts = this.#drafts
+    const following: Block['inside'][] = []
+    for (let i = drafts.length - 1; i >= 0; i -= 1) {
+      following[i] = drafts[i]?.isNew ? (following[i + 1] ?? []) : (drafts[i] as Draft).inside
+    }
+    let before: Block['inside'] = []
+    return drafts.map(({ isNew, ...draft }, i) => {
+      before = isNew ? this.#wrappers.added(draft.inside, before, following[i] ?? []) : draft.inside
+      return { ...draft, inside: before }
+    })
+  }
+
+  #addLine(line: Line): void {
+    const { deleted } = this.#edits
+    if (!deleted.has(line.start)) this.#drafts.push(this.#storedBlock(line))
+    this.#insertAfter(line.start)
+    for (const unit of contentOf(line)) {
+      if (!deleted.has(unit)) this.#addStored(unit)
+      else if (this.#drafts.at(-1)?.unchanged === line) this.#touch()
+      this.#insertAfter(unit)
+    }
+  }
+
+  #insertAfter(anchor: number): void {
+    const { sent, current } = this.#versions
+    for (const insertion of this.#edits.inserted.get(anchor) ?? []) {
+      if (typeof insertion !== 'number') {
+        this.#addLine(insertion)
+        this.#touch()
+        continue
+      }
+      const run = sent.runAt(insertion)
+      if (run === undefined) {
+        const isSplit = current.runAt(anchor + 1) !== undefined
+        if (isSplit) this.#touch()
+        this.#drafts.push(this.#newBlock(sent.lineAt(insertion)))
+      } else {
+        const marks = this.#remembered([run, anchor], () => this.#marksAfter(anchor, run.marks))
+        this.#add(sent.text[insertion] as string, marks, run.embed)
+        this.#touch()
+      }
+    }
+  }
+
+  #touch(): void {
+    const last = this.#drafts.at(-1)
+    if (last !== undefined) last.unchanged = undefined
+  }
+
+  #storedBlock(line: Line): Draft {
+    const { block } = line
+    const [shown, sent] = this.#linesFor(this.#edits.kept[line.start] as number)
+    const head = shown && sent ? mergeHead(shown, sent, block) : block
+    const inside =
+      shown && sent ? this.#wrappers.edited(shown.inside, sent.inside, block.inside) : this.#wrappers.kept(block.inside)
+    const unchanged = head === block && inside === block.inside ? line : undefined
+    return { type: head.type, attrs: head.attrs ?? {}, inside, runs: [], unchanged, isNew: false }
+  }
+
+  /** The blocks of `shown` and `sent` that have a unit of `sent`. */
+  #linesFor(unit: number): [Block, Block] | [] {
+    const { shown, sent } = this.#versions
+    return unit === NONE ? [] : [shown.lineAt(this.#versions.sentInShown(unit)).block, sent.lineAt(unit).block]
+  }
+
+  /** The second part of a block that was split has the hidden attributes and wrappers of the first. */
+  #newBlock(line: Line): Draft {
+    const versions = this.#versions
+    const storedAt = (unit: number): number => versions.shownInCurrent(versions.sentInShown(unit))
+    const unit = contentOf(line).find((each) => storedAt(each) !== NONE) ?? NONE
+    const [shown] = this.#linesFor(unit)
+    if (shown === undefined) return { ...line.block, runs: [], unchanged: undefined, isNew: true }
+    const { block } = versions.current.lineAt(storedAt(unit))
+    const { type, attrs = {} } = mergeHead(shown, line.block, block)
+    const inside = this.#wrappers.edited(shown.inside, line.block.inside, block.inside)
+    return { type, attrs, inside, runs: [], unchanged: undefined, isNew: false }
+  }
+
+  /** The runs of `shown` and `sent` for a unit of `current`. */
+  #runsFor(unit: number): [Run | undefined, Run | undefined] {
+    const { shown, sent } = this.#versions
+    const kept = this.#edits.kept[unit] ?? NONE
+    return [shown.runAt(this.#versions.sentInShown(kept)), sent.runAt(kept)]
+  }
+
+  #mergedMarks(unit: number): Marks {
+    const { marks = {} } = this.#versions.current.runAt(unit) ?? {}
+    const [was, wanted] = this.#runsFor(unit)
+    return was && wanted ? mergeAttributes(was.marks, wanted.marks, marks) : marks
+  }
+
+  #addStored(unit: number): void {
+    const { current } = this.#versions
+    const run = current.runAt(unit) as Run
+    const [was, wanted] = this.#runsFor(unit)
+    let { marks, embed } = run
+    if (was !== undefined && wanted !== undefined) {
+      marks = this.#remembered([wanted, run, was], () => this.#mergedMarks(unit))
+      if (embed && was.embed && wanted.embed) embed = mergeHead(was.embed, wanted.embed, embed)
+    }
+    this.#add(current.text[unit] as string, marks, embed)
+    const isSame = marks === run.marks && embed === run.embed
+    if (!isSame || this.#drafts.at(-1)?.unchanged !== current.lineAt(unit)) this.#touch()
+  }
+
+  /** Consecutive units of the same runs share their marks, and so become one run. */
+  #remembered(key: readonly unknown[], compute: () => Marks): Marks {
+    if (!this.#last?.key.every((part, i) => part === key[i])) this.#last = { key, marks: compute() }
+    return this.#last.marks
+  }
+
+  /** New text has the hidden marks of the text that it replaces, or that it stands within. */
+  #marksAfter(anchor: number, sent: Marks): Marks {
+    const [before, after] = [this.#mergedMarks(anchor), this.#mergedMarks(anchor + 1)]
+    const replaces = this.#edits.deleted.has(anchor + 1)
+    const hidden = Object.entries(after).filter(
+      ([name]) => !this.#known.has(name) && (replaces || Object.hasOwn(before, name)),
+    )
+    const own = Object.entries(sent).map(([name, value]) => [
+      name,
+      [before[name], after[name]].find((full) => extendsMark(full, value)) ?? value,
+    ])
+    return Object.fromEntries([...hidden, ...own])
+  }
+
+  #add(character: string, marks: Marks, embed: Run['embed']): void {
+    if (this.#drafts.length === 0) {
+      this.#drafts.push({ type: 'paragraph', inside: [], runs: [], unchanged: undefined, isNew: true })
+    }
+    const { runs } = this.#drafts.at(-1) as Draft
+    const last = runs.at(-1)
+    if (last?.marks === marks && last.embed === undefined && embed === undefined) {
+      runs[runs.length - 1] = { text: last.text + character, marks }
+    } else runs.push({ text: character, marks, ...(embed && { embed }) })
+  }
+}

@@ -1,0 +1,44 @@
+/** Rich text in a document without a schema: a record with a text, and with formats and containers if it has any. */
+import { type Block, type Container, type RichNode, type RichText, richText, Struct, tags } from '@joinery/core'
+import { childOf, fieldsOf, fromTree, tagOf } from '@joinery/core/internal'
+
+const PARTS: Readonly<Record<string, number>> = { text: tags.text, formats: tags.ormap, containers: tags.ormap }
+
+/** Also true for an empty record, and for one with only a text named `text`: so is a rich text without formatting. */
+export function mayBeRichText(container: Container | undefined): container is Struct {
+  return container instanceof Struct && fieldsOf(container).every(([name, field]) => PARTS[name] === tagOf(field))
+}
+
+export function isRichText(container: Container | undefined): boolean {
+  return mayBeRichText(container) && childOf(container, 'formats') !== undefined
+}
+
+export function richTextOf(container: Struct): RichText {
+  return richText().handle(container)
+}
+
+const INLINE = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']
+
+/**
+ * The blocks of a tree of nodes. Which nodes stand within text, and which marks overlap, is in the schema of the
+ * application; here it follows from the tree, and from the blocks that a stored text has.
+ */
+export function blocksOf(nodes: readonly RichNode[], stored: readonly Block[]): Block[] {
+  const runs = stored.flatMap((block) => block.runs)
+  const inline = new Set([...INLINE, ...runs.flatMap(({ embed }) => embed?.type ?? [])])
+  const visit = (siblings: readonly RichNode[]): void => {
+    const isText = siblings.some(({ type }) => type === 'text')
+    for (const { type, content = [] } of siblings) {
+      if (isText) inline.add(type)
+      else visit(content)
+    }
+  }
+  visit(nodes)
+  const names = runs.flatMap(({ marks }) => Object.keys(marks)).filter((name) => name.includes('/'))
+  const overlapping = new Set(['comment', ...names.map((name) => name.split('/')[0])])
+  return fromTree(
+    nodes,
+    (type) => inline.has(type),
+    (type) => overlapping.has(type),
+  )
+}

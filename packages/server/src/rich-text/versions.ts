@@ -1,0 +1,68 @@
+/** The four texts of a merge, and which of their units are the same. */
+import type { Block, PlacedBlock, RichText } from '@joinery/core'
+import { type Alignment, align } from './align.ts'
+import { FlatText, type Line, NONE } from './flat-text.ts'
+
+export class Versions {
+  /** What the document had when the author read it. */
+  readonly base: FlatText<PlacedBlock>
+  /** What the author got of that: the part that the format can express. */
+  readonly shown: FlatText
+  /** What the author sent. */
+  readonly sent: FlatText
+  /** What the document has now. */
+  readonly current: FlatText<PlacedBlock>
+  readonly #edit: Alignment
+  readonly #shownInBase: Int32Array
+  readonly #baseInCurrent: Int32Array
+
+  /** @param base undefined if the text did not exist when the author read the document. */
+  constructor(base: RichText | undefined, shown: readonly Block[], sent: readonly Block[], current: RichText) {
+    this.current = new FlatText(current.blocks())
+    this.base = base === current ? this.current : new FlatText(base?.blocks() ?? [])
+    this.shown = new FlatText(shown)
+    this.sent = new FlatText(sent)
+    this.#edit = align(this.shown, this.sent)
+    this.#shownInBase = align(this.base, this.shown).origins
+    this.#baseInCurrent =
+      base === current || base === undefined
+        ? Int32Array.from({ length: this.base.length }, (_, unit) => unit)
+        : matchIds(idsOf(base, this.base), idsOf(current, this.current))
+  }
+
+  /** Whether the author has moved a line of `sent`. */
+  isMoved(line: Line): boolean {
+    return this.#edit.moved.has(line)
+  }
+
+  sentInShown(unit: number): number {
+    return this.#edit.origins[unit] ?? NONE
+  }
+
+  shownInBase(unit: number): number {
+    return this.#shownInBase[unit] ?? NONE
+  }
+
+  baseInCurrent(unit: number): number {
+    return this.#baseInCurrent[unit] ?? NONE
+  }
+
+  shownInCurrent(unit: number): number {
+    return this.baseInCurrent(this.shownInBase(unit))
+  }
+}
+
+/** The first block has no marker in the stored text, nor has text that was typed in a deleted block. */
+function idsOf(rich: RichText, { lines }: FlatText<PlacedBlock>): string[] {
+  const ends = new Set(lines.map(({ block }) => block.to))
+  return lines.flatMap(({ block: { from, to } }) => {
+    const ids = rich.idsAt(from, to)
+    const isLoose = from > 0 && ends.has(from) && to > from
+    return [from === 0 ? '' : isLoose ? `before ${ids[0]}` : (rich.idsAt(from - 1, from)[0] as string)].concat(ids)
+  })
+}
+
+function matchIds(before: readonly string[], after: readonly string[]): Int32Array {
+  const units = new Map(after.map((id, unit) => [id, unit]))
+  return Int32Array.from(before, (id) => units.get(id) ?? NONE)
+}

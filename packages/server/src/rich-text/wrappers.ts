@@ -1,0 +1,104 @@
+/** Merges the lists, quotes and tables around blocks. Those that the author did not get to see stay around them. */
+import type { Wrapper } from '@joinery/core'
+import { mergeHead } from './attributes.ts'
+import { type FlatText, type Line, NONE } from './flat-text.ts'
+import type { Versions } from './versions.ts'
+
+type Path = readonly Wrapper[]
+
+export class Wrappers {
+  /** The wrapper of `shown` for each of `sent`, by `ref`. */
+  readonly #shown: Map<unknown, Wrapper>
+  /** The stored wrapper, with the author's changes, for each of `sent` that has one, and for its own `ref`. */
+  readonly #merged = new Map<unknown, Wrapper>()
+  /** The ids of stored wrappers that the author saw. */
+  readonly #visible: Set<unknown>
+  /** Each stored wrapper with those around it. */
+  readonly #paths = new Map<unknown, Path>()
+
+  constructor(versions: Versions) {
+    const { base, shown, sent, current } = versions
+    for (const { block } of [...base.lines, ...current.lines]) {
+      for (const [depth, { ref }] of block.inside.entries()) this.#paths.set(ref, block.inside.slice(0, depth + 1))
+    }
+    const stored = matchWrappers(shown, base, (unit) => versions.shownInBase(unit))
+    this.#shown = matchWrappers(sent, shown, (unit) => versions.sentInShown(unit))
+    this.#visible = new Set(Array.from(stored.values(), ({ ref }) => ref))
+    for (const wrapper of sent.lines.flatMap(({ block }) => block.inside)) {
+      const was = this.#shown.get(wrapper.ref)
+      const now = this.#paths.get(stored.get(was?.ref)?.ref)?.at(-1)
+      if (was === undefined || now === undefined || this.#merged.has(wrapper.ref)) continue
+      const merged = mergeHead(was, wrapper, now)
+      this.#merged.set(wrapper.ref, merged)
+      if (merged !== now) this.#merged.set(now.ref, merged)
+    }
+  }
+
+  /** The wrappers of a stored block that stays in them. Returns `current` itself if none has changed. */
+  kept(current: Path): Path {
+    return current.some(({ ref }) => this.#merged.has(ref)) ? this.#stored(current) : current
+  }
+
+  /** The wrappers of a stored block that the author saw. */
+  edited(shown: Path, sent: Path, current: Path): Path {
+    const isSame =
+      sent.length === shown.length && sent.every(({ ref }, i) => this.#shown.get(ref)?.ref === shown[i]?.ref)
+    return isSame ? this.kept(current) : this.#withHidden(this.#stored(sent), [current])
+  }
+
+  /** The wrappers of a new block between two others. */
+  added(sent: Path, before: Path, after: Path): Path {
+    const shared = before.filter(({ ref }, depth) => ref === after[depth]?.ref)
+    return this.#withHidden(this.#stored(sent), [shared])
+  }
+
+  #stored(path: Path): Path {
+    return path.map((wrapper) => this.#merged.get(wrapper.ref) ?? wrapper)
+  }
+
+  /** Adds hidden wrappers as the path has them that has the most in common. */
+  #withHidden(path: Path, models: readonly Path[]): Path {
+    const known = path.flatMap(({ ref }) => (this.#paths.has(ref) ? [this.#paths.get(ref) as Path] : []))
+    return [...models, ...known]
+      .map((model) => this.#along(model, path))
+      .reduce((longest, each) => (each.length > longest.length ? each : longest))
+  }
+
+  #along(model: Path, path: Path): Path {
+    const found: Wrapper[] = []
+    let depth = 0
+    for (const wrapper of model) {
+      if (wrapper.ref === path[depth]?.ref) found.push(path[depth++] as Wrapper)
+      else if (this.#paths.has(wrapper.ref) && !this.#visible.has(wrapper.ref)) found.push(wrapper)
+      else break
+    }
+    return [...found, ...path.slice(depth)]
+  }
+}
+
+/** The wrapper of an earlier text for each of a later one, by the blocks that both have. */
+function matchWrappers(later: FlatText, earlier: FlatText, originOf: (unit: number) => number): Map<unknown, Wrapper> {
+  const matched = new Map<unknown, Wrapper>()
+  const taken = new Set<unknown>()
+  const pairs = later.lines.flatMap(({ block, start }: Line) => {
+    const origin = originOf(start)
+    return origin === NONE ? [] : [[block.inside, earlier.lineAt(origin).block.inside] as const]
+  })
+  const take = ({ ref }: Wrapper, former: Wrapper | undefined): void => {
+    if (former === undefined || matched.has(ref) || taken.has(former.ref)) return
+    matched.set(ref, former)
+    taken.add(former.ref)
+  }
+  for (const [path, former] of pairs) {
+    if (path.length === former.length) for (const [depth, wrapper] of path.entries()) take(wrapper, former[depth])
+  }
+  for (const [path, former] of pairs) {
+    for (const wrapper of path) {
+      take(
+        wrapper,
+        former.find(({ type, ref }) => type === wrapper.type && !taken.has(ref)),
+      )
+    }
+  }
+  return matched
+}
