@@ -1,6 +1,6 @@
 /** Schemas from JSON Schema and back: types that store what the JSON Schema describes, and a description that documents satisfy. */
 import { expect, test } from 'vitest'
-import { Doc, defineSchema, json, list, lww, orMap, orSet, pnCounter, struct, text, tree } from '../src/index.ts'
+import { Doc, defineSchema, type JsonValue, SchemaDoc, json, list, lww, orMap, orSet, pnCounter, struct, text, tree } from '../src/index.ts'
 import { fromJsonSchema, type JsonSchema, toJsonSchema } from '../src/json-schema.ts'
 import { testActor } from './fuzz/actors.ts'
 import { INCARNATION } from './fuzz/documents.ts'
@@ -38,7 +38,7 @@ test('a document holds what a JSON Schema describes, with typed handles', () => 
     root.pages.create({ title: 'Colours' }, { id: 'p' })
     root.settings.set(['size'], 2)
   })
-  doc.change((root) => void (root.steps as unknown as { create(values: object): unknown }).create({ done: true }))
+  doc.change((root) => void root.steps.create({ done: true }))
   expect(doc.toJSON()).toEqual({
     name: 'Paint',
     state: 'open',
@@ -86,13 +86,69 @@ function tagsOf({ tag, inner = [] }: Tagged): unknown {
 test.each<[string, JsonSchema, string]>([
   ['no object', { type: 'string' }, 'a document is an object'],
   ['an unknown type', { properties: { a: { 'x-joinery': 'tekst' as 'text' } } }, '#/properties/a: no type "tekst"'],
-  ['a reference to nothing', { properties: { a: { $ref: '#/$defs/b' } } }, 'nothing at "#/$defs/b"'],
-  [
-    'an endless one',
-    { properties: { a: { $ref: '#/$defs/b' } }, $defs: { b: { properties: { c: { $ref: '#/$defs/b' } } } } },
-    'contains itself',
-  ],
+  ['a reference to nothing', { properties: { a: { $ref: '#/$defs/b' } } }, '#/properties/a: nothing at "#/$defs/b"'],
   ['a tree of texts', { properties: { a: { 'x-joinery': 'tree', items: {} } } }, 'the items of a tree'],
 ])('%s is refused, and the message says where', (_, schema, message) => {
   expect(() => fromJsonSchema(schema)).toThrow(message)
+})
+
+/** A record after it was created and sent to a replica that knows only the types of the schema. */
+function stored(record: Parameters<typeof fromJsonSchema>[0], value: JsonValue): unknown {
+  const schema = defineSchema({ records: list(fromJsonSchema(record)) })
+  const [a, b] = ['a', 'b'].map((name) => new SchemaDoc({ schema, actor: testActor(name), incarnation: INCARNATION }))
+  b?.apply(a?.change(({ records }) => void records.create(value as never)) as Uint8Array)
+  return b?.root.records.toJSON()[0]
+}
+
+const place = { type: 'object', properties: { city: { type: 'string' } } }
+
+test.each<[string, object]>([
+  ['#/definitions/a', { definitions: { a: place } }],
+  ['#/$defs/a%20b~1c/items', { $defs: { 'a b/c': { items: place } } }],
+  ['#a', { $defs: { b: { ...place, $anchor: 'a' } } }],
+  ['#a', { definitions: { b: { ...place, $id: '#a' } } }],
+  ['b.json', { $defs: { b: { $id: 'https://example.com/b.json', $ref: '#/$defs/c', $defs: { c: place } } } }],
+])('the reference %s is followed', ($ref, rest) => {
+  const { fields } = fromJsonSchema({ properties: { home: { $ref } }, ...rest })
+  expect(Object.keys(fields.home.fields ?? {})).toEqual(['city'])
+})
+
+test.each<[string, Parameters<typeof fromJsonSchema>[0], JsonValue]>([
+  ['other members', { properties: { a: { type: 'array' } } }, { a: [1], b: { c: 2 } }],
+  ['null for an object', { properties: { a: { ...place, type: ['object', 'null'] } } }, { a: null }],
+  ['a string among records', { properties: { a: { type: 'array', items: { properties: {} } } } }, { a: ['b', { c: 1 }] }],
+  ['a pattern', { properties: { a: { additionalProperties: place, patternProperties: { x: true } } } }, { a: { x: 1 } }],
+  ['itself', { properties: { parts: { type: 'array', items: { $ref: '#' } } } }, { parts: [{ parts: [{ parts: [] }] }] }],
+  ['what another file describes', { properties: { a: { $ref: 'https://example.com/a.json' } } }, { a: { b: 1 } }],
+  ['closed alternatives', { oneOf: [{ properties: { a: { ...place, additionalProperties: false } } }, { properties: { a: {} } }] }, { a: { b: 1 } }],
+  ['alternatives', { oneOf: [{ properties: { a: place } }, { properties: { a: { type: 'number' } } }] }, { a: 1 }],
+])('a record holds %s', (_, record, value) => {
+  expect(stored(record, value)).toEqual(value)
+})
+
+test('a record refuses what its schema excludes', () => {
+  expect(() => stored({ ...place, additionalProperties: false }, { town: 'a' })).toThrow('no "town"')
+  expect(() => stored({ properties: { home: place } }, { home: null })).toThrow('no "home" of this type')
+})
+
+test('the types of definitions that refer to each other do not depend on the order of properties', () => {
+  const $defs = { a: { properties: { b: { $ref: '#/$defs/b' } } }, b: { properties: { a: { $ref: '#/$defs/a' } } } }
+  const [a, b] = [{ $ref: '#/$defs/a' }, { $ref: '#/$defs/b' }]
+  const [one, other] = [{ a, b }, { b, a }].map((properties) => tagsOf(fromJsonSchema({ properties, $defs }).fields.a))
+  expect(one).toEqual(other)
+})
+
+test('a keyword beside a reference applies, and combined schemas add fields', () => {
+  const { fields } = fromJsonSchema({
+    properties: { notes: { $ref: '#/$defs/words', 'x-joinery': 'text' } },
+    allOf: [place],
+    $defs: { words: { type: 'string' } },
+  })
+  expect([fields.notes.tag, Object.keys(fields)]).toEqual([text().tag, ['notes', 'city']])
+})
+
+test('fields that are left out while they are empty are not required', () => {
+  const step = { required: ['name', 'tags'], properties: { name: { type: 'string' }, tags: { type: 'array' } } }
+  const described = toJsonSchema(fromJsonSchema({ properties: { step: { $ref: '#/$defs/step' } }, $defs: { step } }))
+  expect([described.$defs?.step?.required, step.required]).toEqual([['name'], ['name', 'tags']])
 })

@@ -72,8 +72,10 @@ export abstract class Register extends CausalContainer {
     if (live.some(({ dot }) => !this.#isOwn(dot))) {
       this[$.touch]()
       noteInverse(this, 'write beside', written)
-      this.#seeing(own.dot, () => this[$.state].remove(this[$.place].site))
-      emitValue(this)
+      const { site, parent, step } = this[$.place]
+      this.#seeing(own.dot, () => this[$.state].remove(site))
+      // Under a key, a value of another type may show now.
+      emitValue(parent?.[$.showsChild](this) === false ? (parent[$.find]?.(step) ?? this) : this)
     } else if (former.length > 0) {
       this.#writeAll(former)
       if (shared) markSharedEdit(this)

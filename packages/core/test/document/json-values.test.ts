@@ -129,6 +129,20 @@ test('the value that does not show is not lost', () => {
   expect([data.get(['key']), data.conflicts(['key'])]).toEqual([1, []])
 })
 
+test('subscribers hear of a value of another type that undo uncovers', () => {
+  const docs = [2, { unit: 'cm' }, 'auto'].map((value, i) => {
+    const doc = new Doc({ schema, actor: testActor(`a${i}`, 0, 1e12 + 1000 * i), incarnation: INCARNATION })
+    const undo = doc.undoManager()
+    return { doc, undo, change: doc.change(({ data }) => data.set(['width'], value)) as Uint8Array }
+  })
+  const { doc, undo } = docs[2] as (typeof docs)[number]
+  for (const { change } of docs) doc.apply(change)
+  const heard: unknown[] = []
+  doc.subscribe(({ patches }) => heard.push(...patches))
+  undo.undo()
+  expect(heard).toEqual([{ type: 'set', path: ['data', 'width'], value: { unit: 'cm' } }])
+})
+
 test('a string becomes a text, of which only the difference is written', () => {
   const doc = open('a')
   doc.change(({ data }) => data.set(['note'], 'Hello 😀 world'))

@@ -33,3 +33,26 @@ doc.change((root) => {
   // @ts-expect-error: no such field.
   root.steps.create({ ready: true })
 })
+
+const referring = fromJsonSchema({
+  properties: {
+    home: { $ref: '#/definitions/place' },
+    notes: { $ref: '#/definitions/words', 'x-joinery': 'text' },
+    pair: { type: 'array', items: [{ type: 'string' }, true] },
+    anything: true,
+  },
+  definitions: {
+    words: { type: 'string' },
+    place: { properties: { city: { $ref: '#/definitions/words' }, near: { $ref: '#/definitions/place' } } },
+  },
+})
+
+new Doc({ schema: referring, actor, incarnation: '' }).change(({ home, notes, pair, anything }) => {
+  home.city.set('Bonn')
+  home.near.set(['city'], 'Cologne')
+  notes.insert(0, 'a')
+  pair.push('a', 1)
+  anything.set([1])
+  // @ts-expect-error: a number where the definition has a string.
+  home.city.set(1)
+})

@@ -1,0 +1,123 @@
+/** The types of handles that follow from a JSON Schema. */
+import type { JsonValue } from '../codec/json.ts'
+import type { Json } from '../document/json-values.ts'
+import type { FieldSpecs, Schema, StructSpec } from '../document/schema.ts'
+import type { HandleOf, Spec } from '../kernel/spec.ts'
+import type { BoundedCounter } from '../types/bounded-counter.ts'
+import type { DisableWinsFlag } from '../types/disable-wins-flag.ts'
+import type { EnableWinsFlag } from '../types/enable-wins-flag.ts'
+import type { GCounter } from '../types/g-counter.ts'
+import type { GSet } from '../types/g-set.ts'
+import type { PlainJson } from '../types/json-of.ts'
+import type { LwwRegister } from '../types/lww-register.ts'
+import type { MvRegister } from '../types/mv-register.ts'
+import type { OrMap } from '../types/or-map.ts'
+import type { OrSet } from '../types/or-set.ts'
+import type { PnCounter } from '../types/pn-counter.ts'
+import type { Rga } from '../types/rga.ts'
+import type { Text } from '../types/text.ts'
+import type { Tree } from '../types/tree.ts'
+import type { TwoPhaseSet } from '../types/two-phase-set.ts'
+
+/** What the keyword `x-joinery` can say. */
+export type TypedField = keyof Named<unknown> | 'tree'
+
+/** The handles of types that are named, by the value of their elements. */
+interface Named<V> {
+  readonly text: Text
+  readonly pncounter: PnCounter
+  readonly gcounter: GCounter
+  readonly bcounter: BoundedCounter
+  readonly ewflag: EnableWinsFlag
+  readonly dwflag: DisableWinsFlag
+  readonly mvreg: MvRegister<AsJson<V>>
+  readonly orset: OrSet<AsJson<V>>
+  readonly gset: GSet<AsJson<V>>
+  readonly '2pset': TwoPhaseSet<AsJson<V>>
+  readonly lww: LwwRegister<AsJson<V>>
+  readonly json: Json
+}
+
+type AsJson<V> = V extends JsonValue ? V : JsonValue
+
+/** The schema of a document. */
+export type SchemaFor<J> = J extends { readonly properties: infer P } ? Schema<FieldsFor<P, [J, '#']>> : Schema
+
+/** The whole JSON Schema, and the reference to the part of it in which a type stands. */
+type Scope = readonly [root: unknown, reference: string]
+
+/** What a reference to the root or to one of its definitions leads to. */
+type Target<Root, R> = R extends '#'
+  ? Root
+  : R extends `#/${infer Group extends keyof Root & string}/${infer Name}`
+    ? Name extends keyof Root[Group]
+      ? Root[Group][Name]
+      : unknown
+    : unknown
+
+type ReferencesIn<J> = J extends { readonly $ref: infer R }
+  ? R
+  : J extends { readonly properties: infer P }
+    ? ReferencesIn<P[keyof P]>
+    : J extends { readonly additionalProperties: infer I extends object } | { readonly items: infer I }
+      ? ReferencesIn<I>
+      : never
+
+/** Some references, and all that they lead to. */
+type Reachable<Root, R, Known = never> = [R] extends [never]
+  ? Known
+  : Reachable<Root, Exclude<ReferencesIn<Target<Root, R>>, Known | R>, Known | R>
+
+/** A reference that can lead back to where it stands is stored without a schema. */
+type ReferencedSpec<R extends string, S extends Scope, J = Target<S[0], R>> = S[1] extends Reachable<S[0], R>
+  ? SpecFor<J extends { readonly properties: unknown } ? { readonly type: 'object' } : Pick<J, 'type' & keyof J>, S>
+  : SpecFor<J, [S[0], R]>
+
+type FieldsFor<P, S extends Scope> = { readonly [K in keyof P]: SpecFor<P[K], S> } extends infer F extends FieldSpecs ? F : FieldSpecs
+
+type SpecFor<J, S extends Scope> = J extends { readonly 'x-joinery': infer N }
+  ? NamedSpec<J extends { readonly $ref: infer R } ? Target<S[0], R> : J, N, S>
+  : J extends { readonly $ref: infer R extends string } ? ReferencedSpec<R, S> : J extends { readonly properties: infer P }
+    ? StructSpec<FieldsFor<P, S>>
+    : J extends { readonly additionalProperties: infer V extends object }
+      ? Spec<OrMap<HandleOf<SpecFor<V, S>>, PlainJson<HandleOf<SpecFor<V, S>>>>>
+      : J extends { readonly type: 'object' }
+        ? Spec<Json>
+        : J extends { readonly type: 'array' }
+          ? ListFor<J, S>
+          : Spec<LwwRegister<ValueOf<J>>>
+
+type NamedSpec<J, N, S extends Scope> = N extends keyof Named<unknown>
+  ? Spec<Named<N extends 'lww' ? ValueOf<J> : ItemOf<J>>[N]>
+  : (J extends { readonly items: infer I } ? (I extends { readonly $ref: infer R } ? Target<S[0], R> : I) : J) extends { readonly properties: infer P }
+    ? Spec<Tree<HandleOf<StructSpec<FieldsFor<Omit<P, 'id' | 'children'>, S>>>>>
+    : never
+
+type ListFor<J, S extends Scope> = J extends { readonly uniqueItems: true }
+  ? Spec<OrSet<ItemOf<J>>>
+  : J extends { readonly items: infer I extends object }
+    ? SpecFor<I, S> extends Spec<LwwRegister<infer V>>
+      ? Spec<Rga<V, V>>
+      : Spec<Rga<HandleOf<SpecFor<I, S>>>>
+    : Spec<Rga<JsonValue, JsonValue>>
+
+type ItemOf<J> = J extends { readonly items: infer I } ? ValueOf<I> : JsonValue
+
+/** A value as plain JSON. */
+type ValueOf<J> = J extends { readonly const: infer V extends JsonValue }
+  ? V
+  : J extends { readonly enum: readonly (infer V extends JsonValue)[] }
+    ? V
+    : J extends { readonly type: infer T }
+      ? Primitive<T extends readonly (infer U)[] ? U : T>
+      : JsonValue
+
+type Primitive<T> = T extends 'string'
+  ? string
+  : T extends 'number' | 'integer'
+    ? number
+    : T extends 'boolean'
+      ? boolean
+      : T extends 'null'
+        ? null
+        : JsonValue
