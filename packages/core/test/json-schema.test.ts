@@ -1,6 +1,20 @@
 /** Schemas from JSON Schema and back: types that store what the JSON Schema describes, and a description that documents satisfy. */
 import { expect, test } from 'vitest'
-import { Doc, defineSchema, type JsonValue, SchemaDoc, json, list, lww, orMap, orSet, pnCounter, struct, text, tree } from '../src/index.ts'
+import {
+  Doc,
+  defineSchema,
+  type JsonValue,
+  json,
+  list,
+  lww,
+  orMap,
+  orSet,
+  pnCounter,
+  SchemaDoc,
+  struct,
+  text,
+  tree,
+} from '../src/index.ts'
 import { fromJsonSchema, type JsonSchema, toJsonSchema } from '../src/json-schema.ts'
 import { testActor } from './fuzz/actors.ts'
 import { INCARNATION } from './fuzz/documents.ts'
@@ -116,11 +130,27 @@ test.each<[string, object]>([
 test.each<[string, Parameters<typeof fromJsonSchema>[0], JsonValue]>([
   ['other members', { properties: { a: { type: 'array' } } }, { a: [1], b: { c: 2 } }],
   ['null for an object', { properties: { a: { ...place, type: ['object', 'null'] } } }, { a: null }],
-  ['a string among records', { properties: { a: { type: 'array', items: { properties: {} } } } }, { a: ['b', { c: 1 }] }],
-  ['a pattern', { properties: { a: { additionalProperties: place, patternProperties: { x: true } } } }, { a: { x: 1 } }],
-  ['itself', { properties: { parts: { type: 'array', items: { $ref: '#' } } } }, { parts: [{ parts: [{ parts: [] }] }] }],
+  [
+    'a string among records',
+    { properties: { a: { type: 'array', items: { properties: {} } } } },
+    { a: ['b', { c: 1 }] },
+  ],
+  [
+    'a pattern',
+    { properties: { a: { additionalProperties: place, patternProperties: { x: true } } } },
+    { a: { x: 1 } },
+  ],
+  [
+    'itself',
+    { properties: { parts: { type: 'array', items: { $ref: '#' } } } },
+    { parts: [{ parts: [{ parts: [] }] }] },
+  ],
   ['what another file describes', { properties: { a: { $ref: 'https://example.com/a.json' } } }, { a: { b: 1 } }],
-  ['closed alternatives', { oneOf: [{ properties: { a: { ...place, additionalProperties: false } } }, { properties: { a: {} } }] }, { a: { b: 1 } }],
+  [
+    'closed alternatives',
+    { oneOf: [{ properties: { a: { ...place, additionalProperties: false } } }, { properties: { a: {} } }] },
+    { a: { b: 1 } },
+  ],
   ['alternatives', { oneOf: [{ properties: { a: place } }, { properties: { a: { type: 'number' } } }] }, { a: 1 }],
 ])('a record holds %s', (_, record, value) => {
   expect(stored(record, value)).toEqual(value)
@@ -134,7 +164,10 @@ test('a record refuses what its schema excludes', () => {
 test('the types of definitions that refer to each other do not depend on the order of properties', () => {
   const $defs = { a: { properties: { b: { $ref: '#/$defs/b' } } }, b: { properties: { a: { $ref: '#/$defs/a' } } } }
   const [a, b] = [{ $ref: '#/$defs/a' }, { $ref: '#/$defs/b' }]
-  const [one, other] = [{ a, b }, { b, a }].map((properties) => tagsOf(fromJsonSchema({ properties, $defs }).fields.a))
+  const [one, other] = [
+    { a, b },
+    { b, a },
+  ].map((properties) => tagsOf(fromJsonSchema({ properties, $defs }).fields.a))
   expect(one).toEqual(other)
 })
 

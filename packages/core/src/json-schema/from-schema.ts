@@ -32,7 +32,8 @@ export function specFrom(schema: JsonSchema): Spec {
   const root = outlines.root(schema)
   const isObject = root.schema.type === undefined ? root.fields?.size : [root.schema.type].flat().includes('object')
   if (root.fields === undefined || (!isObject && root.schema.properties === undefined)) {
-    const advice = schema.$ref?.startsWith('#') === false ? `pass the schema at "${schema.$ref}"` : 'make it a property of one'
+    const advice =
+      schema.$ref?.startsWith('#') === false ? `pass the schema at "${schema.$ref}"` : 'make it a property of one'
     refuse('CORE_SCHEMA_INVALID', `#: a document is an object, but this schema does not describe one: ${advice}`)
   }
   const builder = new Builder(outlines)
@@ -83,8 +84,10 @@ class Builder {
     }
     if (fields !== undefined) return this.#record(outline, fields)
     // These keywords describe members that `inner` does not.
-    const innerSchema = (schema.patternProperties ?? schema.prefixItems) === undefined ? inner?.outline.schema : undefined
-    if (typeof schema.additionalProperties === 'object') return openMap(this.#below(outline, inner as Part), innerSchema)
+    const innerSchema =
+      (schema.patternProperties ?? schema.prefixItems) === undefined ? inner?.outline.schema : undefined
+    if (typeof schema.additionalProperties === 'object')
+      return openMap(this.#below(outline, inner as Part), innerSchema)
     if (type === 'object') return json()
     if (type !== 'array') return types.lww()
     if (schema.uniqueItems === true) return types.orSet()
@@ -93,7 +96,9 @@ class Builder {
   }
 
   #record(outline: Outline, parts: ReadonlyMap<string, Part>): Spec {
-    const fields: types.FieldSpecs = Object.fromEntries([...parts].map(([name, part]) => [name, this.#below(outline, part)]))
+    const fields: types.FieldSpecs = Object.fromEntries(
+      [...parts].map(([name, part]) => [name, this.#below(outline, part)]),
+    )
     const { required, additionalProperties, patternProperties } = outline.schema
     const isValue = (name: string): boolean => parts.has(name) && fields[name]?.tag === tags.lww
     const containers = [...parts.keys()].filter((name) => !isValue(name))
@@ -101,9 +106,12 @@ class Builder {
       this.optional.set(source, new Set([...(this.optional.get(source) ?? []), ...containers]))
     }
     const isOwn = (name: string): boolean => Object.hasOwn(outline.schema.properties ?? {}, name)
-    const record = types.struct(fields, { required: Array.isArray(required) ? required.filter(isOwn).filter(isValue) : [] })
+    const record = types.struct(fields, {
+      required: Array.isArray(required) ? required.filter(isOwn).filter(isValue) : [],
+    })
     // Alternatives may give a property another type.
-    const schemaOf = (name: string): JsonSchema | undefined => (isOwn(name) ? parts.get(name)?.outline.schema : undefined)
+    const schemaOf = (name: string): JsonSchema | undefined =>
+      isOwn(name) ? parts.get(name)?.outline.schema : undefined
     return openRecord(record, additionalProperties === false && patternProperties === undefined, schemaOf)
   }
 

@@ -69,27 +69,34 @@ type Reachable<Root, R, Known = never> = [R] extends [never]
   : Reachable<Root, Exclude<ReferencesIn<Target<Root, R>>, Known | R>, Known | R>
 
 /** A reference that can lead back to where it stands is stored without a schema. */
-type ReferencedSpec<R extends string, S extends Scope, J = Target<S[0], R>> = S[1] extends Reachable<S[0], R>
-  ? SpecFor<J extends { readonly properties: unknown } ? { readonly type: 'object' } : Pick<J, 'type' & keyof J>, S>
-  : SpecFor<J, [S[0], R]>
+type ReferencedSpec<R extends string, S extends Scope, J = Target<S[0], R>> =
+  S[1] extends Reachable<S[0], R>
+    ? SpecFor<J extends { readonly properties: unknown } ? { readonly type: 'object' } : Pick<J, 'type' & keyof J>, S>
+    : SpecFor<J, [S[0], R]>
 
-type FieldsFor<P, S extends Scope> = { readonly [K in keyof P]: SpecFor<P[K], S> } extends infer F extends FieldSpecs ? F : FieldSpecs
+type FieldsFor<P, S extends Scope> = { readonly [K in keyof P]: SpecFor<P[K], S> } extends infer F extends FieldSpecs
+  ? F
+  : FieldSpecs
 
 type SpecFor<J, S extends Scope> = J extends { readonly 'x-joinery': infer N }
   ? NamedSpec<J extends { readonly $ref: infer R } ? Target<S[0], R> : J, N, S>
-  : J extends { readonly $ref: infer R extends string } ? ReferencedSpec<R, S> : J extends { readonly properties: infer P }
-    ? StructSpec<FieldsFor<P, S>>
-    : J extends { readonly additionalProperties: infer V extends object }
-      ? Spec<OrMap<HandleOf<SpecFor<V, S>>, PlainJson<HandleOf<SpecFor<V, S>>>>>
-      : J extends { readonly type: 'object' }
-        ? Spec<Json>
-        : J extends { readonly type: 'array' }
-          ? ListFor<J, S>
-          : Spec<LwwRegister<ValueOf<J>>>
+  : J extends { readonly $ref: infer R extends string }
+    ? ReferencedSpec<R, S>
+    : J extends { readonly properties: infer P }
+      ? StructSpec<FieldsFor<P, S>>
+      : J extends { readonly additionalProperties: infer V extends object }
+        ? Spec<OrMap<HandleOf<SpecFor<V, S>>, PlainJson<HandleOf<SpecFor<V, S>>>>>
+        : J extends { readonly type: 'object' }
+          ? Spec<Json>
+          : J extends { readonly type: 'array' }
+            ? ListFor<J, S>
+            : Spec<LwwRegister<ValueOf<J>>>
 
 type NamedSpec<J, N, S extends Scope> = N extends keyof Named<unknown>
   ? Spec<Named<N extends 'lww' ? ValueOf<J> : ItemOf<J>>[N]>
-  : (J extends { readonly items: infer I } ? (I extends { readonly $ref: infer R } ? Target<S[0], R> : I) : J) extends { readonly properties: infer P }
+  : (J extends { readonly items: infer I } ? (I extends { readonly $ref: infer R } ? Target<S[0], R> : I) : J) extends {
+        readonly properties: infer P
+      }
     ? Spec<Tree<HandleOf<StructSpec<FieldsFor<Omit<P, 'id' | 'children'>, S>>>>>
     : never
 

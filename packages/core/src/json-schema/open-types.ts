@@ -34,7 +34,11 @@ function isOtherKind(value: JsonValue, spec: Spec, schema: JsonSchema | undefine
 }
 
 /** @param schemaOf returns the schema of a field. */
-export function openRecord(record: StructSpec, isClosed: boolean, schemaOf: (name: string) => JsonSchema | undefined): Spec {
+export function openRecord(
+  record: StructSpec,
+  isClosed: boolean,
+  schemaOf: (name: string) => JsonSchema | undefined,
+): Spec {
   const fillRecord = (container: Container, values: JsonValue): void => {
     const typed = Object.entries(values as object).filter(([name, value]: [string, JsonValue | undefined]) => {
       const field = Object.hasOwn(record.fields, name) ? record.fields[name] : undefined

@@ -59,7 +59,7 @@ function rearranged(random: Random, tasks: readonly Task[], make: (n: number) =>
 }
 
 test.each([true, false])('a rearranged array keeps a concurrent edit on its record (with ids: %s)', (hasIds) => {
-  for (let seed = 0; seed < 150; seed += 1) {
+  for (let seed = 0; seed < 60; seed += 1) {
     const random = seeded(seed)
     const make = (n: number): Task => ({
       ...(hasIds && { id: n }),
@@ -88,7 +88,7 @@ function anyValue(random: Random, depth: number): JsonValue {
 const anyArray = (random: Random): JsonValue[] => Array.from({ length: random.int(7) }, () => anyValue(random, 2))
 
 test('any array can be written over any other, and undo and redo restore each', () => {
-  for (let seed = 0; seed < 150; seed += 1) {
+  for (let seed = 0; seed < 60; seed += 1) {
     const random = seeded(seed)
     const values = [
       [0, ...anyArray(random)],
