@@ -27,7 +27,7 @@ export function openClient(): Client {
     url: location.origin,
     tenant: account === undefined ? 'todo' : 'people',
     nodeId,
-    ...(account && { auth: readToken }),
+    ...(account && { auth: readToken, user: account.id }),
     storage: browserStorage({ name: account === undefined ? 'joinery-pages' : `joinery-pages-${account.id}` }),
     limits: { connectRetryMsMax: 8000 },
   })

@@ -76,6 +76,7 @@ export function openClient(): Client {
     tenant: account === undefined ? 'todo' : 'people',
     nodeId: deviceId,
     auth: () => (account === undefined ? (settings.get('key') ?? '') : readToken()),
+    user: account?.id,
     storage: browserStorage({ name: account === undefined ? 'joinery-todo' : `joinery-todo-${account.id}` }),
     // Retries often, since a user is waiting.
     limits: { connectRetryMsMax: 8000 },

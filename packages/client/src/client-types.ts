@@ -21,6 +21,11 @@ export interface ClientOptions {
   readonly nodeId: string
   readonly auth?: string | AskKey
   /**
+   * The id of the person whom this client is for, such as the `sub` of their tokens. While somebody else is signed in, the
+   * client stays offline with `CLIENT_UNAUTHENTICATED`. Without it, the client continues as whoever signs in.
+   */
+  readonly user?: string | undefined
+  /**
    * Stores documents and unsent edits on this device; closed with the client. Without it they are lost when the process or page ends, as
    * `status.storage.warning` says.
    */

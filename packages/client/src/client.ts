@@ -57,6 +57,7 @@ class LiveClient implements Client {
   readonly #limits: LiveLimits
   readonly #connections: Connections
   readonly #context: ClientContext
+  readonly #user: DeviceUser
   readonly #documents: Documents
   readonly #status: Watched<ClientStatus>
   readonly #storage: StorageManager
@@ -70,7 +71,10 @@ class LiveClient implements Client {
     this.#host = options.host ?? systemHost
     this.#limits = { ...defaultLiveLimits, ...options.limits }
     const clock = new ServerClock(this.#host, this.#limits)
-    const user = new DeviceUser(tenant, (write) => retryUntil(() => this.#closed !== undefined, write, this.#context))
+    const subject = options.user === undefined ? undefined : `user:${options.user}`
+    const isClosed = (): boolean => this.#closed !== undefined
+    const user = new DeviceUser(tenant, subject, (write) => retryUntil(isClosed, write, this.#context))
+    this.#user = user
     this.#storage = new StorageManager({
       storage,
       tenant,
@@ -91,7 +95,8 @@ class LiveClient implements Client {
       limits: this.#limits,
       openSocket: this.#openSocket(),
       onTime: (micros) => clock.observe(micros),
-      onSubject: (subject) => user.is(subject) && this.#documents.changeUser(),
+      subject,
+      onSubject: (named) => subject === undefined && user.is(named) && this.#documents.changeUser(),
       onChange: () => this.#touch(true),
       onListed: (listed) => this.#listed.tell(listed),
     })
@@ -204,6 +209,8 @@ class LiveClient implements Client {
 
   async unsent(): Promise<readonly string[]> {
     const storage = await this.#storage.storage
+    // The server says whose edits these are.
+    if (this.#user.isShared && this.#options.user === undefined) await this.#connections.firstAttempt
     try {
       const found = storage === undefined ? [] : await unsentIn(storage, this.#context)
       return found.filter((id) => !this.#documents.isOpen(id))

@@ -2,7 +2,7 @@
 import type { JsonValue, Patch } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
 import { ClientError } from './errors.ts'
-import { toClientError } from './http/failure.ts'
+import { refusedError, toClientError } from './http/failure.ts'
 import { createTransport, type JsonObject, type TransportOptions, type WireRequest } from './http/transport.ts'
 
 /** A page of history may have what one change added, which is as much as a change can be. */
@@ -20,7 +20,10 @@ async function send(
   try {
     return await createTransport({ ...options, limits: { requestTimeoutMs, answerBytesMax } }).send(request)
   } catch (error) {
-    throw toClientError(error)
+    const failure = toClientError(error)
+    // A queue waits for other credentials, but nothing repeats a single request.
+    const problem = failure instanceof ClientError ? failure.problem : undefined
+    throw problem?.code === 'FORBIDDEN' ? refusedError(problem) : failure
   }
 }
 

@@ -12,6 +12,8 @@ export interface FileAddress {
   readonly size: number
   /** Of an upload: the incarnation of the document that the file was added to, if that is known. */
   readonly incarnation?: string | undefined
+  /** Of an upload: who added the file. A cookie may have become another person's since. */
+  readonly by?: string | undefined
 }
 
 /** How much of a file the server has. */
@@ -43,8 +45,11 @@ export async function sendPart(
   part: { readonly from: number; readonly content: Blob } | undefined,
   options: DocumentRequestOptions,
 ): Promise<Received> {
-  const { incarnation, size } = file
-  const query = incarnation === undefined ? '' : `?incarnation=${encodeURIComponent(incarnation)}`
+  const { incarnation, by, size } = file
+  const given = Object.entries({ incarnation, by }).flatMap(([name, value]) =>
+    value ? `${name}=${encodeURIComponent(value)}` : [],
+  )
+  const query = given.length === 0 ? '' : `?${given.join('&')}`
   const range = part === undefined ? '*' : `${part.from}-${part.from + part.content.size - 1}`
   return await exchange(options, async (signal) => {
     const answer = await fetchWrite(options.fetch as unknown as FetchBytes, urlOf(file, options) + query, {

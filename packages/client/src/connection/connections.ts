@@ -12,6 +12,8 @@ export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant'
   readonly limits: LiveLimits
   /** The platform's by default. */
   readonly openSocket: ((url: string, connection: number) => WebSocketLike) | undefined
+  /** The only person whom the client is for, if it has one. */
+  readonly subject: string | undefined
   /** The server sent its time, microseconds since 1970. */
   readonly onTime: (micros: number) => void
   /** The server said who the client is. */
@@ -30,18 +32,27 @@ export class Connections {
   readonly #options: ConnectionsOptions
   readonly #scheduler: Scheduler
   readonly #lines: Line[] = []
+  #attempted: (() => void) | undefined
   readonly first: Line
   readonly credentials: Credentials
   /** The option, with a function that is repeated if it does not settle. */
   readonly auth: ClientOptions['auth']
+  /** Resolves when the first attempt to connect has succeeded or failed, or the client is closed. */
+  readonly firstAttempt = new Promise<void>((resolve) => {
+    this.#attempted = resolve
+  })
   /** The key that was used last. */
   key = ''
 
   constructor(options: ConnectionsOptions) {
-    this.#options = options
+    const onChange = (): void => {
+      if (this.first?.connection.state !== 'connecting' || this.credentials.error) this.#attempted?.()
+      options.onChange()
+    }
+    this.#options = { ...options, onChange }
     this.#scheduler = schedulerOf(options.host)
     const { auth } = options
-    this.credentials = new Credentials(options)
+    this.credentials = new Credentials(this.#options)
     this.auth = typeof auth === 'function' ? () => this.credentials.ask(auth) : auth
     this.first = this.#open()
   }
@@ -59,6 +70,7 @@ export class Connections {
   }
 
   close(): void {
+    this.#attempted?.()
     this.credentials.stop()
     for (const { connection } of this.#lines) connection.close()
   }
@@ -71,6 +83,7 @@ export class Connections {
     const session: SyncSession = new SyncSession({
       tenant,
       node: nodeId,
+      subject: this.#options.subject,
       credential: () => this.key,
       agent: 'joinery-client/0.1.0',
       scheduler,

@@ -31,6 +31,11 @@ export class Transfer {
     this.#sessionSubject()
   }
 
+  /** Whom the server has named for the present session. */
+  get subject(): string | undefined {
+    return this.#parts.context.session.welcome?.subject
+  }
+
   #sessionSubject(): unknown {
     const { welcome } = this.#parts.context.session
     if (this.#session?.welcome !== welcome) this.#session = { welcome, subject: subjectOf(this.#parts.key()) }

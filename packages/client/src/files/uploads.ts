@@ -274,15 +274,17 @@ export class UploadQueue implements Uploads {
 
   async #sendAll(next: Pending, content: Blob): Promise<Received> {
     const { transfer, owner } = this.#options
-    const address = { document: next.document, hash: next.hash, size: content.size, incarnation: next.incarnation }
+    const file = { document: next.document, hash: next.hash, size: content.size }
+    let hasConditions = true
     const send = (part?: { readonly from: number; readonly content: Blob }): Promise<Received> =>
       transfer.request(part?.content.size ?? 0, async ({ sendPart }, options) => {
         if ((await owner.scope()) !== next.scope) throw new ClientError('CLIENT_OFFLINE', 'somebody else is signed in')
-        return sendPart(address, part, options).catch((error: unknown) => {
-          if (address.incarnation === undefined || refusalOf(error)?.problem?.code !== 'BODY_INVALID') throw error
-          // Servers of earlier releases do not know the parameter.
-          address.incarnation = undefined
-          return sendPart(address, part, options)
+        const conditions = hasConditions && { incarnation: next.incarnation, by: transfer.subject }
+        return sendPart({ ...file, ...conditions }, part, options).catch((error: unknown) => {
+          if (!conditions || refusalOf(error)?.problem?.code !== 'BODY_INVALID') throw error
+          // Servers of earlier releases do not know the parameters.
+          hasConditions = false
+          return sendPart(file, part, options)
         })
       })
     let damaged = 0

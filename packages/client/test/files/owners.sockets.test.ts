@@ -143,6 +143,7 @@ test('a file is not sent to another server, whose client has a storage of its ow
   const ann = await visit('ann')
   await expect.poll(() => ann.client.status.online).toBe(true)
   line.cut()
+  await expect.poll(() => ann.client.status.online).toBe(false)
   const file = await ann.files().add('team', new Blob(['scan']))
   ann.doc.change((root) => root.files.push(file))
   await ann.client.close()

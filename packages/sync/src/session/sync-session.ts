@@ -48,6 +48,8 @@ export interface SyncSessionOptions {
   readonly retry?: { readonly minMs: number; readonly maxMs: number }
   /** The connection is there, has gone, or is refused. */
   readonly onStatus?: () => void
+  /** The only person whom the session is for. A welcome for somebody else ends it like a rejected credential. */
+  readonly subject?: string | undefined
   /** Told which documents the client may open, after it has sent `list`. */
   readonly onListed?: (listed: Listed) => void
   /** Told of frames that should not be, before the connection is ended. */
@@ -347,6 +349,13 @@ export class SyncSession implements DocumentSession {
     if (welcome.version === protocolVersions.deflating && this.#packer === undefined) {
       // In that version whoever speaks it has to inflate. The next connection offers less.
       this.#newest = protocolVersions.oldest
+      this.#link?.drop()
+      return
+    }
+    const { subject } = this.#options
+    if (subject !== undefined && welcome.subject && welcome.subject !== subject) {
+      const message = `${welcome.subject} is signed in, but this client is for ${subject}`
+      this.#goodbye = { kind: 'goodbye', code: 'unauthenticated', message, retryAfterMs: 0, windowMs: 0 }
       this.#link?.drop()
       return
     }

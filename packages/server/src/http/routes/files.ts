@@ -24,6 +24,7 @@ function addPut(to: Endpoints, files: DocumentFiles): void {
       'All of it, or a part by `Content-Range: bytes 0-999/5000`. What arrives before a connection breaks is kept: `received` says where to go on. `Content-Range: bytes */5000` without a body only asks for that.',
     query: z.strictObject({
       incarnation: z.string().optional().openapi({ description: 'Refuses the file for any other incarnation.' }),
+      by: z.string().optional().openapi({ description: 'Refuses the file from anybody else, such as `user:ann`.' }),
     }),
     takesBytes: true,
     answers: { 200: { description: 'How much has arrived.', schema: fileState } },
@@ -36,8 +37,11 @@ function addPut(to: Endpoints, files: DocumentFiles): void {
       'GONE',
       'INCARNATION_MISMATCH',
     ],
-    async handle({ caller, document, hash, content, header, query }) {
-      const file = { hash, content, ...query, ...rangeSent(header) }
+    async handle({ caller, document, hash, content, header, query: { by, incarnation } }) {
+      if (by !== undefined && by !== caller.subject) {
+        throw new ServerError('UNAUTHENTICATED', 'the file was added by another person than the one who is signed in')
+      }
+      const file = { hash, content, incarnation, ...rangeSent(header) }
       return { status: 200, body: await files.upload(caller, document, file) }
     },
   })

@@ -1,0 +1,117 @@
+/** Ann and Ben sign in one after the other, and all clients of the device get their credentials from one source. */
+import { defineSchema, orSet } from '@joinery/core'
+import { memoryMedium, memoryStore } from '@joinery/storage/memory'
+import { expect, onTestFinished, test } from 'vitest'
+import { identityOf, startPeople } from '../../../server/test/live/people.ts'
+import { openFiles } from '../../src/files.ts'
+import type { ClientOptions } from '../../src/index.ts'
+import { startProxy } from '../support/proxy.ts'
+
+const schema = defineSchema({ tags: orSet<string>() })
+
+async function start() {
+  /** As with a cookie, the server decides who it is, whatever the client sends. */
+  const session = { who: 'ann' }
+  const at = await startPeople({
+    files: 'memory:',
+    authenticate: (_, { key = '' }) => identityOf(key === 'cookie' ? session.who : key),
+  })
+  const line = await startProxy(Number(new URL(at.url).port))
+  onTestFinished(() => line.close())
+  const medium = memoryMedium()
+  const visit = async (options: Partial<ClientOptions> = {}) => {
+    const storage = memoryStore({ medium })
+    const client = at.client('cookie', { url: line.url, nodeId: 'laptop', auth: () => 'cookie', storage, ...options })
+    const doc = client.open('plan', schema)
+    await doc.ready
+    return { client, doc }
+  }
+  const switchTo = async (who: string, { client }: Awaited<ReturnType<typeof visit>>) => {
+    line.cut()
+    await expect.poll(() => client.status.online).toBe(false)
+    session.who = who
+    line.restore()
+    client.connectNow()
+  }
+  const stored = async (id = 'plan') => (await at.call('backend', 'GET', `docs/${id}`)).json.value?.tags
+  return { at, session, line, visit, switchTo, stored }
+}
+
+test('a client for one person waits while another is signed in', async () => {
+  const { visit, switchTo, stored } = await start()
+  const ann = await visit({ user: 'ann' })
+  ann.doc.change(({ tags }) => tags.add('first'))
+  await ann.doc.saved()
+  await switchTo('ben', ann)
+  await expect.poll(() => ann.client.status.lastError?.message).toContain('user:ben is signed in')
+  ann.doc.change(({ tags }) => tags.add('second'))
+  await ann.doc.durable()
+  expect(ann.client.status).toMatchObject({ online: false, lastError: { code: 'CLIENT_UNAUTHENTICATED' } })
+  expect(await stored()).toEqual(['first'])
+  await switchTo('ann', ann)
+  await ann.doc.saved()
+  expect(await stored()).toEqual(['first', 'second'])
+})
+
+test('offline edits belong to the person whom the client is for, whoever used the storage last', async () => {
+  const { session, line, visit, stored } = await start()
+  for (const who of ['ann', 'ben']) {
+    session.who = who
+    const { client, doc } = await visit()
+    await doc.loaded
+    await client.close()
+  }
+  line.cut()
+  session.who = 'ann'
+  const { client, doc } = await visit({ user: 'ann' })
+  doc.change(({ tags }) => tags.add('offline'))
+  line.restore()
+  client.connectNow()
+  await doc.saved()
+  expect(await stored()).toEqual(['offline'])
+})
+
+test.each([
+  ['ann', 'ben'],
+  ['ben', 'ann'],
+])('unsent() lists the edits of %s after %s has used the storage', async (author, other) => {
+  const { session, line, visit } = await start()
+  const signIn = async (who: string) => {
+    session.who = who
+    const visitor = await visit()
+    await expect.poll(() => visitor.client.status.online).toBe(true)
+    return visitor.client
+  }
+  await (await signIn('ann')).close()
+  const client = await signIn(author)
+  line.cut()
+  const note = client.open('note', schema)
+  await note.ready
+  note.change(({ tags }) => tags.add('offline'))
+  await client.close()
+  line.restore()
+  await (await signIn(other)).close()
+  session.who = author
+  expect(await (await visit()).client.unsent()).toEqual(['note'])
+})
+
+test('a file is not sent with the cookie of the next person', async () => {
+  const { session, visit } = await start()
+  const statuses: number[] = []
+  const { client, doc } = await visit({
+    fetch: async (url, init) => {
+      const response = await fetch(url, init as RequestInit)
+      statuses.push(response.status)
+      return response
+    },
+  })
+  doc.change(({ tags }) => tags.add('first'))
+  await doc.saved()
+  session.who = 'ben'
+  const files = openFiles(client, { limits: { retryMsMin: 10, retryMsMax: 50 } })
+  await files.add('plan', new Blob(['scan']))
+  await expect.poll(() => statuses.length).toBeGreaterThan(1)
+  expect(new Set(statuses)).toEqual(new Set([401]))
+  session.who = 'ann'
+  await files.saved()
+})
