@@ -38,7 +38,7 @@ export class Connections {
   /** The option, with a function that is repeated if it does not settle. */
   readonly auth: ClientOptions['auth']
   /** Resolves when the first attempt to connect has succeeded or failed, or the client is closed. */
-  readonly firstAttempt = new Promise<void>((resolve) => {
+  readonly firstAttempt: Promise<void> = new Promise((resolve) => {
     this.#attempted = resolve
   })
   /** The key that was used last. */
