@@ -4,6 +4,7 @@ import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import { addressOf } from '../kernel/shared-edit-marks.ts'
 import type { Address } from '../kernel/shared-edits.ts'
+import type { Spec } from '../kernel/spec.ts'
 import * as tags from '../types/tag-numbers.ts'
 
 /** How to undo an effect on the container at an address. */
@@ -24,15 +25,19 @@ interface Judging {
   [$.spared]?(inverse: Inverse): readonly string[]
 }
 
-function judging(root: Container, address: Address): Judging | undefined {
-  return follow(root, address) as (Container & Judging) | undefined
+function judging(root: Container, address: Address, schema?: Spec): Judging | undefined {
+  return follow(root, address, schema) as (Container & Judging) | undefined
 }
 
-function follow(root: Container, address: Address): Container | undefined {
+/** @param schema makes the handles on the way, for types that are built of others and take part in undo, as graphs do. */
+function follow(root: Container, address: Address, schema?: Spec): Container | undefined {
   let container: Container | undefined = root
+  let spec = schema
   for (let i = 0; i < address.length && container !== undefined; i += 2) {
     const [step, tag] = [`${address[i]}`, Number(address[i + 1])]
     container = container[$.childAt] === undefined ? container[$.find]?.(step, tag) : container[$.childAt](step, tag)
+    spec = spec?.fields === undefined ? spec?.inner?.[0] : spec.fields[step]
+    if (container !== undefined && spec?.tag === tag) spec.handle(container)
   }
   return container
 }
@@ -43,14 +48,15 @@ export function renewed(root: Container, { address, inverse }: AddressedEffect):
 }
 
 /** The addresses of what `revert` keeps because others have edited it. */
-export function sparedBy(root: Container, { address, inverse }: AddressedEffect): readonly Address[] {
-  return (judging(root, address)?.[$.spared]?.(inverse) ?? []).map((name) => [...address, name])
+export function sparedBy(root: Container, { address, inverse }: AddressedEffect, schema?: Spec): readonly Address[] {
+  return (judging(root, address, schema)?.[$.spared]?.(inverse) ?? []).map((name) => [...address, name])
 }
 
 /** Undoes an effect on the container at its address, or on the copy that replaces it, if there is one. */
 export function revert(root: Container, { address, inverse }: AddressedEffect): void {
   const container = follow(root, address)
-  if (container !== undefined && !isInDeletedNode(container)) container[$.revert]?.(inverse)
+  if (container === undefined || isInDeletedNode(container)) return
+  container[$.revert]?.(root[$.place].site.anchoring?.rewrite(container, inverse) ?? inverse)
 }
 
 /** Deleted nodes of trees keep their content, and a write in it would bring them back. */

@@ -7,51 +7,73 @@ export interface Arrow {
   readonly to: string
 }
 
-/**
- * The younger an edge, the sooner it stays. O(nodes + edges), and for those in circles O(their number²).
- * @param compare sorts edges by their age, the youngest first.
- */
-export function arrowsInTheWay(arrows: readonly Arrow[], compare: (a: Arrow, b: Arrow) => number): Set<string> {
+/** The nodes that are one edge away from a node, once for each such edge. */
+type Next = (node: string) => Iterable<string>
+
+export interface Neighbours {
+  readonly after: Next
+  readonly before: Next
+}
+
+/** The edges that would close a circle with those before them. O(their number²). */
+export function arrowsInTheWay(arrows: readonly Arrow[]): Set<string> {
   const inTheWay = new Set<string>()
-  const kept = new Map<string, string[]>()
-  for (const { id, from, to } of betweenCircles(arrows).sort(compare)) {
-    if (isReached(to, from, (node) => kept.get(node) ?? [])) inTheWay.add(id)
-    else pushTo(kept, from, to)
+  const after = new Map<string, string[]>()
+  const before = new Map<string, string[]>()
+  const kept: Neighbours = { after: (node) => after.get(node) ?? [], before: (node) => before.get(node) ?? [] }
+  for (const { id, from, to } of arrows) {
+    if (isReached(to, from, kept)) inTheWay.add(id)
+    else {
+      pushTo(after, from, to)
+      pushTo(before, to, from)
+    }
   }
   return inTheWay
 }
 
-/** Whether a way leads from one node to another. */
-export function isReached(from: string, to: string, next: (node: string) => Iterable<string>): boolean {
-  const seen = new Set([from])
+/**
+ * Whether a way leads from one node to another. Searches from both ends in turn, and stops when either side is
+ * exhausted, so adding an edge at a new node costs O(1) however large the graph is.
+ */
+export function isReached(from: string, to: string, { after, before }: Neighbours): boolean {
+  if (from === to) return true
+  const [ahead, behind] = [new Set([from]), new Set([to])]
+  const [forward, backward] = [explore(ahead, after), explore(behind, before)]
+  for (;;) {
+    const [next, former] = [forward.next().value, backward.next().value]
+    if (next === undefined || former === undefined) return false
+    if (behind.has(next) || ahead.has(former)) return true
+  }
+}
+
+/** Adds to a set the nodes that can be reached from it. Yields the end of each edge that it follows. */
+function* explore(seen: Set<string>, next: Next): Generator<string, undefined> {
   for (const node of seen) {
-    if (node === to) return true
-    for (const other of next(node)) seen.add(other)
-  }
-  return false
-}
-
-/** The edges that are left when nodes where nothing begins or nothing ends are taken away again and again: circles, and ways between them. */
-function betweenCircles(arrows: readonly Arrow[]): Arrow[] {
-  const forward = withoutEnds(arrows, 'from', 'to')
-  return withoutEnds(forward, 'to', 'from')
-}
-
-/** Takes away nodes that no edge reaches, and what begins there. */
-function withoutEnds(arrows: readonly Arrow[], begin: 'from' | 'to', end: 'from' | 'to'): Arrow[] {
-  const leaving = new Map<string, Arrow[]>()
-  const arriving = new Map<string, number>()
-  for (const arrow of arrows) {
-    pushTo(leaving, arrow[begin], arrow)
-    arriving.set(arrow[end], (arriving.get(arrow[end]) ?? 0) + 1)
-  }
-  const gone = new Set([...leaving.keys()].filter((node) => !arriving.has(node)))
-  for (const node of gone) {
-    for (const arrow of leaving.get(node) ?? []) {
-      const left = (arriving.get(arrow[end]) as number) - 1
-      arriving.set(arrow[end], left)
-      if (left === 0) gone.add(arrow[end])
+    for (const other of next(node)) {
+      seen.add(other)
+      yield other
     }
   }
-  return arrows.filter((arrow) => !gone.has(arrow[begin]))
+}
+
+/** The nodes on circles, and on ways between circles. O(nodes + edges). */
+export function nodesNearCircles(nodes: Iterable<string>, { after, before }: Neighbours): Set<string> {
+  const left = new Set(nodes)
+  for (const next of [after, before]) dropSources(left, next)
+  return left
+}
+
+/** Takes away nodes that no edge reaches, until there are none. */
+function dropSources(nodes: Set<string>, next: Next): void {
+  const arriving = new Map<string, number>()
+  for (const node of nodes) for (const other of next(node)) arriving.set(other, (arriving.get(other) ?? 0) + 1)
+  const sources = [...nodes].filter((node) => !arriving.has(node))
+  for (const node of sources) {
+    nodes.delete(node)
+    for (const other of next(node)) {
+      const left = (arriving.get(other) as number) - 1
+      arriving.set(other, left)
+      if (left === 0 && nodes.has(other)) sources.push(other)
+    }
+  }
 }

@@ -291,6 +291,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
       this.#replica.root,
       options,
       this.#replica.beforeReload,
+      this.#schema,
     )
     return this.#undo
   }

@@ -7,7 +7,8 @@ import * as $ from '../kernel/members.ts'
 import { compareWrites } from '../kernel/writes.ts'
 import type { KeyObserver } from '../types/keyed-values.ts'
 import type { OrMap } from '../types/or-map.ts'
-import { type Arrow, arrowsInTheWay, isReached } from './circles.ts'
+import { type Arrow, arrowsInTheWay, isReached, type Neighbours, nodesNearCircles } from './circles.ts'
+import { isOthersEdge, revertPin } from './graph-undo.ts'
 
 /** The nodes that an edge connects. */
 export interface Ends {
@@ -51,8 +52,10 @@ export class EdgeIndex {
   #isEmpty = true
   /** Edges that would close a circle. */
   #inTheWay: ReadonlySet<string> = new Set()
-  /** Whether the age of edges may have changed. */
-  #isOrderOld = false
+  /** Nodes on circles and between them. Changes elsewhere cannot alter which edges are in the way. */
+  #nearCircles: ReadonlySet<string> = new Set()
+  /** Whether one of these nodes, or an edge between them, has changed. */
+  #areCirclesOld = false
 
   private constructor(nodes: OrMap, edges: OrMap, acyclic: boolean) {
     this.#nodes = nodes
@@ -67,8 +70,11 @@ export class EdgeIndex {
       changed: (id, isPresence) => this.#edgeChanged(id, isPresence),
     }
     edges[$.observer] = observer
-    if (acyclic) {
-      nodes[$.observer] = { cleared, changed: (id, isPresence) => void (isPresence && this.#changedNodes.add(id)) }
+    nodes[$.observer] = {
+      cleared,
+      changed: (id, isPresence) => void (acyclic && isPresence && this.#changedNodes.add(id)),
+      keeps: (id) => [...this.touching(id)].some((edge) => isOthersEdge(edges, edge)),
+      revert: (inverse) => revertPin(nodes, inverse),
     }
   }
 
@@ -79,8 +85,9 @@ export class EdgeIndex {
   }
 
   #edgeChanged(id: string, isPresence: boolean): void {
+    if (this.#isEmpty) return
     if (isPresence) this.#changed.add(id)
-    this.#isOrderOld = true
+    if (this.#nearCircles.size > 0) this.#areCirclesOld ||= this.#isNearCircles(id)
   }
 
   /** The edges that begin at a node. */
@@ -120,15 +127,27 @@ export class EdgeIndex {
   /** Whether a way leads from one node to another. */
   leads(from: string, to: string): boolean {
     this.#refresh()
-    return this.#leads(from, to)
+    return isReached(from, to, this.#neighbours(this.#inTheWay))
   }
 
-  #leads(from: string, to: string): boolean {
-    return isReached(from, to, (node) => this.#next(node))
+  /** The graph of the nodes that are there, without some edges. */
+  #neighbours(without?: ReadonlySet<string>): Neighbours {
+    return {
+      after: (node) => this.#ends(this.#from.get(node), 'to', without),
+      before: (node) => this.#ends(this.#to.get(node), 'from', without),
+    }
   }
 
-  *#next(node: string): Iterable<string> {
-    for (const id of this.#from.get(node) ?? []) if (this.#isShown(id)) yield (endsOf(id) as Ends).to
+  *#ends(edges: Iterable<string> | undefined, end: keyof Ends, without?: ReadonlySet<string>): Iterable<string> {
+    for (const id of edges ?? []) {
+      const node = (endsOf(id) as Ends)[end]
+      if (!without?.has(id) && this.#nodes.has(node)) yield node
+    }
+  }
+
+  #isNearCircles(id: string): boolean {
+    const ends = endsOf(id)
+    return ends !== undefined && this.#nearCircles.has(ends.from) && this.#nearCircles.has(ends.to)
   }
 
   /** Whether both ends of an edge are there, and it closes no circle. */
@@ -143,18 +162,21 @@ export class EdgeIndex {
 
   #refresh(): void {
     if (this.#isEmpty) this.#begin()
-    else if (this.#changed.size + this.#changedNodes.size === 0 && !this.#isOrderOld) return
+    else if (this.#changed.size + this.#changedNodes.size === 0 && !this.#areCirclesOld) return
     const fresh = [...this.#changed].filter((id) => this.#place(id))
     this.#changed.clear()
+    for (const node of this.#changedNodes) this.#areCirclesOld ||= this.#nearCircles.has(node)
     if (this.#acyclic) this.#findCircles([...fresh, ...this.#ofChangedNodes()])
-    this.#isOrderOld = false
+    this.#areCirclesOld = false
   }
 
   #begin(): void {
+    // First, as it may read the map, which then reports all its keys.
+    const edges = this.#edges.keys()
     this.#isEmpty = false
     for (const ids of [this.#from, this.#to, this.#changed, this.#changedNodes]) ids.clear()
-    for (const id of this.#edges.keys()) this.#changed.add(id)
-    this.#inTheWay = new Set()
+    for (const id of edges) this.#place(id)
+    this.#areCirclesOld = true
   }
 
   /** Enters or removes an edge. Answers whether it is there. */
@@ -181,18 +203,20 @@ export class EdgeIndex {
     return this.#nodes[$.presence](node) !== undefined && !this.#nodes.has(node)
   }
 
-  /** @param fresh edges that did not show before. Only with them, or where there were circles before, is there anything to do. */
+  /** @param fresh edges that did not show before. */
   #findCircles(fresh: readonly string[]): void {
-    const isSimple = this.#inTheWay.size === 0 && fresh.length <= SINGLY_MAX
+    const isSimple = !this.#areCirclesOld && fresh.length <= SINGLY_MAX
     if (isSimple && !fresh.some((id) => this.#closesCircle(id))) return
-    const whole = this.#edges.keys().filter((id) => this.#isWhole(id))
-    const arrows = whole.map((id): Arrow => ({ id, ...(endsOf(id) as Ends) }))
-    this.#inTheWay = arrowsInTheWay(arrows, (a, b) => this.#compareAge(a.id, b.id))
+    this.#nearCircles = nodesNearCircles(this.#nodes.keys(), this.#neighbours())
+    const leaving = [...this.#nearCircles].flatMap((node) => [...(this.#from.get(node) ?? [])])
+    // The younger an edge, the sooner it stays.
+    const near = leaving.filter((id) => this.#isNearCircles(id)).sort((a, b) => this.#compareAge(a, b))
+    this.#inTheWay = arrowsInTheWay(near.map((id): Arrow => ({ id, ...(endsOf(id) as Ends) })))
   }
 
   #closesCircle(id: string): boolean {
     const { from, to } = endsOf(id) as Ends
-    return this.#isWhole(id) && this.#leads(to, from)
+    return this.#isWhole(id) && isReached(to, from, this.#neighbours())
   }
 
   /** The edge that was drawn or changed last is the first. Edges of one change are sorted by their ids. */

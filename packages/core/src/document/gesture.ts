@@ -11,7 +11,7 @@ import * as tags from '../types/tag-numbers.ts'
 import type { AddressedEffect } from './address.ts'
 
 /** Effects that concern nothing but their own address. Others, such as the removal of a key, end all merging. */
-const MERGEABLE = ['write', 'up', 'down', 'move', 'insert', 'delete']
+const MERGEABLE = ['write', 'up', 'down', 'move', 'insert', 'delete', 'assign']
 
 export class Gesture {
   /** By what was edited, the index of the latest effect on it. */
@@ -36,18 +36,22 @@ export class Gesture {
       const index = this.#latest.get(key) ?? -1
       const earlier = step[index]
       const inverse = earlier && merged(earlier.inverse, effect.inverse)
-      if (inverse !== undefined) step[index] = { address: effect.address, inverse }
-      else {
-        if (MERGEABLE.includes(effect.inverse[0])) this.#latest.set(key, step.length)
-        else this.#latest.clear()
-        step.push(effect)
-      }
+      const at = inverse === undefined ? step.length : index
+      step[at] = { address: effect.address, inverse: inverse ?? effect.inverse }
+      this.#latest.delete(key)
+      if (MERGEABLE.includes(effect.inverse[0])) this.#latest.set(keyOf(effect, true), at)
+      else this.#latest.clear()
     }
   }
 }
 
-/** The nodes of a tree return to their slots in any order. In a list, each move depends on those before it. */
-function keyOf({ address, inverse }: AddressedEffect): string {
+/**
+ * Names what an effect edits. The nodes of a tree return to their slots in any order, while in a list each move depends
+ * on those before it.
+ * @param isAfter whether to name it as it is after the effect: an assignment gives an element another id.
+ */
+function keyOf({ address, inverse }: AddressedEffect, isAfter = false): string {
+  if (inverse[0] === 'assign') return JSON.stringify([address, inverse[isAfter ? 1 : 5]])
   return JSON.stringify(address.at(-1) === tags.tree ? [address, inverse[1]] : address)
 }
 
@@ -60,6 +64,10 @@ function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
     return valueKey(detail) === valueKey([first]) ? [did, subject, second, ...rest] : later
   }
   if (did === 'move' && does === did) return later[4] === second ? [did, first, detail, ...rest] : undefined
+  if (does === 'assign') {
+    const [former, written, replaced] = rest as [JsonValue, JsonValue[], JsonValue]
+    return written.length === 1 ? [does, subject, 0, former, later[4] as JsonValue, replaced] : undefined
+  }
   if (did === 'delete') {
     // An insertion that was deleted again leaves an empty run, which the next insertion replaces.
     if (does === did) return second === 0 ? later : undefined

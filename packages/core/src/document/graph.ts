@@ -11,6 +11,7 @@ import { takenIds } from '../types/new-ids.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { checkKey, type Struct } from '../types/struct.ts'
 import { EdgeIndex, type Ends, edgeId, endsOf, isGraphId } from './edge-index.ts'
+import { pin } from './graph-undo.ts'
 import { type FieldSpecs, orMap, type StructFields, type StructSpec, struct } from './schema.ts'
 
 export interface GraphTypes<N extends FieldSpecs, E extends FieldSpecs> {
@@ -127,7 +128,7 @@ export class Graph<N, E> extends Handle {
    * of the graph forbid the edge: a second one between two nodes, or a circle.
    */
   connect(from: string, to: string, values?: InitialValues<E>): Edge<E> {
-    const { nodes, edges, edge, node, options } = this.#parts
+    const { nodes, edges, edge, options } = this.#parts
     for (const end of [from, to]) if (!nodes.has(end)) refuse('CORE_POSITION_INVALID', `no node "${end}"`)
     const id = edgeId(from, to, options.simple === true ? undefined : this.#newId())
     if (edges.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is an edge from "${from}" to "${to}"`)
@@ -137,7 +138,7 @@ export class Graph<N, E> extends Handle {
     checkKey(id)
     const value = this.#make(edges, edge, id, values as JsonValue | undefined) as E
     // Whoever deletes a node at the same time has not seen this, so the node stays.
-    if (options.edges !== 'follow') for (const end of [from, to]) nodes.open(end, bare(node))[$.touch]()
+    if (options.edges !== 'follow') for (const end of [from, to]) pin(nodes, end)
     return { id, from, to, value }
   }
 

@@ -15,7 +15,7 @@ export function typedIn(effects: readonly AddressedEffect[]): string | undefined
       const found = address.join()
       if (place !== undefined && place !== found) return undefined
       place = found
-    } else if (does !== 'write' && does !== 'disappear') return undefined
+    } else if (!['write', 'disappear', 'order'].includes(does)) return undefined
   }
   return place
 }

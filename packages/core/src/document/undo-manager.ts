@@ -10,6 +10,7 @@ import type { Container, Effect } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { type Address, SharedEdits } from '../kernel/shared-edits.ts'
 import { SELF, type Site } from '../kernel/site.ts'
+import { anchoringIn, type Spec } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import { type AddressedEffect, addressed, renewed, revert, sparedBy } from './address.ts'
 import { Gesture } from './gesture.ts'
@@ -38,6 +39,7 @@ const isWithin = (address: Address, outer: Address): boolean => outer.every((ste
 export class UndoManager {
   readonly #change: Change
   readonly #root: Container
+  readonly #schema: Spec | undefined
   readonly #sharedEdits: SharedEdits
   readonly #site: Site
   readonly #groupMicros: number
@@ -62,10 +64,13 @@ export class UndoManager {
     root: Container,
     { groupMs = 500, steps, manner }: UndoOptions = {},
     beforeReload: (() => void)[] = [],
+    schema?: Spec,
   ) {
     const { site } = root[$.place]
     this.#change = change
     this.#root = root
+    this.#schema = schema
+    site.anchoring = anchoringIn(schema)
     site.joint ??= new SharedEdits()
     this.#sharedEdits = site.joint
     this.#site = site
@@ -159,7 +164,7 @@ export class UndoManager {
     try {
       return this.#change(() => {
         // What is kept because others have edited it is kept whole.
-        const spared = step.effects.flatMap((effect) => sparedBy(this.#root, effect))
+        const spared = step.effects.flatMap((effect) => sparedBy(this.#root, effect, this.#schema))
         for (const effect of step.effects.toReversed()) {
           if (!spared.some((address) => isWithin(effect.address, address))) revert(this.#root, effect)
         }

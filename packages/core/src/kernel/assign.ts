@@ -7,7 +7,7 @@ import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { valueKey } from '../codec/value-key.ts'
 import { type Inverse, noteInverse } from './container.ts'
-import { formatElementId } from './element-id.ts'
+import { formatElementId, lookUpElementId } from './element-id.ts'
 import type { ListContent } from './list-content.ts'
 import * as $ from './members.ts'
 import { announceCopy, isMark } from './restored.ts'
@@ -18,7 +18,7 @@ type List = ListContent<unknown, JsonValue>
 type Content = readonly [value: JsonValue] | readonly [tag: number, copied: JsonValue, shared: boolean]
 
 /** The count is 0, so that a version without assignments, which takes this for an insertion, deletes nothing. */
-type Undoing = readonly [does: 'assign', element: string, count: 0, former: Content, written: Content]
+type Undoing = readonly [does: 'assign', element: string, count: 0, former: Content, written: Content, replaced: string]
 
 /** Replicas follow copies of copies by recursion, so an assignment begins a new row after this many. */
 const COPIES_MAX = 1000
@@ -46,17 +46,21 @@ export function assignElement(list: List, index: number, content: Content): void
   else if (inverses !== undefined) list[$.isCopy](element, copy, 1)
   known.delete(element)
   depths.set(list, known.set(copy, isLinked ? depth + 1 : 0))
-  if (former !== undefined) noteInverse(list, 'assign', formatElementId(site, copy), 0, former, content)
+  if (former === undefined) return
+  noteInverse(list, 'assign', formatElementId(site, copy), 0, former, content, formatElementId(site, element))
 }
 
 /** Undoes an assignment, unless the element was deleted, assigned again or edited by others. */
 export function revertAssignment(list: List, inverse: Inverse): void {
-  const [, id, , former, written] = inverse as unknown as Undoing
+  const [, id, , former, written, replaced] = inverse as unknown as Undoing
   const index = list[$.namedAt](id)
   if (index === undefined || list[$.isOthersAt](index)) return
   const [shown] = list[$.copyContent](index, 1) as [Content]
   // Of a container only the type is compared: the edits in it were undone before.
-  if (shown.length === written.length && valueKey(shown[0]) === valueKey(written[0])) assignElement(list, index, former)
+  if (shown.length !== written.length || valueKey(shown[0]) !== valueKey(written[0])) return
+  assignElement(list, index, former)
+  // So that older steps find the element in a copy of the whole list, too.
+  list[$.isCopy](lookUpElementId(list[$.place].site, replaced), list[$.dotAt](index), 1)
 }
 
 /** The element of which one is a copy, the one of which that is a copy, and so on. */

@@ -54,6 +54,16 @@ export type Effect = readonly [Container, Inverse]
 /** Makes the types that arrive from elsewhere, by number; undefined for a number this build does not know. */
 export type TypeTable = (tag: number, place: Place) => Container | undefined
 
+/** How undo keeps values right that name units of a text by their ids, as the formats of a rich text do. @internal */
+export interface Anchoring {
+  /** Whether values may name its units. Its copy then has the deleted ones, too. */
+  isAnchored(sequence: Container): boolean
+  /** Called when such a text was made again with other ids. */
+  copied(text: Container): void
+  /** The same inverse, naming the units by their present ids. */
+  rewrite(container: Container, inverse: Inverse): Inverse
+}
+
 /** A site, with what its containers need of each other. The names of its members are part of released types and stay. */
 export class ContainerSite extends Site {
   /** Makes containers of the types that arrive from elsewhere. */
@@ -69,6 +79,8 @@ export class ContainerSite extends Site {
   isRetired: ((field: Container) => boolean) | undefined
   /** How to undo the effects of the change in progress, where there is an undo manager. */
   inverses: Effect[] | undefined
+  /** Set by the undo manager if the schema has a rich text. @internal */
+  anchoring: Anchoring | undefined
 }
 
 /** What containers are written to and read from. */

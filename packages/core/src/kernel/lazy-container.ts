@@ -96,7 +96,13 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
 
   /** @internal */
   [$.writeState](out: Encoder): void {
-    if (this.#unread === undefined || !copyUnread(out, this.#unread)) this[$.writeContent](out)
+    if (this.#unread === undefined) this[$.writeContent](out)
+    else if (!copyUnread(out, this.#unread)) {
+      // Read into another container, so that a snapshot does not leave every record of the document in memory.
+      const reader = (out.site.types?.(this[$.tag], this[$.place]) ?? this) as LazyContainer
+      reader.#unread = this.#unread
+      reader[$.writeContent](out)
+    }
   }
 
   /** @internal */

@@ -5,13 +5,32 @@ import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { valueKey } from '../codec/value-key.ts'
 import { refuse } from '../errors.ts'
 import { CausalContainer } from './causal-container.ts'
-import { type Decoder, type Encoder, emitValue, type Inverse, noteInverse, type Place } from './container.ts'
+import {
+  type Decoder,
+  type Encoder,
+  emitValue,
+  type Inverse,
+  noteInverse,
+  type Place,
+  unrecorded,
+} from './container.ts'
 import type { Apply } from './contract.ts'
 import * as $ from './members.ts'
 import { readRegister } from './register-block.ts'
 import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
 import { isSharedEdit, markSharedEdit, unmarkSharedEdit } from './shared-edit-marks.ts'
-import { checkStamp, type Stamp } from './writes.ts'
+import { checkStamp, type Stamp, type Write } from './writes.ts'
+
+/**
+ * A register that keeps only its winning write cannot lose that. To undo its first write, it gets null with this name
+ * as the replica of the timestamp. Earlier versions read that as null.
+ */
+const UNWRITTEN = 'unwritten'
+
+/** Whether a register was never written, or its first write was undone. */
+export function isUnwritten({ dot, by, value }: Write): boolean {
+  return dot === 0 || (by === UNWRITTEN && value === null)
+}
 
 export abstract class Register extends CausalContainer {
   /** @internal */
@@ -45,7 +64,6 @@ export abstract class Register extends CausalContainer {
   [$.noteWrite](written: JsonValue): void {
     const former = this[$.copy]()
     if (former.length === 0) unmarkSharedEdit(this)
-    if (former.length === 0 && this.#keep === 'winner') former.push(null)
     const shared = isSharedEdit(this) || this[$.state].live().some(({ dot }) => !this.#isOwn(dot))
     noteInverse(this, 'write', written, former, shared)
   }
@@ -94,7 +112,10 @@ export abstract class Register extends CausalContainer {
   /** Makes the register as if never written. Below a key that removes the key, which the map can undo. */
   #unwrite(): void {
     const { parent } = this[$.place]
-    if (parent?.[$.removeChild] === undefined) this.observedReset()
+    if (this.#keep === 'winner') {
+      noteInverse(this, 'rewrite', this[$.copy]())
+      unrecorded(this, () => this[$.write](null, { replica: UNWRITTEN }))
+    } else if (parent?.[$.removeChild] === undefined) this.observedReset()
     else parent[$.removeChild](this)
   }
 
@@ -108,13 +129,13 @@ export abstract class Register extends CausalContainer {
 
   /** The values that the register reads, the winner first. @internal */
   [$.copy](): JsonValue[] {
-    const writes = this[$.state].live()
+    const writes = isUnwritten(this[$.state]) ? [] : this[$.state].live()
     return (this.#keep === 'unseen' ? writes : writes.slice(0, 1)).map(({ value }) => value)
   }
 
   /** @internal */
   [$.paste](copied: JsonValue): void {
-    if (this[$.state].dot === 0) this.#writeAll(copied as JsonValue[])
+    if (isUnwritten(this[$.state])) this.#writeAll(copied as JsonValue[])
   }
 
   /** @internal */

@@ -1,7 +1,7 @@
 /** Specifications of types: what a schema says of a field, how to make its container, and which handle the application gets. */
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
-import type { Container, Place, TypeTable } from './container.ts'
+import type { Anchoring, Container, Place, TypeTable } from './container.ts'
 import * as $ from './members.ts'
 
 /** @typeParam H the handle that the application gets: the container itself, or the fields of a struct. */
@@ -28,6 +28,16 @@ export interface FillingSpec<H> extends Spec<H> {
 /** A specification of records that are only whole with some of their fields. Apart for the same reason. */
 export interface RequiringSpec extends Spec {
   readonly required: readonly string[]
+}
+
+/** A specification of values that name units of a text. Apart for the same reason. @internal */
+export interface AnchoredSpec extends Spec {
+  readonly anchoring: Anchoring
+}
+
+/** What undo needs to know of the types in a schema, if anything. @internal */
+export function anchoringIn(spec: Spec | undefined): Anchoring | undefined {
+  return (spec as Partial<AnchoredSpec> | undefined)?.anchoring ?? spec?.inner?.map(anchoringIn).find(Boolean)
 }
 
 /** Whether a record lacks a field that its type requires. */

@@ -12,6 +12,9 @@ import { announceCopy, isMark, marksIn, Restored } from './restored.ts'
 import { firstDot, type Ids } from './runs.ts'
 import { markSharedEdit } from './shared-edit-marks.ts'
 
+/** Ids in the copy of a sequence. */
+type CopiedRun = [first: string, size: number, isDeleted?: true]
+
 export abstract class Undoable<C> extends LocalEdits<C> {
   #restored: Restored | undefined
   /** Runs of deleted ids in the block being joined that announce copies. */
@@ -135,33 +138,50 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   /** @internal */
   [$.copy](): JsonValue {
-    const ids: IdRun[] = []
-    let last = -1
-    for (const dot of this[$.visibleDots]()) {
-      if (dot === last + 1) ids[ids.length - 1] = [(ids.at(-1) as IdRun)[0], (ids.at(-1) as IdRun)[1] + 1]
-      else ids.push([formatElementId(this[$.place].site, dot), 1])
-      last = dot
-    }
+    const { site } = this[$.place]
+    const ids: CopiedRun[] = []
+    if (site.anchoring?.isAnchored(this)) {
+      this[$.sequence].forEachRun((actor, counter, count, deleted) => {
+        const id = formatElementId(site, packDot(actor, counter))
+        ids.push(deleted ? [id, count, true] : [id, count])
+      })
+    } else for (const [id, count] of this[$.idRuns]()) ids.push([id, count])
     return { ids, content: this[$.copyContent](0, this.length) } as unknown as JsonValue
   }
 
   /** Skips what was restored already, perhaps by another user. @internal */
   [$.paste](copied: JsonValue): void {
-    const { ids, content } = copied as unknown as { readonly ids: readonly IdRun[]; readonly content: Content }
-    const behind = this.#idBefore(0)
+    const { site } = this[$.place]
+    const { ids, content } = copied as unknown as { readonly ids: readonly CopiedRun[]; readonly content: Content }
     let offset = 0
     let at: number | undefined
-    for (const [id, size] of ids) {
-      const first = findElementId(this[$.place].site, id)
-      const part = content.slice(offset, offset + size)
-      if (first !== undefined && this.#hasAll(first, size)) this.#bringBack(first, size, part)
-      else {
-        const copy = this[$.pasteContent](part, at ?? behind)
-        this[$.isCopy](first, copy, size)
-        at = copy + size - 1
-      }
-      offset += size
+    for (const [id, size, isDeleted] of ids) {
+      const first = findElementId(site, id)
+      const end = isDeleted ? offset : offset + size
+      const part = content.slice(offset, end)
+      offset = end
+      if (first === undefined || !this.#hasAll(first, size)) at = this.#pasteRun(first, size, part, at) + size - 1
+      else if (!isDeleted) this.#bringBack(first, size, part)
     }
+    if (at !== undefined && site.anchoring?.isAnchored(this)) site.anchoring.copied(this)
+  }
+
+  /** Inserts a copy of ids that this sequence does not have: deleted ones if there is no content. Returns the first. */
+  #pasteRun(first: number | undefined, size: number, content: Content, behind: number | undefined): number {
+    if (content.length > 0) {
+      const copy = this[$.pasteContent](content, behind)
+      this[$.isCopy](first, copy, size)
+      return copy
+    }
+    const { site } = this[$.place]
+    this[$.touch]()
+    const copy = site.dots(size)
+    this[$.sequence].delete(this[$.insertSlotsBehind](behind, copy, size), size, () => {})
+    // Those that were restored keep leading to their copies.
+    for (const piece of first === undefined ? [] : Copies.pieces(site.copies ?? new Copies(), first, size)) {
+      if (piece.copy === undefined) this[$.isCopy](piece.first, copy + piece.first - (first as number), piece.count)
+    }
+    return copy
   }
 
   /** Records that elements have copies, for older undo steps. @internal */
@@ -195,13 +215,21 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   #insertDeleted([id, size, at, copied, moved = id]: Deleted): void {
     const element = findElementId(this[$.place].site, moved)
-    if (element !== undefined && this.#hasAll(element, size)) {
-      this.#bringBack(element, size, copied as Content)
-      return
-    }
+    const here = element === undefined ? undefined : this.#runHere(element, size)
+    if (here !== undefined) this.#bringBack(here, size, copied as Content)
     // If the list itself was copied since, it has other ids, and only the index is left.
-    this[$.isCopy](element, this[$.pasteContent](copied, this.#idBefore(Math.min(at, this.length))), size)
-    this.#markOthers(element)
+    else this[$.isCopy](element, this[$.pasteContent](copied, this.#idBefore(Math.min(at, this.length))), size)
+    if (here !== element) this.#markOthers(element)
+  }
+
+  /** The first id that consecutive elements have in this sequence, which may be a copy of theirs. */
+  #runHere(first: number, size: number): number | undefined {
+    const [from, to] = [first, first + size - 1].map((element) => {
+      let at: number | undefined = element
+      while (at !== undefined && !this.#hasAll(at, 1)) at = this[$.place].site.copies?.get(at)
+      return at
+    })
+    return from !== undefined && to === from + size - 1 ? from : undefined
   }
 
   #markOthers(element: number | undefined): void {

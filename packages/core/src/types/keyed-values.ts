@@ -4,8 +4,9 @@
  */
 
 import type { Actor } from '../causality/actor.ts'
+import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import type { Container, Decoder, Encoder, Parent, Place, TypeTable } from '../kernel/container.ts'
+import type { Container, Decoder, Encoder, Inverse, Parent, Place, TypeTable } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { KeyedRegisterState } from '../kernel/keyed-register-state.ts'
 import type { KeyedWrites } from '../kernel/keyed-writes.ts'
@@ -32,6 +33,10 @@ export interface KeyObserver {
   changed(key: string, isPresence: boolean): void
   /** Everything may have changed. */
   cleared(): void
+  /** Whether undo must keep a key because of what others have done elsewhere. */
+  keeps?(key: string): boolean
+  /** Undoes an effect that the observer has recorded for the map. */
+  revert?(inverse: Inverse): void
 }
 
 export abstract class KeyedValues extends LazyContainer implements Parent {
@@ -65,7 +70,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   }
 
   /** Other values. @internal */
-  protected get [$.slots](): Slots {
+  get [$.slots](): Slots {
     return this[$.presences].slots
   }
 
@@ -166,7 +171,12 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   /** @internal */
   override [$.visitAuthors](visit: (actor: number) => void): void {
     for (const key of this[$.presences].keys()) {
-      for (const { tag } of this[$.presences].of(key)) this[$.findTyped](key, tag)?.[$.visitAuthors](visit)
+      for (const { tag, write } of this[$.presences].of(key)) {
+        const value = this[$.findTyped](key, tag) as Container
+        // An empty value is by whoever made its key present.
+        if (value[$.isBottom]()) visit(dotActor(write.dot))
+        else value[$.visitAuthors](visit)
+      }
     }
   }
 

@@ -11,7 +11,7 @@ import type { JsonValue } from '../codec/json.ts'
 import type { Place } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
-import { Register } from '../kernel/register.ts'
+import { isUnwritten, Register } from '../kernel/register.ts'
 import type { RegisterState } from '../kernel/register-state.ts'
 import type { Stamp } from '../kernel/writes.ts'
 import * as tags from './tag-numbers.ts'
@@ -38,9 +38,9 @@ export class LwwRegister<T extends JsonValue = JsonValue> extends Register {
     this[$.write](value, stamp)
   }
 
-  /** The winning value; undefined while nothing was ever written. */
+  /** The winning value; undefined while nothing was ever written, and after undo of the first write. */
   get value(): T | undefined {
-    return this[$.state].dot === 0 ? undefined : (this[$.state].value as T)
+    return isUnwritten(this[$.state]) ? undefined : (this[$.state].value as T)
   }
 
   /** Time of the winning write in microseconds since 1970; 0 while there is none. */

@@ -16,25 +16,16 @@
 import { type Actor, replicaOf } from '../causality/actor.ts'
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
-import { type Container, type Inverse, isShared, noteInverse, type Place, type TypeTable } from '../kernel/container.ts'
+import type { Place, TypeTable } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import * as $ from '../kernel/members.ts'
-import { isPrivate } from '../kernel/seen.ts'
-import {
-  type ContainerCopy,
-  copyOf,
-  isKeptByUndo,
-  markSharedEdit,
-  unmarkSharedEdit,
-} from '../kernel/shared-edit-marks.ts'
-import { requireResettable, type Spec, specIn } from '../kernel/spec.ts'
+import { copyOf } from '../kernel/shared-edit-marks.ts'
+import { requireResettable, type Spec } from '../kernel/spec.ts'
 import { checkStamp, type Stamp } from '../kernel/writes.ts'
 import { fill } from './fill.ts'
 import type { MapInput, MapValue, MemberJson, PlainJson } from './json-of.ts'
-import { KeyedValues } from './keyed-values.ts'
-import { NOTHING } from './presences.ts'
-import type { Slot } from './slots.ts'
+import { KeyedEdits } from './keyed-edits.ts'
 import { checkKey } from './struct.ts'
 import * as tags from './tag-numbers.ts'
 
@@ -58,7 +49,7 @@ export class OrMap<
   V extends JsonValue = JsonValue,
   G = MapValue<H>,
   S = MapInput<H, V>,
-> extends KeyedValues {
+> extends KeyedEdits {
   /**
    * @param values the type of the values, for `open`; plain JSON needs none.
    * @param types makes the types of values from other replicas; by default only that of `values`.
@@ -95,7 +86,7 @@ export class OrMap<
     if (spec !== undefined && spec.tag !== tags.lww) this.#replace(key, spec, value as JsonValue)
     else {
       this.setLww(key, value as unknown as V)
-      for (const { tag, state } of this[$.slots].of(key)) if (state.dot !== 0) this.#removeNoted(key, tag)
+      for (const { tag, state } of this[$.slots].of(key)) if (state.dot !== 0) this[$.removeKey](key, tag)
     }
     return this
   }
@@ -113,7 +104,7 @@ export class OrMap<
     } catch (error) {
       // If the application catches this within the change, the key has its former value.
       this.remove(key)
-      if (copied !== undefined) this.#paste(key, copied)
+      if (copied !== undefined) this[$.pasteKey](key, copied)
       throw error
     }
   }
@@ -127,7 +118,10 @@ export class OrMap<
     if (row === NONE) checkKey(key)
     this[$.touch]()
     const was = this[$.heard](key)
-    if (this[$.place].site.inverses !== undefined) this[$.plainRegister](key)[$.noteWrite](normal)
+    if (this[$.place].site.inverses !== undefined) {
+      this[$.noteOrder](key)
+      this[$.plainRegister](key)[$.noteWrite](normal)
+    }
     this[$.plain].set(this[$.place].site, key, row, normal, stamp)
     this[$.observer]?.changed(key, true)
     if (this[$.place].site.patches !== undefined) this[$.tell](key, was, true)
@@ -218,7 +212,7 @@ export class OrMap<
   remove(key: string): boolean {
     if (!this[$.presences].has(key)) return false
     this[$.touch]()
-    this.#removeNoted(key)
+    this[$.removeKey](key)
     return true
   }
 
@@ -230,124 +224,6 @@ export class OrMap<
   /** Removes all keys. What others write at the same time stays. */
   clear(): void {
     for (const key of this[$.presences].keys()) this.remove(key)
-  }
-
-  /** Removes one value, for undo. Values of other types under the key stay. @internal */
-  [$.removeChild](child: Container): void {
-    this[$.touch]()
-    this.#removeNoted(child[$.place].step as string, child[$.tag])
-  }
-
-  /** @param tag of the type to remove; without it all types are. */
-  #removeNoted(key: string, tag?: number): void {
-    const { site } = this[$.place]
-    const { inverses } = site
-    const container = inverses && this[$.findTyped](key, tag ?? this[$.presences].shown(key))
-    const copied = container && copyOf(container)
-    // Undo restores the key with everything below it.
-    site.inverses = undefined
-    this.#removeSeen(key, tag)
-    site.inverses = inverses
-    if (container === undefined || copied === undefined) return
-    noteInverse(this, tag === undefined ? 'restore' : 'reappear', key, ...copied)
-    unmarkSharedEdit(container)
-  }
-
-  /** @internal */
-  override [$.revert]([does, name, ...needs]: Inverse): void {
-    const key = name as string
-    if (does === 'restore' || does === 'reappear') {
-      // A value of another type that others wrote since is left alone.
-      const shown = this[$.presences].shown(key)
-      if (does === 'reappear' || shown === NOTHING || shown === needs[0])
-        this.#paste(key, needs as unknown as ContainerCopy)
-    } else this.#disappear(key, needs[0] as number)
-  }
-
-  #paste(key: string, [tag, copied, shared]: ContainerCopy): void {
-    const again = this[$.findTyped](key, tag) ?? this[$.container](key, specIn(this[$.place].site.types, tag))
-    again[$.touch]()
-    again[$.paste](copied)
-    if (shared) markSharedEdit(again)
-  }
-
-  /** @internal */
-  [$.copy](): JsonValue {
-    return this[$.presences].keys().map((key) => [key, ...copyOf(this[$.find](key) as Container)])
-  }
-
-  /** Restores into present keys only where the type is the same. @internal */
-  [$.paste](copied: JsonValue): void {
-    for (const [key, ...value] of copied as [string, ...ContainerCopy][]) {
-      if ([NOTHING, value[0]].includes(this[$.presences].shown(key))) this.#paste(key, value)
-    }
-  }
-
-  #removeSeen(key: string, tag?: number): void {
-    const { site } = this[$.place]
-    const was = this[$.heard](key)
-    const { patches } = site
-    // Subscribers get one patch for the whole value.
-    site.patches = undefined
-    if (tag === undefined || tag === tags.lww) {
-      this[$.plain].remove(site, key)
-      this[$.observer]?.changed(key, true)
-    }
-    for (const slot of this[$.slots].of(key)) {
-      if (tag !== undefined && tag !== slot.tag) continue
-      slot.state.remove(site)
-      slot.child?.[$.reset]()
-      // The next mutation below must make the key present again.
-      if (slot.child !== undefined) slot.child[$.stamp] = 0
-      this[$.slots].enqueue(slot)
-      this[$.observer]?.changed(key, true)
-    }
-    site.patches = patches
-    this[$.tell](key, was, true)
-  }
-
-  /** @internal */
-  [$.reset](): void {
-    for (const key of this[$.presences].keys()) this.#removeNoted(key)
-  }
-
-  /** @internal */
-  [$.childTouched](child: Container): void {
-    // `KeyedWrites` records the writes of plain values.
-    if (child[$.tag] === tags.lww) {
-      this[$.observer]?.changed(child[$.place].step as string, true)
-      return
-    }
-    const slot = this[$.slots].get(child[$.place].step as string, child[$.tag]) as Slot
-    const { site } = this[$.place]
-    // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
-    const refreshed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
-    const was = this[$.heard](slot.key)
-    this[$.observer]?.changed(slot.key, this[$.hidesRests] || slot.state.dot === 0)
-    if (slot.child !== undefined && slot.state.dot === 0) {
-      unmarkSharedEdit(slot.child)
-      noteInverse(this, 'disappear', slot.key, slot.tag)
-    }
-    if (slot.child !== undefined && !refreshed) slot.state.set(site, null, undefined, 'unseen')
-    this[$.slots].enqueue(slot)
-    this[$.tell](slot.key, was, false)
-  }
-
-  /** @internal */
-  [$.spared]([does, name, tag]: Inverse): readonly string[] {
-    const key = name as string
-    const container = does === 'disappear' ? this[$.findTyped](key, tag as number) : undefined
-    if (container === undefined || !(isShared(container) || isKeptByUndo(container))) return []
-    // If two users have made the value concurrently, each can undo their own part.
-    const { selves } = this[$.place].site
-    const made = this[$.slots].get(key, container[$.tag])?.state.live() ?? []
-    return new Set(made.map(({ dot }) => selves.has(dotActor(dot)))).size > 1 ? [] : [key]
-  }
-
-  /** Undoes making a value under a key, unless others have edited it. */
-  #disappear(key: string, tag: number): void {
-    const container = this[$.findTyped](key, tag)
-    if (container !== undefined && !isShared(container) && !isKeptByUndo(container)) this[$.removeChild](container)
   }
 
   /** Present keys in code-unit order, each with the value that shows. */

@@ -6,9 +6,14 @@ import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Decoder, Encoder } from '../kernel/container.ts'
 import type { Apply, WriteMethod } from '../kernel/contract.ts'
+import { formatElementId, lookUpElementId } from '../kernel/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import { Ordered } from '../kernel/ordered.ts'
 import { beginPart, emptyPart, endPart, readPart } from '../kernel/parts.ts'
+import type { Site } from '../kernel/site.ts'
+
+/** A slot as undo steps name it. A node without a place has slot 0. */
+export const slotName = (site: Site, slot: number): string => (slot === 0 ? '' : formatElementId(site, slot))
 
 export class SiblingOrder extends Ordered<undefined> {
   /** It stands in a tree only, where it needs none. @internal */
@@ -30,7 +35,12 @@ export class SiblingOrder extends Ordered<undefined> {
     return added
   }
 
-  /** The slot that has replaced one, or the slot itself. 0, which is no slot, for undefined. */
+  /** The slot that an undo step names, or the one that has replaced it; 0 if there is none. */
+  named(name = ''): number {
+    return this.standIn(lookUpElementId(this[$.place].site, name))
+  }
+
+  /** The slot that has replaced one, or the slot itself. */
   standIn(slot = 0): number {
     const { copies } = this[$.place].site
     let at = slot

@@ -6,6 +6,7 @@ import * as $ from '../kernel/members.ts'
 import { beginPart, emptyPart, endPart, ListOrder, readPart, skipPart } from '../kernel/parts.ts'
 import { DotWrites } from '../kernel/register-state.ts'
 import type { Site } from '../kernel/site.ts'
+import { ALL_PASSED } from '../kernel/unread.ts'
 import * as limits from '../limits.ts'
 import * as tags from './tag-numbers.ts'
 
@@ -185,9 +186,16 @@ export class Slots {
         skipPart(input)
         continue
       }
-      if (known === undefined) fresh.push(slot)
       listed.add(slot)
-      steps.push(readPart(input, { [$.read]: () => readSlot(input, slot) }))
+      const step = readPart(input, { [$.read]: () => readSlot(input, slot) })
+      if (input.selfContained === ALL_PASSED) {
+        // A stored map that is being opened stays unusable if it is damaged, so its steps need not wait in memory.
+        this.add(slot)
+        step()
+        continue
+      }
+      if (known === undefined) fresh.push(slot)
+      steps.push(step)
     }
     // A slot that a whole state does not list is empty there.
     if (context !== undefined) {

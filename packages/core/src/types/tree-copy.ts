@@ -1,12 +1,13 @@
-/** Copies of whole trees, from which undo makes them again: with deleted nodes and former slots, for older steps. */
+/** Copies of nodes, from which undo makes them again: with deleted nodes and former slots, which older steps need. */
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { findElementId, formatElementId } from '../kernel/element-id.ts'
+import { type Container, noteInverse, unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { type ContainerCopy, copyOf, markSharedEdit } from '../kernel/shared-edit-marks.ts'
 import type { Site } from '../kernel/site.ts'
+import { slotName } from './sibling-order.ts'
 import type { TreeNodes } from './tree-nodes.ts'
-import { ROOT } from './tree-shape.ts'
+import { ROOT, type TreeNode } from './tree-shape.ts'
 
 /** Steps of format 2 have only the nodes that showed, in order, and end with the content. */
 type CopiedNode = readonly [
@@ -23,36 +24,58 @@ interface CopiedTree {
   readonly nodes: readonly CopiedNode[]
 }
 
-export function copyTree(tree: TreeNodes, site: Site): JsonValue {
-  const nodes = Array.from(tree.shape.all(), ({ id, parent, slot, isPresent }): CopiedNode => {
+export function copyNodes(tree: TreeNodes, site: Site, copied: Iterable<TreeNode>): JsonValue {
+  const nodes = Array.from(copied, ({ id, parent, slot, isPresent }): CopiedNode => {
     const [tag, content, isShared] = copyOf(tree.recordFor(id))
     const shared = isShared || !site.selves.has(dotActor(slot))
-    // A node without a place has no slot.
-    const name = slot === 0 ? '' : formatElementId(site, slot)
-    return [id, parent?.id ?? ROOT, tag, content, shared, name, isPresent, tree.places.isDeleted(id)]
+    return [id, parent?.id ?? ROOT, tag, content, shared, slotName(site, slot), isPresent, tree.places.isDeleted(id)]
   })
   const slots = tree.order.slots().filter((slot) => tree.order.standIn(slot) === slot)
-  return { slots: slots.map((slot) => formatElementId(site, slot)), nodes } as unknown as JsonValue
+  return { slots: slots.map((slot) => slotName(site, slot)), nodes } as unknown as JsonValue
 }
 
-/** Nodes that others have put somewhere since stay there. */
-export function pasteTree(tree: TreeNodes, site: Site, copied: JsonValue): void {
+/** Removes nodes and all below them, so that undo can paste them again. Their slots stay: moves refer to them. */
+export function eraseNodes(container: Container, tree: TreeNodes, ids: readonly string[]): void {
+  const { shape } = tree
+  const nodes = new Set(ids.flatMap((id) => shape.get(id) ?? []))
+  if (nodes.size === 0) return
+  for (const node of nodes) for (const child of shape.allChildren(node)) nodes.add(child)
+  const { site } = container[$.place]
+  if (site.inverses !== undefined) noteInverse(container, 'paste', copyNodes(tree, site, nodes))
+  unrecorded(container, () => tree.erase(Array.from(nodes, ({ id }) => id)))
+}
+
+/** Replaces deleted nodes with the same ids. Nodes that show, as others have written in them since, stay in place. */
+export function pasteNodes(container: Container, tree: TreeNodes, copied: JsonValue): void {
   const { slots, nodes } = (Array.isArray(copied) ? { slots: [], nodes: copied } : copied) as unknown as CopiedTree
-  const { order, layout, places, shape } = tree
-  const slotOf = (name?: string): number => order.standIn(name ? findElementId(site, name) : undefined)
-  layout.settling(() => {
-    // The copy of a list element is a new tree, which has none of the slots.
-    for (const slot of slots.map(slotOf)) if (!order.has(slot)) order.replace(slot)
-    for (const [id, parent, , content, shared, slot, isPresent = true, isMarked = false] of nodes) {
-      const wasPresent = layout.isPresent(id)
-      if (shape.get(id) === undefined || places.of(id).length === 0) tree.put(id, parent, order.replace(slotOf(slot)))
-      const record = tree.recordFor(id)
-      record[$.touch]()
-      record[$.paste](content)
-      if (shared) markSharedEdit(record)
-      if (!isPresent && !wasPresent) tree.conceal(id)
-      places.markDeleted(id, isMarked)
-      layout.noteChanged(id)
-    }
-  })
+  const { order } = tree
+  const ids = nodes.map(([id]) => id)
+  container[$.touch]()
+  eraseNodes(
+    container,
+    tree,
+    ids.filter((id) => tree.shown(id) === undefined),
+  )
+  // The copy of a list element is a new tree, which has none of the slots.
+  for (const slot of slots.map((name) => order.named(name))) if (!order.has(slot)) order.replace(slot)
+  unrecorded(container, () =>
+    tree.layout.settling(() => {
+      for (const node of nodes) pasteNode(tree, node)
+    }),
+  )
+  noteInverse(container, 'erase', ids)
+}
+
+function pasteNode(tree: TreeNodes, node: CopiedNode): void {
+  const [id, parent, , content, shared, slot, isPresent = true, isMarked = false] = node
+  const { order, layout, places } = tree
+  const wasPresent = layout.isPresent(id)
+  if (places.of(id).length === 0) tree.put(id, parent, order.replace(order.named(slot)))
+  const record = tree.recordFor(id)
+  record[$.touch]()
+  record[$.paste](content)
+  if (shared) markSharedEdit(record)
+  if (!isPresent && !wasPresent) tree.conceal(id)
+  places.markDeleted(id, isMarked)
+  layout.noteChanged(id)
 }

@@ -1,8 +1,8 @@
 /**
  * Edits of a tree, and how each is undone. Their arguments were checked.
  *
- * An edit that may bring something back records an anchor: the nearest present node above, after the edit. If the
- * anchor no longer shows, somebody has deleted it since, and undo does not revive it by putting a node below it.
+ * An edit records how many deleted nodes stand directly above what its undo may bring back. If there are more by then,
+ * somebody has deleted a folder since, and undo does not revive it by putting a node into it.
  */
 import { dotActor } from '../causality/dot.ts'
 import {
@@ -13,7 +13,6 @@ import {
   noteInverse,
   unrecorded,
 } from '../kernel/container.ts'
-import { findElementId, formatElementId } from '../kernel/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import {
   type ContainerCopy,
@@ -22,17 +21,21 @@ import {
   markSharedEdit,
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
+import { slotName } from './sibling-order.ts'
 import type { TreeNodes } from './tree-nodes.ts'
 import { ROOT, subtree, type TreeNode } from './tree-shape.ts'
 
 /** Whether a node is present, and whether it was deleted itself and not only with a node above it. */
 export type Showing = readonly [id: string, isPresent: boolean, isMarked: boolean]
 
-/** A node, the slot that it was moved to, and the parent and slot that it left. Steps of format 2 have no anchor. */
-type MoveNote = readonly [id: string, put: string, parent: string, left: string, anchor?: string]
+/** A node, the slot that it was moved to, and the parent and slot that it left. Steps of format 2 end there. */
+type MoveNote = readonly [id: string, put: string, parent: string, left: string, deletedAbove?: number]
 
-/** The deleted node whose id a new one has taken. */
+/** The other one of two nodes with the same id: a deleted node, and the new one that has replaced it. */
 type Replaced = readonly [isMarked: boolean, parent: string, slot: string, content: ContainerCopy]
+
+/** A node whose creation is undone or redone. Steps of format 2 have only the id. */
+type CreationNote = readonly [id: string, deletedAbove?: number, replaced?: Replaced]
 
 export class TreeEdits {
   readonly #tree: Container
@@ -53,7 +56,9 @@ export class TreeEdits {
     this.#tree[$.touch]()
     const record = nodes.recordFor(id)
     const deleted = nodes.shape.get(id)
-    const replaced = deleted === undefined ? [] : this.#vacate(deleted, record)
+    // The children of a deleted node are listed as deleted by themselves from now on.
+    if (deleted !== undefined) this.show(nodes.shape.allChildren(deleted).map((child) => [child.id, false, true]))
+    const replaced = deleted === undefined || this.#site.inverses === undefined ? [] : [this.#saved(deleted)]
     unmarkSharedEdit(record)
     // Undo takes away the node as a whole.
     unrecorded(this.#tree, () =>
@@ -69,17 +74,13 @@ export class TreeEdits {
         }
       }),
     )
-    noteInverse(this.#tree, 'unmake', id, ...replaced)
+    noteInverse(this.#tree, 'unmake', id, 0, ...replaced)
     return record
   }
 
-  /** Lists the children of a deleted node as deleted by themselves, and returns what undo needs to put the node back. */
-  #vacate(node: TreeNode, record: Container): Replaced | [] {
-    const { shape, places } = this.#nodes
-    const children = shape.allChildren(node)
-    this.show(children.map(({ id }) => [id, false, true]))
-    if (this.#site.inverses === undefined) return []
-    return [places.isDeleted(node.id), node.parent?.id ?? ROOT, formatElementId(this.#site, node.slot), copyOf(record)]
+  #saved({ id, parent, slot }: TreeNode): Replaced {
+    const nodes = this.#nodes
+    return [nodes.places.isDeleted(id), parent?.id ?? ROOT, slotName(this.#site, slot), copyOf(nodes.recordFor(id))]
   }
 
   /** @param former a slot that the node had, and returns to. */
@@ -93,8 +94,8 @@ export class TreeEdits {
     if (isRecorded && this.#isPlacedByOthers(node.id)) markSharedEdit(this.#nodes.recordFor(node.id))
     this.#nodes.move(node, parent, before, former)
     if (!isRecorded) return
-    const [put, was] = [formatElementId(site, node.slot), formatElementId(site, left)]
-    noteInverse(this.#tree, 'move', node.id, put, from.id, was, anchorAt(from))
+    const [put, was] = [slotName(site, node.slot), slotName(site, left)]
+    noteInverse(this.#tree, 'move', node.id, put, from.id, was, deletedFrom(from))
   }
 
   /** Deletes or restores nodes. @param states each node after its parent. */
@@ -102,11 +103,11 @@ export class TreeEdits {
     const nodes = this.#nodes
     if (states.length === 0) return
     this.#tree[$.touch]()
-    this.noteShowing(states.map(([id]) => id))
+    this.#noteShowing(states.map(([id]) => id))
     unrecorded(this.#tree, () =>
       nodes.layout.settling(() => {
         for (const [id, isPresent, isMarked] of states) {
-          if (isPresent) nodes.slotOf(id)?.child?.[$.touch]()
+          if (isPresent) nodes.recordFor(id)[$.touch]()
           else nodes.conceal(id)
           nodes.places.markDeleted(id, isMarked)
         }
@@ -114,18 +115,28 @@ export class TreeEdits {
     )
   }
 
+  /** Records that an edit of a deleted node is about to make it present. */
+  noteRevived(record: Container): void {
+    const { inverses } = this.#site
+    if (inverses === undefined) return
+    // The edit may have recorded keys on its way up already. Undo removes those while the node is present.
+    const inner = inverses.splice(inverses.findLastIndex(([container]) => !isWithin(container, record)) + 1)
+    this.#noteShowing([record[$.place].step as string])
+    inverses.push(...inner)
+  }
+
   /** Records whether nodes are present, before that changes. @param ids each node after its parent. */
-  noteShowing(ids: readonly string[]): void {
+  #noteShowing(ids: readonly string[]): void {
     if (this.#site.inverses === undefined) return
     const { layout, places, shape } = this.#nodes
     const states = ids.map((id) => [id, layout.isPresent(id), places.isDeleted(id)])
-    noteInverse(this.#tree, 'show', states, anchorAt(shape.get(ids[0] as string)?.parent))
+    noteInverse(this.#tree, 'show', states, deletedFrom(shape.get(ids[0] as string)?.parent))
   }
 
   revert([does, ...needs]: Inverse): void {
-    if (does === 'show') this.#showAgain(needs[0] as unknown as Showing[], needs[1] as string)
+    if (does === 'show') this.#showAgain(needs[0] as unknown as Showing[], needs[1] as number)
     else if (does === 'move') this.#moveBack(needs as unknown as MoveNote)
-    else if (does === 'unmake') this.#unmake(needs[0] as string, needs.slice(1) as unknown as Replaced | [])
+    else if (does === 'unmake' || does === 'remake') this.#toggle(does === 'remake', needs as unknown as CreationNote)
     else {
       // `bring` and `take`, in steps of format 2.
       const isPresent = does === 'bring'
@@ -134,37 +145,49 @@ export class TreeEdits {
   }
 
   /** Leaves alone nodes that were purged, and those that others have edited, restored or deleted since. */
-  #showAgain(states: readonly Showing[], anchor: string = ROOT): void {
-    const { shape, places } = this.#nodes
+  #showAgain(states: readonly Showing[], deletedAbove = Number.POSITIVE_INFINITY): void {
+    const { shape } = this.#nodes
     const staysDeleted = new Set<TreeNode | undefined>()
     const left = states.filter(([id, isPresent, isMarked]) => {
       const node = shape.get(id)
       if (node === undefined) return false
       if (node.isPresent) return !isPresent && !this.#nodes.slotOf(id)?.state.live().some(this.#isOthers)
-      const marks = isMarked ? [] : places.writes.live(id)
-      if (staysDeleted.has(node.parent) || (marks.length > 0 && marks.every(this.#isOthers))) staysDeleted.add(node)
+      if (staysDeleted.has(node.parent) || (!isMarked && this.#isDeletedByOthers(id))) staysDeleted.add(node)
       return !staysDeleted.has(node)
     })
     // Below a deleted node they stay hidden, and return when that is restored.
-    const mayShow = this.#shows(anchor)
+    const mayShow = hiddenFrom(shape.get(states[0]?.[0] as string)?.parent) <= deletedAbove
     this.show(left.map(([id, isPresent, isMarked]) => [id, isPresent && mayShow, isMarked]))
   }
 
-  #shows(id: string): boolean {
-    return id === ROOT || this.#nodes.shown(id) !== undefined
+  #isDeletedByOthers(id: string): boolean {
+    const marks = this.#nodes.places.writes.live(id)
+    return marks.length > 0 && marks.every(this.#isOthers)
   }
 
-  #unmake(id: string, [isMarked = true, parent, slot, content]: Replaced | []): void {
-    const node = this.#nodes.shown(id)
-    if (node === undefined || this.isKept(id)) return
-    if (content !== undefined) {
-      const record = this.#nodes.recordFor(id)
-      record.observedReset()
-      record[$.paste](content[1])
-      if (content[2]) markSharedEdit(record)
-    }
-    this.show([[id, false, isMarked]])
-    if (parent !== undefined) this.#moveBack([id, formatElementId(this.#site, node.slot), parent, slot as string])
+  /** Undoes or redoes the creation of a node. */
+  #toggle(comes: boolean, [id, deletedAbove = 0, replaced]: CreationNote): void {
+    const { shape } = this.#nodes
+    const node = shape.get(id)
+    if (node === undefined || node.shows === comes) return
+    const parent = replaced === undefined ? node.parent : shape.get(replaced[1])
+    if (comes ? this.#isDeletedByOthers(id) || hiddenFrom(parent) > deletedAbove : this.isKept(id)) return
+    const opposite = [id, deletedFrom(node.parent), ...(replaced === undefined ? [] : [this.#saved(node)])]
+    this.#tree[$.touch]()
+    unrecorded(this.#tree, () => {
+      if (replaced !== undefined) this.#replace(node, replaced)
+      this.show([[id, comes, replaced?.[0] ?? !comes]])
+    })
+    noteInverse(this.#tree, comes ? 'unmake' : 'remake', ...opposite)
+  }
+
+  #replace({ id, slot }: TreeNode, [, parent, left, [, content, shared]]: Replaced): void {
+    const record = this.#nodes.recordFor(id)
+    unmarkSharedEdit(record)
+    record.observedReset()
+    record[$.paste](content)
+    if (shared) markSharedEdit(record)
+    this.#tryMoveBack([id, slotName(this.#site, slot), parent, left])
   }
 
   /** Whether undo keeps a node that it would delete, because others have edited or moved it or one below it. */
@@ -198,19 +221,29 @@ export class TreeEdits {
   }
 
   /** Returns false if the former parent is now below the node. */
-  #tryMoveBack([id, put, parent, left, anchor = ROOT]: MoveNote): boolean {
+  #tryMoveBack([id, put, parent, left, deletedAbove = Number.POSITIVE_INFINITY]: MoveNote): boolean {
     const { shape, order } = this.#nodes
     const [node, above] = [shape.get(id), shape.get(parent)]
-    if (node === undefined || above === undefined || !this.#shows(anchor)) return true
-    if (node.slot !== order.standIn(findElementId(this.#site, put))) return true
+    if (node === undefined || above === undefined || hiddenFrom(above) > deletedAbove) return true
+    if (node.slot !== order.named(put)) return true
     if (shape.isAbove(node, above)) return false
-    this.move(node, above, undefined, order.standIn(findElementId(this.#site, left)))
+    this.move(node, above, undefined, order.named(left))
     return true
   }
 }
 
-function anchorAt(node: TreeNode | undefined): string {
-  let at = node
-  while (at !== undefined && !at.isPresent) at = at.parent
-  return at?.id ?? ROOT
+function isWithin(container: Container | undefined, outer: Container): boolean {
+  return container === outer || (container !== undefined && isWithin(container[$.place].parent, outer))
+}
+
+/** The number of nodes in a row, from one upwards, that are not present. */
+const deletedFrom = (node: TreeNode | undefined): number => countUp(node, ({ isPresent }) => !isPresent)
+
+/** The same for nodes that do not show. */
+const hiddenFrom = (node: TreeNode | undefined): number => countUp(node, ({ shows }) => !shows)
+
+function countUp(from: TreeNode | undefined, holds: (node: TreeNode) => boolean): number {
+  let count = 0
+  for (let at = from; at?.parent !== undefined && holds(at); at = at.parent) count += 1
+  return count
 }

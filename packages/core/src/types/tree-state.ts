@@ -12,11 +12,9 @@ import {
   type Encoder,
   type Inverse,
   isShared,
-  noteInverse,
   type Parent,
   type Place,
   type TypeTable,
-  unrecorded,
 } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import * as $ from '../kernel/members.ts'
@@ -29,7 +27,7 @@ import { isNodeId, type NodePlaces } from './node-places.ts'
 import type { SiblingOrder } from './sibling-order.ts'
 import { Slot, type Slots } from './slots.ts'
 import * as tags from './tag-numbers.ts'
-import { copyTree, pasteTree } from './tree-copy.ts'
+import { copyNodes, eraseNodes, pasteNodes } from './tree-copy.ts'
 import { TreeEdits } from './tree-edits.ts'
 import { TreeJson } from './tree-json.ts'
 import { TreeNodes } from './tree-nodes.ts'
@@ -120,14 +118,14 @@ export abstract class TreeState extends CausalContainer implements Parent {
     const slot = this.#records.get(child[$.place].step as string, child[$.tag]) as Slot
     // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
     const isRenewed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
-    if (slot.state.dot === 0) this.#makePresent(slot)
+    if (slot.state.dot === 0) this.#makePresent(slot, child)
     else if (!isRenewed) slot.state.set(site, null, undefined, 'unseen')
     this.#records.enqueue(slot)
   }
 
-  #makePresent({ key, state }: Slot): void {
+  #makePresent({ key, state }: Slot, record: Container): void {
     const { layout } = this[$.nodes]
-    this[$.edits].noteShowing([key])
+    this[$.edits].noteRevived(record)
     layout.settling(() => {
       state.set(this[$.place].site, null, undefined, 'unseen')
       layout.noteChanged(key)
@@ -147,10 +145,13 @@ export abstract class TreeState extends CausalContainer implements Parent {
 
   /** @internal */
   override [$.revert](inverse: Inverse): void {
-    const [does, copied] = inverse
-    if (does === 'paste') this[$.paste](copied as JsonValue)
-    else if (does !== 'reset') this[$.edits].revert(inverse)
-    else if (!isShared(this)) this.observedReset()
+    const [does, nodes] = inverse
+    if (does === 'paste') this[$.paste](nodes as JsonValue)
+    else if (does !== 'erase') this[$.edits].revert(inverse)
+    else if (!isShared(this)) {
+      this[$.touch]()
+      eraseNodes(this, this[$.nodes], nodes as string[])
+    }
   }
 
   /** Nodes that undo keeps because others have edited them since. @internal */
@@ -160,14 +161,12 @@ export abstract class TreeState extends CausalContainer implements Parent {
 
   /** @internal */
   [$.copy](): JsonValue {
-    return copyTree(this[$.nodes], this[$.place].site)
+    return copyNodes(this[$.nodes], this[$.place].site, this[$.nodes].shape.all())
   }
 
   /** @internal */
   [$.paste](copied: JsonValue): void {
-    this[$.touch]()
-    unrecorded(this, () => pasteTree(this[$.nodes], this[$.place].site, copied))
-    noteInverse(this, 'reset')
+    pasteNodes(this, this[$.nodes], copied)
   }
 
   /** @internal */
@@ -217,10 +216,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
   /** @internal */
   [$.reset](): void {
     const ids = Array.from(this[$.nodes].shape.all(), ({ id }) => id)
-    if (ids.length === 0) return
-    if (this[$.place].site.inverses !== undefined) noteInverse(this, 'paste', this[$.copy]())
-    // The slots stay: concurrent moves refer to them.
-    unrecorded(this, () => this[$.nodes].erase(ids))
+    eraseNodes(this, this[$.nodes], ids)
   }
 
   /** @internal */

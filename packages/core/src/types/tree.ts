@@ -151,7 +151,7 @@ export class Tree<N = Struct> extends TreeState {
     if (place.before === id) return
     const { parent, before } = this.#target(place, node)
     this[$.edits].move(node, parent, before)
-    this[$.childAt](id)?.[$.touch]()
+    this[$.nodes].recordFor(id)[$.touch]()
   }
 
   /** Deletes a node with everything below it that the author has seen. @returns whether it was there. */

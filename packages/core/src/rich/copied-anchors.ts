@@ -1,0 +1,67 @@
+/**
+ * Formats name units of the text by their ids. When undo restores a list element, a rich text in it is a new text with
+ * other ids, so its formats, and those in older undo steps, are rewritten to name the copies of their units.
+ */
+import { dotActor, dotCounter } from '../causality/dot.ts'
+import type { JsonValue } from '../codec/json.ts'
+import type { Anchoring, Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+import type { OrMap } from '../types/or-map.ts'
+import * as tags from '../types/tag-numbers.ts'
+import type { Text } from '../types/text.ts'
+import { Anchors } from './formats.ts'
+import { PLACE } from './names.ts'
+
+const anchorsByText = new WeakMap<Text, Anchors>()
+
+export const anchoring: Anchoring = {
+  isAnchored: (sequence) => sequence[$.tag] === tags.text && sequence[$.place].step === 'text',
+
+  copied(text) {
+    const formats = text[$.place].parent?.[$.find]?.('formats', tags.ormap) as OrMap | undefined
+    for (const key of formats?.keys() ?? []) {
+      const format = formats?.getLww(key) as JsonValue
+      const now = rewritten(text as Text, key, format)
+      if (now !== format) formats?.setLww(key, now)
+    }
+  },
+
+  rewrite(container, inverse) {
+    const [does, first, second, third, ...rest] = inverse as readonly [string, JsonValue, JsonValue, ...JsonValue[]]
+    const { parent, step } = container[$.place]
+    const text = textOf(does === 'write' ? parent : container)
+    if (text === undefined) return inverse
+    const all = (key: string, formats: JsonValue | undefined): JsonValue[] =>
+      (formats as JsonValue[]).map((format) => rewritten(text, key, format))
+    if (does === 'write') return [does, ...all(`${step}`, [first]), all(`${step}`, second), third as JsonValue]
+    return does === 'restore' && second === tags.lww ? [does, first, second, all(`${first}`, third), ...rest] : inverse
+  },
+}
+
+/** The text that a map has the formats of; undefined for other containers. */
+function textOf(formats: Container | undefined): Text | undefined {
+  const place = formats?.[$.place]
+  return place?.step === 'formats' ? (place.parent?.[$.find]?.('text', tags.text) as Text | undefined) : undefined
+}
+
+/** The same format, with the ids that its units have in this text. Returns its argument if nothing differs. */
+function rewritten(text: Text, key: string, format: JsonValue): JsonValue {
+  if (!Array.isArray(format)) return format
+  const firstAnchor = format[0] === PLACE ? 1 : 2
+  const now = format.map((part, i) => (i < firstAnchor ? part : (anchorOfCopy(text, key, part) ?? part)))
+  return now.some((part, i) => part !== format[i]) ? now : format
+}
+
+function anchorOfCopy(text: Text, key: string, written: JsonValue): string | undefined {
+  const anchors = anchorsByText.get(text) ?? new Anchors(text)
+  anchorsByText.set(text, anchors)
+  const anchor = anchors.read(written, key)
+  const { sequence } = text[$.units]
+  let unit = anchor?.unit
+  while (unit !== undefined && !sequence.has(dotActor(unit), dotCounter(unit))) {
+    unit = text[$.place].site.copies?.get(unit)
+  }
+  return anchor === undefined || unit === undefined || unit === anchor.unit
+    ? undefined
+    : anchors.name(unit, anchor.isEnd)
+}

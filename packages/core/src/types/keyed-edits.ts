@@ -1,0 +1,209 @@
+/** Local edits of the keys of a map, and their undo. A key may have values of several types, of which one shows. */
+import { dotActor } from '../causality/dot.ts'
+import type { JsonValue } from '../codec/json.ts'
+import { type Container, type Inverse, isShared, noteInverse, unrecorded } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+import { isPrivate } from '../kernel/seen.ts'
+import {
+  type ContainerCopy,
+  copyOf,
+  isKeptByUndo,
+  markSharedEdit,
+  unmarkSharedEdit,
+} from '../kernel/shared-edit-marks.ts'
+import { specIn } from '../kernel/spec.ts'
+import { after, compareWrites, type Write } from '../kernel/writes.ts'
+import { KeyedValues } from './keyed-values.ts'
+import { NOTHING } from './presences.ts'
+import type { Slot } from './slots.ts'
+import * as tags from './tag-numbers.ts'
+
+/** A key, a copy of the value that shows, and copies of its values of other types. */
+type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...hidden: ContainerCopy[]]
+
+export abstract class KeyedEdits extends KeyedValues {
+  /** @internal */
+  [$.childTouched](child: Container): void {
+    this[$.noteOrder](child[$.place].step as string)
+    // `KeyedWrites` records the writes of plain values.
+    if (child[$.tag] === tags.lww) {
+      this[$.observer]?.changed(child[$.place].step as string, true)
+      return
+    }
+    const slot = this[$.slots].get(child[$.place].step as string, child[$.tag]) as Slot
+    const { site } = this[$.place]
+    // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
+    const refreshed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
+    const was = this[$.heard](slot.key)
+    this[$.observer]?.changed(slot.key, this[$.hidesRests] || slot.state.dot === 0)
+    if (slot.child !== undefined && slot.state.dot === 0) {
+      unmarkSharedEdit(slot.child)
+      noteInverse(this, 'disappear', slot.key, slot.tag)
+    } else if (site.inverses !== undefined && this.#isOthersEmpty(slot)) markSharedEdit(child)
+    if (slot.child !== undefined && !refreshed) slot.state.set(site, null, undefined, 'unseen')
+    this[$.slots].enqueue(slot)
+    this[$.tell](slot.key, was, false)
+  }
+
+  /** Whether a value has no content, and another user made its key present: that is all that they wrote. */
+  #isOthersEmpty(slot: Slot | undefined): boolean {
+    return slot?.child !== undefined && !this.#isOwn(slot.state) && slot.child[$.isBottom]()
+  }
+
+  #isOwn({ dot }: Pick<Write, 'dot'>): boolean {
+    return this[$.place].site.selves.has(dotActor(dot))
+  }
+
+  /** Removes one value, for undo. Values of other types under the key stay. @internal */
+  [$.removeChild](child: Container): void {
+    this[$.touch]()
+    this[$.removeKey](child[$.place].step as string, child[$.tag])
+  }
+
+  /** @param tag of the type to remove; without it all types are. @internal */
+  protected [$.removeKey](key: string, tag?: number): void {
+    const present = this[$.place].site.inverses === undefined ? [] : this[$.presences].of(key)
+    const removed = present.filter((each) => each.tag === (tag ?? each.tag))
+    const [shown, ...hidden] = removed.map((each) => this.#copyOf(key, each.tag))
+    for (const each of removed) unmarkSharedEdit(this[$.findTyped](key, each.tag) as Container)
+    if (tag !== undefined) this[$.noteOrder](key)
+    // Undo restores the key with everything below it.
+    unrecorded(this, () => this.#removeSeen(key, tag))
+    const does = removed.length < present.length ? 'reappear' : 'restore'
+    if (shown !== undefined) noteInverse(this, does, key, ...shown, ...hidden)
+  }
+
+  #removeSeen(key: string, tag?: number): void {
+    const { site } = this[$.place]
+    const was = this[$.heard](key)
+    const { patches } = site
+    // Subscribers get one patch for the whole value.
+    site.patches = undefined
+    if (tag === undefined || tag === tags.lww) {
+      this[$.plain].remove(site, key)
+      this[$.observer]?.changed(key, true)
+    }
+    for (const slot of this[$.slots].of(key)) {
+      if (tag !== undefined && tag !== slot.tag) continue
+      slot.state.remove(site)
+      slot.child?.[$.reset]()
+      // The next mutation below must make the key present again.
+      if (slot.child !== undefined) slot.child[$.stamp] = 0
+      this[$.slots].enqueue(slot)
+      this[$.observer]?.changed(key, true)
+    }
+    site.patches = patches
+    this[$.tell](key, was, true)
+  }
+
+  /** @internal */
+  [$.reset](): void {
+    for (const key of this[$.presences].keys()) this[$.removeKey](key)
+  }
+
+  #copyOf(key: string, tag: number): ContainerCopy {
+    const [, copied, shared] = copyOf(this[$.findTyped](key, tag) as Container)
+    return [tag, copied, shared || this.#isOthersEmpty(this[$.slots].get(key, tag))]
+  }
+
+  /** @internal */
+  [$.copy](): JsonValue {
+    return this[$.presences].keys().map((key) => {
+      const [shown, ...hidden] = this[$.presences].of(key).map(({ tag }) => this.#copyOf(key, tag))
+      return [key, ...(shown as ContainerCopy), ...hidden]
+    })
+  }
+
+  /** @internal */
+  [$.paste](copied: JsonValue): void {
+    for (const key of copied as unknown as CopiedKey[]) this.#restore(key)
+  }
+
+  /** A value of another type that others wrote since is left alone. */
+  #restore([key, tag, copied, shared, ...hidden]: CopiedKey): void {
+    if (![NOTHING, tag].includes(this[$.presences].shown(key))) return
+    const values: ContainerCopy[] = [[tag, copied, shared], ...hidden]
+    for (const value of values.toReversed()) this[$.pasteKey](key, value)
+    if (hidden.length > 0)
+      this.#reorder(
+        key,
+        values.map(([each]) => each),
+      )
+  }
+
+  /** @internal */
+  protected [$.pasteKey](key: string, [tag, copied, shared]: ContainerCopy): void {
+    const again = this[$.findTyped](key, tag) ?? this[$.container](key, specIn(this[$.place].site.types, tag))
+    again[$.touch]()
+    again[$.paste](copied)
+    if (shared) markSharedEdit(again)
+  }
+
+  /** Records which of several types under a key shows, before a write changes that. @internal */
+  protected [$.noteOrder](key: string): void {
+    if (this[$.place].site.inverses === undefined || this[$.slots].isEmpty) return
+    const order = this[$.presences].of(key).map(({ tag }) => tag)
+    if (order.length > 1) noteInverse(this, 'order', key, order)
+  }
+
+  /** Gives the values under a key later times where needed, so that the first of these types shows. */
+  #reorder(key: string, order: readonly number[]): void {
+    const { site } = this[$.place]
+    const present = this[$.presences].of(key)
+    if (present[0] === undefined || !this.#isOwn(present[0].write)) return
+    this[$.noteOrder](key)
+    let behind: Omit<Write, 'value'> | undefined
+    for (const tag of order.toReversed()) {
+      const writeOf = () => this[$.presences].of(key).find((each) => each.tag === tag)?.write
+      const write = writeOf()
+      if (write && behind && compareWrites(site, write, behind) <= 0) this.#renew(key, tag, after(behind.time))
+      behind = writeOf() ?? behind
+    }
+  }
+
+  /** Writes the presence of a value, or the values of a register, again at a later time. */
+  #renew(key: string, tag: number, timeMicros: number): void {
+    const { site } = this[$.place]
+    const slot = this[$.slots].get(key, tag)
+    this[$.touch]()
+    const was = this[$.heard](key)
+    if (slot === undefined)
+      this[$.plainRegister](key)[$.state].set(site, this[$.json](key, tag), { timeMicros }, 'unseen')
+    else {
+      const [value = null, ...others] = slot.child === undefined ? slot.state.live().map((write) => write.value) : []
+      slot.state.set(site, value, { timeMicros }, 'unseen')
+      for (const other of others) slot.state.add(site, other)
+      this[$.slots].enqueue(slot)
+    }
+    this[$.tell](key, was, false)
+  }
+
+  /** @internal */
+  override [$.revert](inverse: Inverse): void {
+    const [does, key, ...needs] = inverse as readonly [string, string, ...JsonValue[]]
+    if (does === 'restore') this.#restore([key, ...needs] as unknown as CopiedKey)
+    else if (does === 'reappear') this[$.pasteKey](key, needs as ContainerCopy)
+    else if (does === 'order') this.#reorder(key, needs[0] as number[])
+    else if (does === 'disappear') this.#disappear(key, needs[0] as number)
+    else this[$.observer]?.revert?.(inverse)
+  }
+
+  /** @internal */
+  [$.spared]([does, name, tag]: Inverse): readonly string[] {
+    const key = name as string
+    const container = does === 'disappear' ? this[$.findTyped](key, tag as number) : undefined
+    if (container === undefined) return []
+    if (this[$.observer]?.keeps?.(key)) return [key]
+    if (!isShared(container) && !isKeptByUndo(container)) return []
+    // If two users have made the value concurrently, each can undo their own part.
+    const made = this[$.slots].get(key, container[$.tag])?.state.live() ?? []
+    return new Set(made.map((write) => this.#isOwn(write))).size > 1 ? [] : [key]
+  }
+
+  /** Undoes making a value under a key, unless others have edited it. */
+  #disappear(key: string, tag: number): void {
+    const container = this[$.findTyped](key, tag)
+    if (container === undefined || isShared(container) || isKeptByUndo(container)) return
+    if (!this[$.observer]?.keeps?.(key)) this[$.removeChild](container)
+  }
+}

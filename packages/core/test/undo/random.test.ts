@@ -1,0 +1,188 @@
+/** Random histories of every type, nested in each other: undo is exact for one user, and respects a second one. */
+import { historyRuns, historySeed, seededRandom } from '@joinery/testing'
+import { expect, test } from 'vitest'
+import { Doc, defineSchema, type JsonValue, type UndoManager } from '../../src/index.ts'
+import { testActor } from '../fuzz/actors.ts'
+import { bounded, type Editor, holders, type Kind, leaves } from './kinds.ts'
+
+/** Tokens are characters from here on: even ones are Ann's, odd ones Bob's. */
+const FIRST_TOKEN = 0x4e00
+const isBobs = (token: string): boolean => token.charCodeAt(0) % 2 === 1
+
+class User {
+  readonly #kind: Kind
+  readonly #name: 'ann' | 'bob'
+  #epoch = 0
+  #tokens = 0
+  doc: Doc
+  undo: UndoManager
+
+  constructor(kind: Kind, name: 'ann' | 'bob') {
+    this.#kind = kind
+    this.#name = name
+    this.doc = new Doc({ ...this.#options(), incarnation: 'first' })
+    this.undo = this.doc.undoManager({ groupMs: 0 })
+  }
+
+  #options() {
+    this.#epoch += 1
+    const actor = testActor(
+      this.#name,
+      this.#kind === bounded ? 0 : this.#epoch,
+      1_700_000_000_000 + this.#epoch * 10_000,
+    )
+    return { schema: defineSchema<Record<string, Kind['spec']>>({ value: this.#kind.spec }), actor }
+  }
+
+  /** Starts again from a snapshot and stored steps, as another actor. */
+  restart(): void {
+    const steps = JSON.parse(JSON.stringify(this.undo.steps())) as JsonValue
+    this.doc = Doc.load(this.doc.snapshot(), this.#options())
+    this.undo = this.doc.undoManager({ groupMs: 0, steps })
+  }
+
+  /** Makes one step: a change with one or two edits, or a gesture of several changes. Returns whether it wrote. */
+  edit(seed: number): boolean {
+    const token = (): string => {
+      this.#tokens += 1
+      return String.fromCharCode(FIRST_TOKEN + 2 * this.#tokens + (this.#name === 'bob' ? 1 : 0))
+    }
+    const editor: Editor = { ...seededRandom(seed), token }
+    const size = editor.below(8)
+    const change = (edits: number): boolean =>
+      this.doc.change(({ value }) => {
+        for (let i = 0; i < edits; i += 1) this.#kind.edit(value, editor)
+      }) !== undefined
+    if (size > 0) return change(size === 1 ? 2 : 1)
+    this.undo.beginStep()
+    const written = Array.from({ length: 6 }, () => change(1))
+    this.undo.endStep()
+    return written.includes(true)
+  }
+
+  read(): string {
+    return JSON.stringify(this.#kind.read(this.doc.root.value))
+  }
+
+  tokens(): Set<string> {
+    return new Set(this.read().match(/[\u4e00-\u9fff]/g))
+  }
+
+  stepCount(): number {
+    return (this.undo.steps() as { done: JsonValue[] }).done.length
+  }
+}
+
+type Play = (kind: Kind, seeds: readonly number[], log: string[]) => void
+
+function must(holds: boolean, fault: string): void {
+  if (!holds) throw new Error(fault)
+}
+
+const alone: Play = (kind, seeds, log) => {
+  const ann = new User(kind, 'ann')
+  const witness = new User(kind, 'bob')
+  const states = [ann.read()]
+  let at = 0
+  for (const seed of seeds) {
+    const action = seed % 20
+    const version = ann.doc.version()
+    if (action < 11) {
+      // A change without an inverse, such as adding what a set has, is not a step.
+      if (ann.edit(seed) && ann.stepCount() > at) {
+        at += 1
+        states.splice(at, states.length, ann.read())
+      }
+    } else if (action < 16 && at > 0) {
+      ann.undo.undo()
+      at -= 1
+    } else if (action < 19 && at < states.length - 1) {
+      ann.undo.redo()
+      at += 1
+    }
+    witness.doc.apply(ann.doc.changesSince(version) as Uint8Array)
+    if (action === 19) ann.restart()
+    log.push(`${nameOf(action)} ${ann.read()}`)
+    must(ann.read() === states[at], `expected ${states[at]}`)
+    // A step that changed nothing visible may leave nothing to redo, after which the stacks are not comparable.
+    if (ann.stepCount() !== at || ann.undo.canRedo !== at < states.length - 1 || states[at] === states[at - 1]) break
+  }
+  must(witness.read() === ann.read(), `another replica has ${witness.read()}`)
+}
+
+const nameOf = (action: number): string =>
+  action < 11 ? 'edit' : action < 16 ? 'undo' : action < 19 ? 'redo' : 'restart'
+
+const withBob: Play = (kind, seeds, log) => {
+  const [ann, bob] = [new User(kind, 'ann'), new User(kind, 'bob')]
+  /** What Ann's own edits removed or brought back, so that redo or undo may remove it. */
+  const handledByAnn = new Set<string>()
+  const removedByBob = new Set<string>()
+  const seen = new Set<string>()
+  for (const seed of seeds) {
+    const action = seed % 20
+    const [author, other] = action < 4 ? [bob, ann] : [ann, bob]
+    const before = ann.tokens()
+    if (action < 11) author.edit(seed)
+    else if (action < 16) ann.undo.undo()
+    else if (action < 19) ann.undo.redo()
+    else ann.restart()
+    other.doc.apply(author.doc.changesSince(other.doc.version()) ?? author.doc.snapshot())
+    log.push(`${author === bob ? 'bob' : nameOf(action)} ${ann.read()}`)
+    must(ann.read() === bob.read(), `Bob has ${bob.read()}`)
+    const after = ann.tokens()
+    const gone = [...before].filter((token) => !after.has(token))
+    const come = [...after].filter((token) => !before.has(token))
+    if (action >= 11) {
+      must(!gone.some((token) => isBobs(token) && !handledByAnn.has(token)), 'removed what Bob wrote')
+      must(!come.some((token) => removedByBob.has(token)), 'revived what Bob removed')
+    } else for (const token of come) removedByBob.delete(token)
+    // Undo of `restore` may put a node back into the bin, which DESIGN.md lists as a gap.
+    if (author === ann && action < 11 && come.some((token) => seen.has(token))) return
+    for (const token of come) seen.add(token)
+    if (author === bob) for (const token of gone) removedByBob.add(token)
+    else if (action < 11) for (const token of [...gone, ...come]) handledByAnn.add(token)
+  }
+}
+
+/** What is wrong in a history, with its steps; undefined if nothing is. */
+function faultOf(play: Play, kind: Kind, seeds: readonly number[]): string | undefined {
+  const log: string[] = []
+  try {
+    play(kind, seeds, log)
+    return undefined
+  } catch (error) {
+    return [kind.name, ...log, String(error)].join('\n')
+  }
+}
+
+/** Leaves out steps as long as the history still fails. */
+function shrunk(play: Play, kind: Kind, seeds: readonly number[]): readonly number[] {
+  const shorter = seeds.map((_, i) => seeds.toSpliced(i, 1)).find((fewer) => faultOf(play, kind, fewer))
+  return shorter === undefined ? seeds : shrunk(play, kind, shorter)
+}
+
+const nested = (inner: readonly Kind[]): Kind[] => holders.flatMap((holder) => inner.map(holder))
+const groups = {
+  'each type': [...leaves, bounded],
+  'each type in each other': nested(leaves),
+  'three levels': nested(nested(leaves)),
+}
+
+test.each(
+  Object.entries(groups).flatMap(([name, kinds]) => [
+    { name, kinds, play: alone, rule: 'undo and redo give back exactly the earlier and the later value' },
+    { name, kinds, play: withBob, rule: 'undo neither removes nor revives what belongs to another user' },
+  ]),
+)('$name: $rule', ({ kinds, play }) => {
+  const random = seededRandom(historySeed)
+  const order = random.shuffle(kinds)
+  const faults = new Map<string, string>()
+  for (let run = 0; run < historyRuns / 4 && faults.size < 5; run += 1) {
+    const kind = order[run % order.length] as Kind
+    const seeds = Array.from({ length: 30 }, () => random.below(2 ** 30))
+    if (faults.has(kind.name) || faultOf(play, kind, seeds) === undefined) continue
+    faults.set(kind.name, faultOf(play, kind, shrunk(play, kind, seeds)) as string)
+  }
+  if (faults.size > 0) expect.fail([...faults.values()].join('\n\n'))
+})

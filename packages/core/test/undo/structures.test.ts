@@ -1,0 +1,170 @@
+/** Undo in trees, graphs and records, where others act at the same time or steps come from an earlier release. */
+import { describe, expect, test } from 'vitest'
+import { Doc, defineSchema, graph, list, lww, pnCounter, richText, struct, text, tree } from '../../src/index.ts'
+import { testActor } from '../fuzz/actors.ts'
+
+const page = struct({ title: text(), votes: pnCounter() })
+const schema = defineSchema({
+  pages: tree(page),
+  tasks: graph({ node: struct({ title: lww<string>() }) }),
+  loose: graph({ node: struct({}) }, { edges: 'follow' }),
+  cards: list(struct({ title: lww<string>(), outline: tree(page), body: richText() })),
+})
+const open = (name: string) => new Doc({ schema, incarnation: 'first', actor: testActor(name) })
+type Edit = (root: ReturnType<typeof open>['root']) => unknown
+
+function pair(begin: Edit) {
+  const [ann, bob] = [open('ann'), open('bob')]
+  const sync = (): void => {
+    ann.apply(bob.changesSince(ann.version()) as Uint8Array)
+    bob.apply(ann.changesSince(bob.version()) as Uint8Array)
+  }
+  const by = (doc: typeof ann) => (edit: Edit) => {
+    doc.change(edit)
+    sync()
+  }
+  by(ann)(begin)
+  return { ann, bob, sync, byAnn: by(ann), byBob: by(bob), undo: ann.undoManager({ groupMs: 0 }) }
+}
+
+const ids = (nodes: Iterable<{ readonly id: string }>): string[] => Array.from(nodes, ({ id }) => id)
+
+describe('trees', () => {
+  const folder: Edit = ({ pages }) => {
+    pages.create({ title: 'Recipes' }, { id: 'recipes' })
+    pages.create({ title: 'Soup', votes: 1 }, { id: 'soup', parent: 'recipes' })
+  }
+
+  test('purged nodes do not come back', () => {
+    const { ann, byAnn, byBob, undo } = pair(folder)
+    byAnn(({ pages }) => pages.delete('recipes'))
+    byBob(({ pages }) => pages.purge('recipes'))
+    undo.undo()
+    expect(ann.root.pages.toJSON()).toEqual([])
+  })
+
+  test('a node whose folder was deleted since returns with that folder', () => {
+    const { ann, byAnn, byBob, undo } = pair(folder)
+    byAnn(({ pages }) => pages.delete('soup'))
+    byBob(({ pages }) => pages.delete('recipes'))
+    undo.undo()
+    expect(ids(ann.root.pages)).toEqual([])
+    byAnn(({ pages }) => pages.restore('recipes'))
+    expect(ids(ann.root.pages)).toEqual(['recipes', 'soup'])
+  })
+
+  test('a new node replaces a deleted one with its id, whose children are then listed as deleted', () => {
+    const { ann, byAnn, undo } = pair(folder)
+    const before = ann.toJSON()
+    byAnn(({ pages }) => pages.delete('recipes'))
+    byAnn(({ pages }) => pages.create({ title: 'Drinks' }, { id: 'recipes' }))
+    expect(ann.root.pages.toJSON()).toEqual([{ id: 'recipes', title: 'Drinks', children: [] }])
+    expect(ids(ann.root.pages.deleted())).toEqual(['soup'])
+    undo.undo()
+    expect(ids(ann.root.pages.deleted())).toEqual(['recipes'])
+    undo.undo()
+    expect(ann.toJSON()).toEqual(before)
+  })
+
+  test('steps of format 2 are undone', () => {
+    const doc = open('ann')
+    doc.change(folder)
+    doc.change(({ pages }) => pages.delete('recipes'))
+    const pages = ['pages', 15]
+    const copy = [
+      [
+        'line',
+        '',
+        14,
+        [
+          ['title', 13, { ids: [], content: '' }],
+          ['votes', 2, [3, 0]],
+        ],
+        false,
+      ],
+    ]
+    const effects = [
+      [pages, ['take', ['soup']]],
+      [pages, ['bring', ['recipes', 'soup']]],
+      [
+        ['cards', 12],
+        ['insert', [`90@${doc.actor.id}`, 1, 0, [[14, [['outline', 15, copy]], false]]]],
+      ],
+    ]
+    const done = [[[pages, ['unmake', 'recipes']]], ...effects.map((effect) => [effect])].map((step) => [1, step])
+    const undo = doc.undoManager({ steps: { format: 2, done, undone: [], copies: [], joint: [], actors: [] } })
+    undo.undo()
+    expect(doc.root.cards.toJSON()).toEqual([{ outline: [{ id: 'line', votes: 3, children: [] }] }])
+    const shown = Array.from({ length: 3 }, () => undo.undo() && ids(doc.root.pages))
+    expect(shown).toEqual([['recipes', 'soup'], ['recipes'], []])
+  })
+})
+
+describe('graphs', () => {
+  const two: Edit = ({ tasks }) => ['paint', 'dry'].map((id) => tasks.create({ title: id }, { id }))
+
+  test.each([false, true])('an edge that was undone keeps no deleted node; deletion known before: %s', (isKnown) => {
+    const { ann, bob, sync, undo } = pair(two)
+    ann.change(({ tasks }) => tasks.connect('paint', 'dry'))
+    bob.change(({ tasks }) => tasks.delete('dry'))
+    if (isKnown) sync()
+    undo.undo()
+    sync()
+    for (const doc of [ann, bob])
+      expect(doc.root.tasks.toJSON()).toEqual({ nodes: { paint: { title: 'paint' } }, edges: {} })
+  })
+
+  test('an edge that was redone keeps its node', () => {
+    const { ann, bob, sync, undo } = pair(two)
+    ann.change(({ tasks }) => tasks.connect('paint', 'dry'))
+    undo.undo()
+    undo.redo()
+    bob.change(({ tasks }) => tasks.delete('dry'))
+    sync()
+    expect([bob.root.tasks.has('dry'), bob.root.tasks.edges().length]).toEqual([true, 1])
+  })
+
+  test.each(['tasks', 'loose'] as const)(
+    'a node that another user has connected stays, after a restart: %s',
+    (name) => {
+      const { ann, byAnn, byBob, undo } = pair((root) => root[name].create({}, { id: 'paint' }))
+      byAnn((root) => root[name].create({}, { id: 'dry' }))
+      byBob((root) => root[name].connect('paint', 'dry'))
+      const again = Doc.load(ann.snapshot(), { schema, actor: testActor('ann', 1) })
+      again.undoManager({ steps: undo.steps() }).undo()
+      expect(again.root[name].edges().length).toBe(1)
+    },
+  )
+})
+
+describe('a restored record', () => {
+  test('is found by its former id in every method', () => {
+    const { ann, byAnn, undo } = pair(({ cards }) => cards.push({ title: 'Soup' }))
+    const id = ann.root.cards.idAt(0)
+    byAnn(({ cards }) => cards.deleteById(id))
+    undo.undo()
+    byAnn(({ cards }) => cards.insertAfter(id, { title: 'Bread' }))
+    expect(ann.root.cards.toJSON()).toEqual([{ title: 'Soup' }, { title: 'Bread' }])
+    byAnn(({ cards }) => cards.deleteById(id))
+    expect(ann.root.cards.toJSON()).toEqual([{ title: 'Bread' }])
+  })
+
+  test('has the formats of its rich text for everybody, and older steps still apply to them', () => {
+    const { ann, bob, sync, byAnn, undo } = pair(({ cards }) => cards.create().body.insert(0, 'Boil water'))
+    const steps: Edit[] = [
+      ({ cards }) => cards.get(0)?.body.mark(0, 4, 'bold'),
+      ({ cards }) => cards.get(0)?.body.delete(0, 1),
+      ({ cards }) => cards.delete(0),
+    ]
+    const states = steps.map((edit) => {
+      const before = ann.toJSON()
+      byAnn(edit)
+      return before
+    })
+    for (const state of states.reverse()) {
+      undo.undo()
+      sync()
+      expect(bob.toJSON()).toEqual(state)
+    }
+  })
+})
