@@ -5,7 +5,6 @@ import type {
   JsonOf,
   JsonValue,
   Migration,
-  NoPromise,
   Patch,
   Path,
   RootFields,
@@ -267,11 +266,22 @@ export interface Undo {
   stopGrouping(): void
 }
 
-/** Each change is a step. Typing in one text is one step until there is a pause of half a second. */
-export interface DocUndo extends Undo {
+export interface UndoGestures {
   /**
-   * Makes all changes of a function one step, such as moving several cards. Answers what the function returns. When it throws, the changes that it has
-   * made stay.
+   * Makes all changes until `endStep` one step, such as those of a drag. The step also ends with `undo`, `redo`,
+   * `stopGrouping`, the next `beginStep`, and a change of something else after a pause of five seconds.
    */
-  group<R>(run: () => R & NoPromise<R>): R
+  beginStep(): void
+  /** Ends the step that `beginStep` has begun, if it is still open. */
+  endStep(): void
+}
+
+/** Each change is a step. Typing in one text is one step until there is a pause of half a second. */
+export interface DocUndo extends Undo, UndoGestures {
+  /**
+   * Makes all changes of a function one step, such as moving several cards. Returns what the function returns. When it
+   * throws, the changes that it has made stay. With an async function the step is open, as after `beginStep`, until
+   * its promise settles.
+   */
+  group<R>(run: () => R): R
 }

@@ -95,10 +95,13 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     })
     this.#endHide = onHide(() => void this.#undoHistory.flush())
     this.ready = this.#replica.loaded.then(() => this.#undoHistory.resume())
-    this.ready.catch((error: unknown) => {
-      if (error instanceof ClientError) this.#loadError = error
-      this.touch()
-    })
+    this.ready.then(
+      () => this.#lookForServer(),
+      (error: unknown) => {
+        if (error instanceof ClientError) this.#loadError = error
+        this.touch()
+      },
+    )
     this.refused = this.#refusedEdits()
     this.#undo = this.#undoSteps()
   }
@@ -250,7 +253,9 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   }
 
   #lookForServer(): void {
-    const { contact, isReady } = this.#replica
+    const { contact } = this.#replica
+    // `loaded` includes `ready`, which also waits for the saved undo steps.
+    const isReady = this.isReady && this.#undoHistory.isResumed
     const error = this.#loadError ?? this.#migrator?.error ?? (contact === 'refused' ? this.#refusalError() : undefined)
     // Without a connection, the document is shown in its old form.
     const isWaiting = this.#options.connection() !== 'offline' && this.#migrator?.isWaiting
@@ -328,6 +333,8 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       },
       stopGrouping: () => history.manager?.stopGrouping(),
       group: (run) => history.group(run),
+      beginStep: () => void history.begin(),
+      endStep: () => history.end(),
     }
   }
 }

@@ -38,6 +38,7 @@ export type {
   RefusedEdits,
   RefusedExport,
   Undo,
+  UndoGestures,
 } from './document-types.ts'
 export { defaultLiveLimits, type LiveLimits } from './limits.ts'
 export { collection } from './lists/collection.ts'

@@ -35,6 +35,8 @@ export class UndoHistory {
   #cancel: (() => void) | undefined
   #isResumed = false
   #isWanted = false
+  /** Ends the step that was begun last. */
+  #end: (() => void) | undefined
   /** How the change in progress is undone. */
   #manner: UndoManner = typedIn
 
@@ -59,16 +61,38 @@ export class UndoHistory {
     }
   }
 
-  /** Runs something whose changes are undone together. */
+  get isResumed(): boolean {
+    return this.#isResumed
+  }
+
+  /** Begins a step that stays open. Returns a function that ends it, unless another one has begun since. */
+  begin(): () => void {
+    const end = (): void => {
+      if (this.#end === end) this.end()
+    }
+    this.#end = end
+    this.manager?.beginStep()
+    return end
+  }
+
+  end(): void {
+    this.#end = undefined
+    this.#manager?.endStep()
+  }
+
+  /** Runs something whose changes are undone together, up to the end of the promise if it returns one. */
   group<R>(run: () => R): R {
     const { manager } = this
-    // A group in another one is a part of it.
+    // A group in another one, or in an open step, is a part of it.
     if (this.#manner !== typedIn) return run()
-    manager?.stopGrouping()
+    if (manager?.isStepOpen) return this.as('joined', run)
+    const end = this.begin()
+    let result: R | undefined
     try {
-      return this.as('joined', run)
+      result = this.as('joined', run)
+      return result instanceof Promise ? (result.finally(end) as R) : result
     } finally {
-      this.#current().stopGrouping()
+      if (!(result instanceof Promise)) end()
     }
   }
 
@@ -77,7 +101,10 @@ export class UndoHistory {
     if (this.#manager === undefined || doc !== this.#of) {
       const before = this.#of
       const steps = before && goesOn(before, doc, gone) ? this.#manager?.steps() : undefined
+      const isStepOpen = this.#manager?.isStepOpen
       this.#manager = this.#open(doc, gone.length > 0 ? without(steps, gone) : steps)
+      // The rest of a gesture is one more step, not one for each change.
+      if (isStepOpen) this.#manager.beginStep()
       this.#of = doc
     }
     return this.#manager
@@ -95,6 +122,7 @@ export class UndoHistory {
       this.#manager = this.#open(doc, kept.steps)
       this.#of = doc
     } else if (this.#isWanted) this.#current()
+    if (this.#end !== undefined) this.#manager?.beginStep()
   }
 
   /** Ignores steps that cannot be used. */

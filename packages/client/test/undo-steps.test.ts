@@ -111,6 +111,62 @@ it('changes that are made as a group are one step, also groups in it', () => {
   ])
 })
 
+const drag = (times: number): void => {
+  for (let i = 1; i <= times; i += 1) {
+    nowMs += 16
+    doc.change(({ editedAt }) => editedAt.set(i))
+  }
+}
+
+it('the changes between beginStep and endStep are one step, with groups among them', () => {
+  const { beginStep, endStep } = doc.undo
+  doc.change(({ cards }) => cards.push('a'))
+  beginStep()
+  drag(10)
+  doc.undo.group(() => doc.change(({ cards }) => cards.push('b')))
+  drag(20)
+  endStep()
+  doc.change(({ cards }) => cards.push('c'))
+  expect(undone()).toEqual([
+    { cards: ['a', 'b'], editedAt: 20 },
+    { cards: ['a'], editedAt: null },
+    { cards: [], editedAt: null },
+  ])
+})
+
+it('a step whose end was forgotten takes nothing else after a pause', () => {
+  doc.undo.beginStep()
+  drag(3)
+  nowMs += 6000
+  doc.undo.group(() => doc.change(({ cards }) => cards.push('a')))
+  expect(undone()).toEqual([
+    { cards: [], editedAt: 3 },
+    { cards: [], editedAt: null },
+  ])
+})
+
+it('an async group is one step until it settles, and does not end a later step', async () => {
+  const failing = doc.undo.group(async () => {
+    drag(2)
+    await Promise.resolve()
+    doc.change(({ cards }) => cards.push('a'))
+    doc.undo.beginStep()
+    doc.change(({ cards }) => cards.push('b'))
+    throw new Error('half-way')
+  })
+  await expect(failing).rejects.toThrow('half-way')
+  doc.change(({ cards }) => cards.push('c'))
+  doc.undo.endStep()
+  await doc.undo.group(async () => drag(5))
+  drag(1)
+  expect(undone()).toEqual([
+    { cards: ['a', 'b', 'c'], editedAt: 5 },
+    { cards: ['a', 'b', 'c'], editedAt: 2 },
+    { cards: ['a'], editedAt: 2 },
+    { cards: [], editedAt: null },
+  ])
+})
+
 it('a group that fails is undone as far as it came', () => {
   const failing = (): void => {
     doc.change(({ cards }) => cards.push('a', 'b'))

@@ -61,7 +61,16 @@ function makeInert<S extends FieldSpecs>(schema: Schema<S>): OpenDoc<S> {
     refused: { list: [], retry: refuse, discard: refuse, export: refuse },
     presence: { set: nothing, others: new Map(), subscribe: never },
     access: { role: 'none', reason: '', mayWrite: () => false, subscribe: never },
-    undo: { canUndo: false, canRedo: false, undo: refuse, redo: refuse, stopGrouping: nothing, group: refuse },
+    undo: {
+      canUndo: false,
+      canRedo: false,
+      undo: refuse,
+      redo: refuse,
+      stopGrouping: nothing,
+      group: refuse,
+      beginStep: nothing,
+      endStep: nothing,
+    },
     close: refuse,
   }
 }
