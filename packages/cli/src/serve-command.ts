@@ -40,6 +40,11 @@ export function addServe(program: Command, environment: Environment, done: (stat
       (text) => (text === 'all' ? Number.POSITIVE_INFINITY : wholeNumber('--keep-history (KEEP_HISTORY)', text)),
     )
     .option(
+      '--keep-history-days <days>',
+      'how long thinned-out checkpoints of older history are kept, or 0 for none (env KEEP_HISTORY_DAYS, default 30)',
+      (text) => wholeNumber('--keep-history-days (KEEP_HISTORY_DAYS)', text),
+    )
+    .option(
       '--compact-every <seconds>',
       `shortest time between two compactions of a document (env COMPACT_EVERY, default ${serviceLimits.compactionMsMin / 1000})`,
       (text) => wholeNumber('--compact-every (COMPACT_EVERY)', text) * 1000,

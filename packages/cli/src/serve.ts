@@ -34,12 +34,16 @@ import { readTokenOptions, type TokenFlags } from './token-flags.ts'
 import { type TraceFlags, traceOptionsOf } from './trace-flags.ts'
 import { boundYoungGeneration } from './young-generation.ts'
 
+const DAY_MS = 86_400_000
+
 export interface ServeOptions extends HttpOptions, TokenFlags, FileFlags, PeerFlags, TraceFlags {
   readonly store: string
   /** The longest wait of a long-polling request, in milliseconds. */
   readonly longestWait?: number
   /** Number of versions of each document. */
   readonly keepHistory?: number
+  /** How long checkpoints are kept. */
+  readonly keepHistoryDays?: number
   /** The shortest time between two compactions of a document, in milliseconds. */
   readonly compactEvery?: number
   /** File of a module that decides about requests. */
@@ -84,9 +88,10 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
     const load = new LoadRecorder({ metrics: withLog(serverMetrics(), stderr), nowMs })
     const { metrics } = load
     const history = defined({ historyVersionsMin: options.keepHistory, compactionMsMin: options.compactEvery })
+    const historyLimits = defined({ checkpointKeptMs: options.keepHistoryDays && options.keepHistoryDays * DAY_MS })
     const filing = { files, fileLimits: fileLimitsOf(options), privateWebhooks: options.privateWebhooks }
     const parts = { store, logger, metrics, random, nowMs, policy, audit, network, traces }
-    const backend = await openBackend({ ...parts, ...filing, limits: history })
+    const backend = await openBackend({ ...parts, ...filing, limits: history, historyLimits })
     const { keys, service, tenantLimits } = backend
     await rememberFilesPlace(store, { url, filesUrl, logger, variables })
     service.files?.check?.()

@@ -13,6 +13,8 @@ import { watchedStore } from './damage/watched-store.ts'
 import type { DocumentService } from './document-service.ts'
 import type { ServiceLimits } from './documents/limits.ts'
 import { serverActor, serverActors } from './documents/server-actor.ts'
+import type { HistoryLimits } from './features/history/limits.ts'
+import { openHistory } from './features/history/open-history.ts'
 import type { FileLimits } from './files/limits.ts'
 import { type KeyRing, openKeyRing } from './keys.ts'
 import { defaultServerLimits } from './limits.ts'
@@ -41,6 +43,7 @@ export interface BackendOptions {
   /** Where files of documents are kept. Without it there are none. It stays open. */
   readonly files?: FileStore | undefined
   readonly fileLimits?: Partial<FileLimits> | undefined
+  readonly historyLimits?: Partial<HistoryLimits> | undefined
   /** Sends traces of edits to an OpenTelemetry collector. */
   readonly traces?: TraceOptions | undefined
   /** Allows webhooks to call this machine and private networks. */
@@ -103,6 +106,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
     servers: await serverActors(settings),
     newIncarnation: () => Buffer.from(random(INCARNATION_BYTES)).toString('base64url'),
     nowMs,
+    openHistory: (parts) => openHistory(parts, options.historyLimits),
     ...(policy && { policy }),
     ...(audit && { audit }),
     ...(files && { files: { store: files, limits: options.fileLimits, logger } }),

@@ -30,6 +30,7 @@ import type {
   TenantLogOptions,
   WatchOptions,
 } from './types.ts'
+import type { DocumentVersions } from './versions.ts'
 import type { TenantWebhooks } from './webhooks.ts'
 
 export interface FoldOptions {
@@ -79,6 +80,8 @@ export interface DocumentService {
   /** Absent where sessions get no lists with fields. */
   readonly collections?: DocumentCollections
   readonly history?: DocumentHistory
+  /** Absent where no version outlives the log. */
+  readonly versions?: DocumentVersions | undefined
   /** Absent where the host keeps no files. */
   readonly files?: DocumentFiles | undefined
   /** Absent where the host limits no tenant. */

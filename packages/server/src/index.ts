@@ -38,7 +38,6 @@ export { type KeyAdmin, keyAdmin } from './control/key-admin.ts'
 export { type ControlLimits, controlLimits } from './control/limits.ts'
 export { openControl } from './control/open-control.ts'
 export type { DocumentService, Folded, FoldOptions } from './document-service.ts'
-export { foldStore } from './documents/fold-all.ts'
 export { type ServiceLimits, serviceLimits } from './documents/limits.ts'
 export { type ServerActorOptions, serverActor } from './documents/server-actor.ts'
 export type { FastifyPlugin } from './embedded/fastify.ts'
@@ -46,6 +45,7 @@ export type { FetchHandler, NodeHandler, UpgradeHandler } from './embedded/handl
 export type { SyncServer, SyncServerOptions } from './embedded/options.ts'
 export { createSyncServer } from './embedded/sync-server.ts'
 export { errorTable, ServerError, type ServerErrorCode } from './errors.ts'
+export type { HistoryLimits } from './features/history/limits.ts'
 export { type FileLimits, fileLimits } from './files/limits.ts'
 export { claimFiles } from './files/marks.ts'
 export { filesPlace, setFilesPlace, UNKNOWN_FILES_PLACE } from './files/place.ts'
@@ -61,6 +61,7 @@ export {
   readFiles,
 } from './files/saved-files.ts'
 export type { Collected, DocumentFiles, FileState, FileUpload, OpenFile } from './files.ts'
+export { foldStore } from './fold-store.ts'
 export type { HistoryAnswer, HistoryEntry } from './history.ts'
 export { type App, createApp } from './http/app.ts'
 export type { AppOptions } from './http/context.ts'
@@ -120,6 +121,7 @@ export type {
   Since,
   TenantOperation,
 } from './types.ts'
+export type { DocumentVersions, KeptVersion, VersionsAnswer } from './versions.ts'
 export { type WebhookLimits, webhookLimits } from './webhooks/limits.ts'
 export type {
   NewWebhook,

@@ -4,5 +4,6 @@ export { openPath, type PathTypes, putFields, resetField } from './ops/document-
 export { array, count, kindOf, member, onlyMembers, operation, text } from './ops/operation.ts'
 export { idsOf } from './ops/sequence-operations.ts'
 export { arrangeTree, fieldsIn } from './ops/tree-operations.ts'
+export { companionPrefix, companionTenant, isCompanionTenant, ownerOf } from './ports/companions.ts'
 export { missingStepsValue } from './ports/own-values.ts'
 export { parseRetryAfter } from './retry-after.ts'

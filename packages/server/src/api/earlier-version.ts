@@ -1,6 +1,9 @@
 /** Reads a document as it was at an earlier version. */
+import type { Doc } from '@joinery/core'
 import type { DocumentHead } from '@joinery/sync'
 import { documentAttributes } from '../documents/attributes.ts'
+import type { ServiceContext } from '../documents/context.ts'
+import type { DocumentLoader } from '../documents/loaded-document.ts'
 import type { Caller, DocumentValue, GetOptions } from '../types.ts'
 import { VersionError } from '../version-errors.ts'
 import { readStored, type StoredReading } from './read-stored.ts'
@@ -12,21 +15,35 @@ export interface VersionOptions extends GetOptions {
 
 /** Throws `VERSION_UNKNOWN`, `VERSION_GONE`, and as `readStored`. */
 export function readVersion(
-  options: StoredReading,
+  options: StoredReading & Pick<ServiceContext, 'keptVersions'>,
   caller: Caller,
   id: string,
   { version, ...shown }: VersionOptions,
 ): Promise<DocumentValue> {
-  const { loader, store } = options
+  const { loader, keptVersions, store } = options
   return readStored(options, caller, id, async (head) => {
-    checkVersion(head, version)
-    const past = await loader.at(head, version)
-    if (past?.doc === undefined) return undefined
-    return showAsked({ head: { ...head, version }, doc: past.doc }, store.identity.storeId, shown)
+    const doc = await documentAt({ log: loader, keptVersions }, head, version)
+    return doc && showAsked({ head: { ...head, version }, doc }, store.identity.storeId, shown)
   })
 }
 
-/** Throws `VERSION_UNKNOWN`, `VERSION_GONE`. */
+/**
+ * A version from the log, or one that was kept beyond it; undefined if the log was compacted meanwhile.
+ * Throws `VERSION_UNKNOWN`, `VERSION_GONE`.
+ */
+export async function documentAt(
+  { log, keptVersions }: { readonly log: Pick<DocumentLoader, 'at'> } & Pick<ServiceContext, 'keptVersions'>,
+  head: DocumentHead,
+  version: number,
+): Promise<Doc | undefined> {
+  const kept = version < head.compactedVersion ? await keptVersions?.at(head, version) : undefined
+  if (kept !== undefined) return kept
+  checkVersion(head, version)
+  // Another server may have compacted the log since the head was read.
+  return (await log.at(head, version))?.doc ?? keptVersions?.at(head, version)
+}
+
+/** Throws `VERSION_UNKNOWN`, and `VERSION_GONE` for a version that is not in the log. */
 export function checkVersion(head: DocumentHead, version: number): void {
   const { base } = documentAttributes(head)
   if (version > head.version || version === 0) {

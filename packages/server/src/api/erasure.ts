@@ -39,6 +39,7 @@ type Counts = { -readonly [Kind in keyof Erased]: number }
 
 const REMAINS = [
   'what they wrote is still in the documents, with the names of their devices: edit or delete the documents',
+  'named versions keep the content that they had: delete those that contain personal data',
   'deleted documents keep the roles that they granted',
   'devices, backups and exports keep their copies',
   'logs keep what they have recorded, the audit log included',
@@ -176,7 +177,7 @@ async function eraseFromDocuments(
 
 /** Returns whether the history of the document was compacted. */
 async function eraseFromDocument(
-  { store, gate, invitations, compactor, registry }: ErasureOptions,
+  { store, gate, invitations, compactor, registry, keptVersions }: ErasureOptions,
   caller: Caller,
   { head, who, erased }: { readonly head: DocumentHead; readonly who: string; readonly erased: Counts },
 ): Promise<boolean> {
@@ -189,8 +190,12 @@ async function eraseFromDocument(
     if (traces.role !== 'none') erased.roles += 1
     erased.invitations += traces.invitations
   }
-  if (!isNamed && !traces.isInHistory) return false
+  if (!isNamed && !traces.isInHistory && !(await keptVersions?.mentions(key, who))) return false
+  // Before the compaction, which removes the traces that make a repeated erasure find the document.
+  await keptVersions?.forget(key, who)
   if (await compactor.forget(key, who)) erased.histories += 1
+  // A background compaction may have taken checkpoints in between.
+  await keptVersions?.discardUnnamed(key)
   registry.live(key)?.authors.forget(who)
   // The document in memory still has the name.
   await registry.locked(key, async () => registry.drop(key))

@@ -25,7 +25,7 @@ export async function findPerson(
   who: string,
   query: PersonQuery,
 ): Promise<PersonAnswer> {
-  const { store, permissions, reader } = options
+  const { store, permissions, reader, keptVersions } = options
   requirePerson(who)
   const isAllowed = who === ownNameOf(caller) || permissions.administers(caller)
   requireNone(isAllowed ? undefined : 'only owners of all documents of the tenant see what names somebody else')
@@ -37,7 +37,8 @@ export async function findPerson(
     const head = await store.head({ tenant: caller.tenant, id })
     if (head === undefined || head.deleted) continue
     const { isInHistory: _, ...traces } = await tracesOf(store, head, who)
-    if (traces.wrote || traces.role !== 'none' || traces.invitations > 0) documents.push({ id, type, ...traces })
+    const wrote = traces.wrote || (await keptVersions?.mentions(head.key, who)) === true
+    if (wrote || traces.role !== 'none' || traces.invitations > 0) documents.push({ id, type, ...traces, wrote })
     changes += head.version - head.compactedVersion
     if (changes > CHANGES_MAX) return { ...named, documents, cursor: cursorAfter(id) }
   }

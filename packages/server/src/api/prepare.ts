@@ -1,5 +1,6 @@
 /** Loads what the operations of a request need, because a change of a document cannot wait for anything. */
 import type { Doc, JsonValue } from '@joinery/core'
+import type { ServiceContext } from '../documents/context.ts'
 import type { ExistingDocument } from '../documents/loaded-document.ts'
 import type { PastStates } from '../documents/past-states.ts'
 import { hasContent } from '../rich-text/content.ts'
@@ -7,7 +8,7 @@ import { type Converters, loadConverters } from '../rich-text/load.ts'
 import type { OpsRequest } from '../types.ts'
 import { VersionError } from '../version-errors.ts'
 import { type AuthorView, authorView } from './author-view.ts'
-import { checkVersion } from './earlier-version.ts'
+import { documentAt } from './earlier-version.ts'
 
 export interface Prepared extends AuthorView {
   readonly converters: Converters | undefined
@@ -15,13 +16,17 @@ export interface Prepared extends AuthorView {
   readonly earlier: Doc | undefined
 }
 
-export async function prepare(pasts: PastStates, existing: ExistingDocument, request: OpsRequest): Promise<Prepared> {
+interface Sources extends Pick<ServiceContext, 'keptVersions'> {
+  readonly pasts: PastStates
+}
+
+export async function prepare(sources: Sources, existing: ExistingDocument, request: OpsRequest): Promise<Prepared> {
   const { ops, since } = request
   const isRich = ops.some((op) => JSON.stringify([op.of, op.op]).includes('"richtext"'))
   return {
-    ...(await authorView(pasts, existing, since.version, request)),
+    ...(await authorView(sources.pasts, existing, since.version, request)),
     converters: await (isRich ? loadConverters() : convertersFor(ops)),
-    earlier: await restoredVersion(pasts, existing, request),
+    earlier: await restoredVersion(sources, existing, request),
   }
 }
 
@@ -31,13 +36,12 @@ export async function convertersFor(value: JsonValue): Promise<Converters | unde
 
 /** A restore is a request with the one operation `revert`. */
 async function restoredVersion(
-  pasts: PastStates,
+  { pasts, keptVersions }: Sources,
   { head }: ExistingDocument,
   { ops: [op, another], since }: OpsRequest,
 ): Promise<Doc | undefined> {
   if (op?.type !== 'revert' || !Number.isSafeInteger(op.version) || another || since.version > 0) return undefined
-  checkVersion(head, op.version as number)
-  const past = await pasts.at(head, op.version as number)
-  if (past?.doc === undefined) throw new VersionError('VERSION_GONE', `version ${op.version} is no longer kept`)
-  return past.doc
+  const doc = await documentAt({ log: pasts, keptVersions }, head, op.version as number)
+  if (doc === undefined) throw new VersionError('VERSION_GONE', `version ${op.version} is no longer kept`)
+  return doc
 }

@@ -49,6 +49,7 @@ import type { Webhooks } from '../webhooks/open-webhooks.ts'
 import { erasePerson } from './erasure.ts'
 import { GrantEditor, type GrantEditorOptions } from './grants.ts'
 import { documentHistory } from './history.ts'
+import type { HistoryFeature, HistoryParts } from './history-feature.ts'
 import { InvitationEditor } from './invitations.ts'
 import { findPerson } from './person-search.ts'
 import { tenantQuotas } from './quotas.ts'
@@ -88,6 +89,8 @@ export interface DocumentServiceOptions {
   readonly tracer?: EditTracer | undefined
   /** Where files of documents are kept. Without it there are none. */
   readonly files?: FileOptions | undefined
+  /** Keeps versions beyond the log. Without it, none is kept. */
+  readonly openHistory?: (parts: HistoryParts) => HistoryFeature
   /** Connections to the other servers on the store. Without them, each server works alone. */
   readonly network?: PeerNetwork | undefined
   /** Records changes of grants and rules. */
@@ -125,6 +128,7 @@ interface Parts {
   readonly peers: DocumentPeers | undefined
   readonly offered: Offered
   readonly history: DocumentHistory
+  readonly kept: HistoryFeature | undefined
   readonly files: FileService | undefined
   readonly damage: DamagedDocuments
   /** Ends background work. */
@@ -145,11 +149,8 @@ function assemble(options: DocumentServiceOptions): Parts {
   const context = { store, mutex, limits, nowMs, permissions, quotas, webhooks, peers, ...reporting }
   const gate = gateOf(options, { scheduler, ...limits, ...sessions })
   const loader = new DocumentLoader(store, actor, options.servers)
-  const pastStates = new RecentlyUsed<LoadedDocument>({
-    bytesMax: limits.pastBytesMax,
-    idleMsMax: limits.residentIdleMsMax,
-    nowMs,
-  })
+  const { pastBytesMax: bytesMax, residentIdleMsMax: idleMsMax } = limits
+  const pastStates = new RecentlyUsed<LoadedDocument>({ bytesMax, idleMsMax, nowMs })
   const pasts = new PastStates(loader, pastStates)
   const transfers = new TransferCache({
     bytesMax: sessions.transferBytesMax,
@@ -176,7 +177,9 @@ function assemble(options: DocumentServiceOptions): Parts {
       isDraining: () => live.draining,
     },
   })
-  const compactor = compactorOf(options, { ...context, loader, registry })
+  const kept = options.openHistory?.({ ...context, loader, gate, previews, scheduler })
+  const keptVersions = kept?.keptVersions
+  const compactor = compactorOf(options, { ...context, loader, registry, keptVersions })
   const turns = new Turns({ store, nowMs })
   const lists = listsOf({ ...shared, ...context, onWarning, store: watched, registry, loader, sessionLimits: sessions })
   const committer = new Committer({ ...context, ...lists, registry, turns, compactor })
@@ -190,36 +193,39 @@ function assemble(options: DocumentServiceOptions): Parts {
     onWarning,
     storeId: store.identity.storeId,
   })
-  const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate })
-  const writer = new Writer({ ...options, ...context, gate, pasts, previews, committer })
-  const editors = editorsOf(options, { ...context, gate, committer, compactor, registry, reader })
+  const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, keptVersions })
+  const writer = new Writer({ ...options, ...context, gate, pasts, previews, committer, keptVersions })
+  const editors = editorsOf(options, { ...context, gate, committer, compactor, registry, reader, keptVersions })
   const unwatchRules = permissions.rules.watch((tenant) => registry.reviewAccess(tenant))
-  const everyMs = limits.residentIdleMsMax / SWEEPS
-  const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], { scheduler, everyMs })
+  const sweeping = { scheduler, everyMs: idleMsMax / SWEEPS }
+  const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], sweeping)
   const unwatch = followOtherServers({ store: watched, registry, turns, peers, tracer, onWarning })
   const unwatchDamage = damage.watch()
   const stop = (): void => {
     for (const end of [endSweeps, unwatch, unwatchRules, unwatchDamage]) end()
-    for (const each of Object.values(lists)) each.stop()
+    for (const each of [...Object.values(lists), kept]) each?.stop()
   }
   const history = documentHistory({ store, loader, gate, permissions })
-  const files = options.files && fileService(options.files, { ...context, loader, gate, previews, onWarning })
-  const parts = { mutex, registry, compactor, committer, live, reader, writer: writesOf(writer, peers), peers }
-  const { directories, collections } = lists
-  const offered = { ...editors, lists: directories, collections, ...forTenants(options, { permissions, gate }) }
-  return { ...parts, offered: { ...offered, [DAMAGE]: damage }, history, files, damage, stop }
+  const files = options.files && fileService(options.files, { ...context, loader, gate, previews, keptVersions })
+  const parts = { mutex, registry, compactor, committer, live, reader, writer: writesOf(writer, peers), peers, stop }
+  const offered = { ...editors, lists: lists.directories, collections: lists.collections, [DAMAGE]: damage }
+  const ofTenants = forTenants(options, { permissions, gate })
+  return { ...parts, offered: { ...offered, ...ofTenants }, history, kept, files, damage }
 }
 
 function compactorOf(
   { observer, quotas, webhooks, onWarning }: DocumentServiceOptions,
-  parts: Pick<CompactorOptions, 'store' | 'loader' | 'limits' | 'nowMs'> & { readonly registry: DocumentRegistry },
+  parts: Pick<CompactorOptions, 'store' | 'loader' | 'limits' | 'nowMs' | 'keptVersions'> & {
+    readonly registry: DocumentRegistry
+  },
 ): Compactor {
-  const { store, loader, limits, nowMs, registry } = parts
+  const { store, loader, limits, nowMs, keptVersions, registry } = parts
   return new Compactor({
     store,
     loader,
     limits,
     nowMs,
+    keptVersions,
     hasLogReaders: webhooks && ((tenant) => webhooks.has(tenant)),
     onDone(key, snapshot, keepAfter) {
       observer?.compacted()
@@ -336,6 +342,7 @@ export function createDocumentService(
   const { store, nowMs, observer } = options
   const parts = assemble(options)
   const { mutex, registry, compactor, committer, live, reader, writer, offered, history, files, peers, stop } = parts
+  const { keptVersions, versions } = parts.kept ?? {}
   let storeLost: StoreError | undefined
   void store.lost?.then((reason) => {
     storeLost = reason
@@ -353,6 +360,7 @@ export function createDocumentService(
     ...offered,
     signOuts: options.signOuts,
     files,
+    versions,
     history: { read: (caller, id, query) => measured('log', () => history.read(caller, id, query)) },
     get storeLost() {
       return storeLost
@@ -377,6 +385,7 @@ export function createDocumentService(
     async remove(caller, id, idempotency, { precondition } = {}) {
       const state = await measured('delete', () => writer.remove(caller, id, { idempotency, precondition }))
       files?.removed({ tenant: caller.tenant, id })
+      await keptVersions?.removed({ tenant: caller.tenant, id })
       return state
     },
     ops: (caller, id, request) => measured('apply', () => writer.ops(caller, id, request)),
@@ -385,13 +394,14 @@ export function createDocumentService(
     log: (caller, id, asked) => measured(asked.waitMs ? 'poll' : 'log', () => reader.log(caller, id, asked)),
     watch: (caller, id, asked) => measured('stream', () => reader.watch(caller, id, asked)),
     tenantLog: (caller, asked) => measured('tenant_log', () => reader.tenantLog(caller, asked)),
-    compact: (asked) => foldAll(store, compactor, asked),
+    compact: (asked) => foldAll({ store, compactor, keptVersions }, asked),
     drainLive,
     async drain() {
       committer.draining = true
       stop()
       await drainLive()
       await compactor.finish()
+      await keptVersions?.close()
       await parts.damage.sweep()
       await files?.close()
       await Promise.all([options.quotas?.close(), options.webhooks?.close(), options.tracer?.close()])

@@ -136,7 +136,7 @@ export class Writer {
       await this.#requireRoom(caller, loaded === undefined)
       const others =
         loaded === undefined ? { ops: [], truncated: false } : await this.#others(caller, existing, since.version)
-      const view = await prepare(this.#options.pasts, existing, request)
+      const view = await prepare(this.#options, existing, request)
       const moment = this.#moment(request.message)
       const createdIds: string[] = []
       const apply = (): NewEntry[] =>
@@ -169,7 +169,7 @@ export class Writer {
   #previewOps(caller: Caller, id: string, request: OpsRequest): Promise<WritePreview> {
     const { type, ops } = request
     const write = async (copy: ExistingDocument): Promise<void> => {
-      const view = await prepare(this.#options.pasts, copy, request)
+      const view = await prepare(this.#options, copy, request)
       for (const op of ops) entriesOf(caller, copy.doc, { type, op, view }, this.#moment())
     }
     return this.#options.previews.of({ tenant: caller.tenant, id }, { type, write })

@@ -1,6 +1,7 @@
 /** Tenants by a part of their name: those that have documents, and those that have only keys. */
 import { compareIds } from '@joinery/http'
 import type { Store } from '@joinery/sync'
+import { isCompanionTenant } from '@joinery/sync/internal'
 import type { KeyRing } from '../keys.ts'
 import type { TenantsAnswer } from './answers.ts'
 import { consoleLimits } from './limits.ts'
@@ -22,7 +23,7 @@ export async function findTenants(
 ): Promise<TenantsAnswer> {
   const { listedTenantsMax, searchedTenantsMax } = consoleLimits
   const wanted = text.toLowerCase()
-  const isWanted = (tenant: string): boolean => tenant.toLowerCase().includes(wanted)
+  const isWanted = (tenant: string): boolean => !isCompanionTenant(tenant) && tenant.toLowerCase().includes(wanted)
   const valid = new Map<string, number>()
   for (const { tenant, revokedAt, isOperator } of keys.list()) {
     if (!isOperator) valid.set(tenant, (valid.get(tenant) ?? 0) + (revokedAt === undefined ? 1 : 0))

@@ -5,6 +5,7 @@
 import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
 import { documentAttributes } from './attributes.ts'
 import { labelOf, nameOf } from './document-name.ts'
+import type { KeptVersions } from './kept-versions.ts'
 import type { ServiceLimits } from './limits.ts'
 import type { DocumentLoader } from './loaded-document.ts'
 import { isConflict } from './other-servers.ts'
@@ -18,6 +19,7 @@ export interface CompactorOptions {
   readonly nowMs: () => number
   /** Whether something follows the log of a tenant, and may be behind. */
   readonly hasLogReaders?: ((tenant: string) => boolean) | undefined
+  readonly keptVersions?: Pick<KeptVersions, 'beforeCut'> | undefined
   /** The store has a new snapshot of a document, and its log begins after a version. */
   readonly onDone: (key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number) => void
   readonly onFailed: () => void
@@ -38,6 +40,12 @@ const FOLD_ATTEMPTS_MAX = 5
 
 /** Versions that stay in the log. */
 type Kept = number | 'all'
+
+/** Why a document is compacted; neither if an operator asked for it. */
+interface Cause {
+  readonly isBackground?: boolean
+  readonly erased?: string
+}
 
 export class Compactor {
   readonly #options: CompactorOptions
@@ -91,7 +99,9 @@ export class Compactor {
       const begunMs = nowMs()
       const soonestMs = begunMs + limits.compactionMsMin
       this.#rest(name, soonestMs)
-      const isFolded = await this.#foldNow(key, this.#keepsAll ? 'all' : this.#keptVersions(key))
+      const isFolded = await this.#foldNow(key, this.#keepsAll ? 'all' : this.#keptVersions(key), {
+        isBackground: true,
+      })
       const endedMs = nowMs()
       this.#rest(name, Math.max(soonestMs, endedMs + REST * (endedMs - begunMs)))
       return isFolded
@@ -114,7 +124,7 @@ export class Compactor {
 
   /** Compacts the whole history of a document, without the name of somebody who wrote in it. */
   forget(key: DocumentKey, subject: string): Promise<boolean> {
-    return this.#inLine(() => this.#foldNow(key, 0, subject))
+    return this.#inLine(() => this.#foldNow(key, 0, { erased: subject }))
   }
 
   /** Runs tasks one after the other, even if one fails. */
@@ -132,12 +142,12 @@ export class Compactor {
     return folding
   }
 
-  async #foldNow(key: DocumentKey, kept: Kept, erased?: string): Promise<boolean> {
+  async #foldNow(key: DocumentKey, kept: Kept, cause: Cause = {}): Promise<boolean> {
     for (let attempt = 1; ; attempt += 1) {
       const head = await this.#options.store.head(key)
       if (head === undefined || head.deleted) return false
       try {
-        return await this.#fold(head, kept, erased)
+        return await this.#fold(head, kept, cause)
       } catch (error) {
         if (!isConflict(error) || attempt === FOLD_ATTEMPTS_MAX) throw error
       }
@@ -162,8 +172,8 @@ export class Compactor {
     }
   }
 
-  async #fold(head: DocumentHead, kept: Kept, erased: string | undefined): Promise<boolean> {
-    const { store, onDone } = this.#options
+  async #fold(head: DocumentHead, kept: Kept, { isBackground, erased }: Cause): Promise<boolean> {
+    const { store, keptVersions, onDone } = this.#options
     const { key } = head
     const version = head.version - (kept === 'all' ? SNAPSHOT_BEHIND : kept)
     const isDone = version <= Math.max(beginOf(head), kept === 'all' ? head.snapshotVersion : 0)
@@ -174,6 +184,7 @@ export class Compactor {
       version < head.snapshotVersion ? await store.snapshot(key) : await this.#snapshotAt(head, version, erased)
     if (snapshot === undefined) return false
     const keepAfter = kept === 'all' ? head.compactedVersion : version
+    if (isBackground && kept !== 'all' && kept > 0) await keptVersions?.beforeCut(head, keepAfter, snapshot)
     await store.compact(key, snapshot, keepAfter)
     onDone(key, snapshot, keepAfter)
     return true

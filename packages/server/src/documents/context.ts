@@ -7,6 +7,7 @@ import type { Permissions } from '../permissions/permissions.ts'
 import type { Quotas } from '../quotas/open-quotas.ts'
 import type { EditTracer } from '../tracing/edit-tracer.ts'
 import type { Webhooks } from '../webhooks/open-webhooks.ts'
+import type { KeptVersions } from './kept-versions.ts'
 import type { ServiceLimits } from './limits.ts'
 import type { Peers } from './peers.ts'
 
@@ -22,6 +23,8 @@ export interface ServiceContext {
   readonly permissions: Permissions
   /** The other servers on the store, if this one is connected with them. */
   readonly peers?: Peers | undefined
+  /** Absent where no version outlives the log. */
+  readonly keptVersions?: KeptVersions | undefined
   /** Limits of the tenants; absent where there are none. */
   readonly quotas: Quotas | undefined
   readonly webhooks: Pick<Webhooks, 'stored'> | undefined

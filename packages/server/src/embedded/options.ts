@@ -7,6 +7,7 @@ import type { TokenOptions } from '../access/token-options.ts'
 import type { AuditLog } from '../audit/audit.ts'
 import type { DocumentService } from '../document-service.ts'
 import type { ServiceLimits } from '../documents/limits.ts'
+import type { HistoryLimits } from '../features/history/limits.ts'
 import type { FileLimits } from '../files/limits.ts'
 import type { ServerLimits } from '../limits.ts'
 import type { PreviewingPolicy } from '../policy/policy.ts'
@@ -28,6 +29,8 @@ export interface SyncServerOptions {
    */
   readonly files?: string | FileStore
   readonly fileLimits?: Partial<FileLimits>
+  /** How long checkpoints are kept, and how many named versions a document may have. */
+  readonly historyLimits?: Partial<HistoryLimits>
   /** Sends traces of edits to an OpenTelemetry collector. */
   readonly traces?: TraceOptions
   /** Allows webhooks to call this machine and private networks. By default, only public addresses. */

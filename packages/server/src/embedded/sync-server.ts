@@ -60,9 +60,10 @@ export async function createSyncServer(options: SyncServerOptions = {}): Promise
     const parts = { store, logger, metrics, random: randomBytes, nowMs: Date.now }
     const { files, place, release: releaseFiles } = await givenFiles(options.files, url)
     open.push(releaseFiles)
-    const { fileLimits, privateWebhooks, webhookLimits, traces } = options
+    const { fileLimits, historyLimits, privateWebhooks, webhookLimits, traces } = options
     const calling = { privateWebhooks, webhookLimits, traces }
-    const backend = await openBackend({ ...parts, ...calling, policy, audit, limits, sessionLimits, files, fileLimits })
+    const keeping = { files, fileLimits, historyLimits }
+    const backend = await openBackend({ ...parts, ...calling, ...keeping, policy, audit, limits, sessionLimits })
     open.push(async () => backend.close())
     if (files) await setFilesPlace(store, place)
     backend.service.files?.check?.()

@@ -3,6 +3,7 @@
  * again under its lock, with its pieces, its document and the marks of the place read anew.
  */
 import type { DocumentKey, Store } from '@joinery/sync'
+import type { KeptVersions } from '../documents/kept-versions.ts'
 import type { DocumentLoader } from '../documents/loaded-document.ts'
 import { boundTo } from './bindings.ts'
 import { hasEnded } from './deletions.ts'
@@ -13,7 +14,7 @@ import { advanceToken } from './history-token.ts'
 import { ownedSinceMs } from './ownership.ts'
 import { folderOfDocument, folderOfTenant } from './pieces.ts'
 import { type Binding, DAMAGED, readRecord, writeRecord } from './record.ts'
-import { isInHistory, readReferrer } from './referrer.ts'
+import { isInHistory, keptReferences, readReferrer } from './referrer.ts'
 import { type RemovalContext, removeListed } from './removal.ts'
 import { type StoredFile, storedFile, storedFiles } from './stored-files.ts'
 import { judgeComplete, judgeIncomplete, type Referrer, type Verdict } from './verdict.ts'
@@ -21,6 +22,7 @@ import { judgeComplete, judgeIncomplete, type Referrer, type Verdict } from './v
 export interface SweepOptions extends RemovalContext {
   readonly store: Store
   readonly loader: Pick<DocumentLoader, 'load'>
+  readonly keptVersions?: KeptVersions | undefined
   readonly locks: FileLocks
   readonly filesKeptMs: number
   readonly nowMs: () => number
@@ -82,7 +84,7 @@ export class Sweep {
   readonly #shortage: Shortage | undefined
   #hasAdvanced = false
   /** Files of a document follow each other. */
-  #last: { readonly folder: string; readonly referrer: Promise<Referrer> } | undefined
+  #last: { readonly folder: string; readonly referrer: Promise<Referrer>; kept?: Promise<string> } | undefined
 
   constructor(options: SweepOptions, cause?: Deletion | Shortage) {
     this.#options = options
@@ -144,7 +146,7 @@ export class Sweep {
     if (record === DAMAGED) throw damagedFile(file.folder, 'its record is invalid')
     if (record !== undefined) {
       const key = { tenant: record.tenant, id: record.document }
-      const referrer = await this.#referrer(key)
+      const referrer = await this.#referrerOf(key, file.hash)
       const { head, text } = referrer
       const isReferred = text.includes(file.hash)
       const since = record.unusedSinceMs === undefined ? undefined : (record.unusedVersion ?? record.version ?? 0)
@@ -166,6 +168,15 @@ export class Sweep {
     const folder = folderOfDocument(key)
     if (this.#last?.folder !== folder) this.#last = { folder, referrer: readReferrer(this.#options, key) }
     return this.#last.referrer
+  }
+
+  /** Kept versions are only read for a file that the document no longer refers to. */
+  async #referrerOf(key: DocumentKey, hash: string): Promise<Referrer> {
+    const referrer = await this.#referrer(key)
+    const { head, text } = referrer
+    if (head?.deleted !== false || text.includes(hash) || this.#last === undefined) return referrer
+    this.#last.kept ??= keptReferences(this.#options.keptVersions, head)
+    return { ...referrer, text: await this.#last.kept }
   }
 
   async #forgetIfChanged(): Promise<void> {

@@ -2,6 +2,7 @@
 import type { Doc } from '@joinery/core'
 import { hiddenValues } from '@joinery/core/internal'
 import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
+import type { KeptVersions } from '../documents/kept-versions.ts'
 import type { DocumentLoader } from '../documents/loaded-document.ts'
 import { readTombstone } from './deletions.ts'
 import type { Referrer } from './verdict.ts'
@@ -25,6 +26,15 @@ export async function readReferrer(
 /** Everything in which a document can refer to a file, as JSON. */
 export function referringText(doc: Doc): string {
   return JSON.stringify([doc.toJSON(), hiddenValues(doc)])
+}
+
+/** Every run of digits that can contain a hash, from the versions that a document keeps beyond its log. */
+export async function keptReferences(keptVersions: KeptVersions | undefined, head: DocumentHead): Promise<string> {
+  const runs = new Set<string>()
+  for await (const doc of keptVersions?.all(head) ?? []) {
+    for (const [run] of referringText(doc).matchAll(/[0-9a-f]{64,}/g)) runs.add(run)
+  }
+  return [...runs].join(' ')
 }
 
 /** Whether a change after a version contains the hash, as far as the history has not been compacted. */

@@ -1,6 +1,7 @@
 /** The files of documents as one service. */
 import type { FileStore } from '@joinery/sync'
 import type { Logger } from 'pino'
+import type { KeptVersions } from '../documents/kept-versions.ts'
 import type { DocumentLoader } from '../documents/loaded-document.ts'
 import type { DocumentFiles } from '../files.ts'
 import { type AccessParts, FileAccess } from './document-files.ts'
@@ -18,6 +19,7 @@ export interface FileOptions {
 
 export interface FileServiceOptions extends AccessParts {
   readonly loader: DocumentLoader
+  readonly keptVersions?: KeptVersions | undefined
 }
 
 export type FileService = Required<DocumentFiles> & Pick<FileMaintenance, 'removed' | 'close'>

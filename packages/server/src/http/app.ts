@@ -17,6 +17,7 @@ import { addConsole } from '../console/console.ts'
 import { CONSOLE_PATH } from '../console/endpoint.ts'
 import { isTagged } from '../entity-tag.ts'
 import type { AppOptions, ResolvedOptions } from './context.ts'
+import type { Endpoints } from './endpoint.ts'
 import { Grants } from './grants.ts'
 import { addAccessRoutes } from './routes/access.ts'
 import { addDocumentRoutes } from './routes/documents.ts'
@@ -62,6 +63,14 @@ const HEADERS = [
 ]
 
 export function createApp(given: AppOptions, { version }: { readonly version: string }): App {
+  return createAppWith(given, { version, features: [] })
+}
+
+/** @param features add the routes that `http/` does not know. */
+export function createAppWith(
+  given: AppOptions,
+  { version, features }: { readonly version: string; readonly features: readonly ((to: Endpoints) => void)[] },
+): App {
   const { limits, keys, metrics, access = accessByKey(keys), mountPath } = given
   const options: ResolvedOptions = { ...given, access }
   const required = (): boolean => !access.isOpen()
@@ -99,6 +108,7 @@ export function createApp(given: AppOptions, { version }: { readonly version: st
   if (options.service.webhooks !== undefined) addWebhookRoutes(endpoints, options.service.webhooks)
   if (options.service.quotas !== undefined) addLimitsRoutes(endpoints, options.service.quotas)
   if (options.service.people !== undefined) addPeopleRoutes(endpoints, options.service.people)
+  for (const addRoutes of features) addRoutes(endpoints)
   const sessions = liveSessions({ ...options, load, grants })
   const links = httpLinks(options, sessions)
   addLinkRoutes(endpoints, links)

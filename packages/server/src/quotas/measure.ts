@@ -1,11 +1,15 @@
 /** Measures what a tenant has stored. */
 import { readLog, type Store, type StoredUse } from '@joinery/sync'
+import { companionTenant } from '@joinery/sync/internal'
 import { unlessDamaged } from '../damage/watched-store.ts'
 
 const PAGE = 100
 
+/** Companions, such as named versions, count with their bytes, and not as documents. */
 export async function measureUse(store: Store, tenant: string): Promise<StoredUse> {
-  return store.usage === undefined ? readUse(store, tenant) : store.usage(tenant)
+  const useOf = (name: string): Promise<StoredUse> => store.usage?.(name) ?? readUse(store, name)
+  const [own, companions] = await Promise.all([useOf(tenant), useOf(companionTenant(tenant))])
+  return { documents: own.documents, bytes: own.bytes + companions.bytes }
 }
 
 /** For stores that cannot tell: reads everything. */

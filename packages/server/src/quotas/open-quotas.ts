@@ -1,5 +1,6 @@
 /** Keeps tenants within their limits: what they store, how many connections they have, and how many operations they make. */
 import type { Store, StoredUse } from '@joinery/sync'
+import { ownerOf } from '@joinery/sync/internal'
 import type { Allowance, LimitAdmin, TenantLimits, TenantQuota, TenantUse } from '../quotas.ts'
 import { BEAT_MS } from '../values/server-beats.ts'
 import { Connections } from './connections.ts'
@@ -60,7 +61,9 @@ export async function openQuotas({ store, random, nowMs, onWarning }: QuotasOpti
   const timer = setInterval(() => {
     beat().catch((error: unknown) => onWarning('limits could not be compared with other servers', error))
   }, BEAT_MS).unref()
-  const unwatch = store.watch?.((event) => use.changedElsewhere(event.type === 'commit' ? event.key.tenant : undefined))
+  const unwatch = store.watch?.((event) =>
+    use.changedElsewhere(event.type === 'commit' ? ownerOf(event.key).tenant : undefined),
+  )
   /** What is left of the rate of a tenant for this server: what the others do not use, but at least an equal part. */
   const rateOf = (tenant: string, max: number): number => {
     const others = shares.othersOf(tenant)

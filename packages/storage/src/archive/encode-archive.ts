@@ -1,5 +1,6 @@
 /** Writes items as the lines of an archive. */
 import type { LogEntry, StoredDocument } from '@joinery/sync'
+import { isCompanionTenant } from '@joinery/sync/internal'
 import { ContentHash, documentHash, type Totals } from './hash.ts'
 import type { Scope, StoreItem } from './items.ts'
 import { type ArchiveLimits, archiveLimits } from './limits.ts'
@@ -87,7 +88,7 @@ function* documentLines(document: StoredDocument, show: EncodeOptions['show'], p
   const { key, version, incarnation, deleted, attributes, snapshotVersion, compactedVersion } = head
   const places = { tenant: key.tenant, id: key.id, version, incarnation, deleted, attributes }
   const covered = { snapshotVersion, compactedVersion, tombstone: tombstone !== undefined }
-  const shown = yield* valueMember(show?.(document), pieceCharsMax)
+  const shown = yield* valueMember(isCompanionTenant(key.tenant) ? undefined : show?.(document), pieceCharsMax)
   yield { kind: 'document', ...places, ...covered, ...shown, hash: documentHash(document) }
   if (tombstone) yield { kind: 'tombstone', incarnation: tombstone.incarnation, ...entryMembers(tombstone) }
   if (snapshot) yield { kind: 'snapshot', attributes: snapshot.attributes, bytes: base64(snapshot.bytes) }

@@ -1,5 +1,6 @@
 /** Adds documents of an archive to a store that has others. */
 import { type DocumentKey, type Store, type StoredDocument, StoreError } from '@joinery/sync'
+import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { documentBytes } from '../common/stored-document.ts'
 import type { PieceListener } from './archived-files.ts'
 import { openArchive } from './decode-archive.ts'
@@ -58,7 +59,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
     onItem: async (item) => {
       if (item.type === 'value') options.onValue?.(item.name, item.value)
       const document = documentIn(item, scope)
-      if (!document) return
+      if (!document || isCompanion(document)) return
       found += 1
       onProgress({ phase: 'reading', done: found })
       if (await to.head(document.head.key)) there.push(document.head.key)
@@ -75,17 +76,27 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
     if (isNew) onHash?.(document.head.key, documentHash(document))
     onProgress({ phase: 'importing', done: counts.imported + counts.skipped })
   }
+  // Companions come first in an archive, so an interrupted import adds the rest when it is repeated.
+  const skipped = new Set(there.map(({ tenant, id }) => JSON.stringify([tenant, id])))
+  const companion = async (document: StoredDocument): Promise<void> => {
+    const { tenant, id } = ownerOf(document.head.key)
+    if (!skipped.has(JSON.stringify([tenant, id]))) await importNew(to, document)
+  }
   const archive = await openArchive(unpacked(open()), limits, onPiece)
   await flow.each(stoppable(archive.items(), signal), (item) => {
     const document = documentIn(item, scope)
-    return document && { bytes: documentBytes(document), work: () => one(document) }
+    return (
+      document && { bytes: documentBytes(document), work: () => (isCompanion(document) ? companion : one)(document) }
+    )
   })
   return { ...counts, totals }
 }
 
+const isCompanion = ({ head }: StoredDocument): boolean => isCompanionTenant(head.key.tenant)
+
 function documentIn(item: StoreItem, { tenant, id }: Scope): StoredDocument | undefined {
   if (item.type !== 'document') return undefined
-  const { key } = item.document.head
+  const key = ownerOf(item.document.head.key)
   const isMeant = (tenant === undefined || key.tenant === tenant) && (id === undefined || key.id === id)
   return isMeant ? item.document : undefined
 }

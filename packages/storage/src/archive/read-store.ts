@@ -11,6 +11,7 @@ import {
   type Receipt,
   type Store,
 } from '@joinery/sync'
+import { companionPrefix, companionTenant } from '@joinery/sync/internal'
 import { documentBytes } from '../common/stored-document.ts'
 import { DataError } from './errors.ts'
 import { inOrder } from './in-order.ts'
@@ -51,11 +52,13 @@ export async function* readStore(store: Store, options: ReadStoreOptions): Async
     reported.add(name)
   }
   const reading = { ...options, limits, onDamaged: options.onDamaged && onDamaged }
+  // Without a scope, companions are read like all other documents.
+  if (scope.tenant !== undefined) yield* documentsIn(store, companionsIn(store, scope.tenant, reading), reading)
   for await (const tenant of tenantsIn(store, scope, limits)) {
     const hasReceipts = content === 'everything' && scope.id === undefined
     // A receipt promises that its write is stored, so it must be older than the documents that are read.
     const before = hasReceipts ? await marksOf(store, tenant, reading) : undefined
-    for await (const document of documentsIn(store, tenant, reading)) {
+    for await (const document of documentsIn(store, keysIn(store, tenant, reading), reading)) {
       found = true
       yield document
     }
@@ -96,6 +99,9 @@ export async function* readHeads(
 export async function countDocuments(store: Store, scope: Scope = {}): Promise<number> {
   let count = 0
   for await (const _ of readHeads(store, scope, archiveLimits, () => {})) count += 1
+  if (scope.tenant === undefined) return count
+  const reading = { scope, content: 'documents', limits: archiveLimits, onDamaged: () => {} } as const
+  for await (const _ of companionsIn(store, scope.tenant, reading)) count += 1
   return count
 }
 
@@ -154,6 +160,17 @@ async function* keysIn(store: Store, tenant: string, reading: Reading): AsyncGen
   }
 }
 
+/** The companions of the documents in a scope. Deleted ones hold nothing. */
+async function* companionsIn(store: Store, tenant: string, reading: Reading): AsyncGenerator<DocumentKey> {
+  const { scope, signal, limits, onDamaged } = reading
+  const prefix = scope?.id === undefined ? '' : companionPrefix(scope.id)
+  const list = (options: PageOptions) => store.documents(companionTenant(tenant), { ...options, prefix, onDamaged })
+  for await (const heads of pages(list, limits.pageItemsMax)) {
+    if (signal?.aborted) throw interrupted()
+    yield* keysOf(heads)
+  }
+}
+
 function keysOf(heads: readonly DocumentHead[]): readonly DocumentKey[] {
   return heads.map(({ key }) => key)
 }
@@ -168,7 +185,11 @@ async function* wantedOf(
 }
 
 /** Documents in the order of their ids. Some are read ahead: about as many as fit the bound on bytes. */
-async function* documentsIn(store: Store, tenant: string, reading: Reading): AsyncGenerator<StoreItem> {
+async function* documentsIn(
+  store: Store,
+  keys: AsyncIterable<DocumentKey>,
+  reading: Reading,
+): AsyncGenerator<StoreItem> {
   const { limits, onDamaged } = reading
   let usualBytes = 1
   const run = (key: DocumentKey) =>
@@ -180,7 +201,7 @@ async function* documentsIn(store: Store, tenant: string, reading: Reading): Asy
     })
   const widthMax = () =>
     Math.max(1, Math.min(limits.aheadDocumentsMax, Math.floor(limits.inFlightBytesMax / usualBytes)))
-  for await (const document of inOrder(keysIn(store, tenant, reading), { run, widthMax })) {
+  for await (const document of inOrder(keys, { run, widthMax })) {
     if (!document) continue
     // It rises at once and falls slowly: after a large document the next may be large, too.
     usualBytes = Math.max(documentBytes(document), Math.floor(usualBytes * 0.9), 1)

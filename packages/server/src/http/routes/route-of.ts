@@ -6,6 +6,7 @@ const routes: ReadonlySet<string> = new Set([
   '/v1/docs/{docID}/ops',
   '/v1/docs/{docID}/events',
   '/v1/docs/{docID}/history',
+  '/v1/docs/{docID}/versions',
   '/v1/docs/{docID}/restore',
   '/v1/docs/{docID}/richtext',
   '/v1/docs/{docID}/files/{hash}',

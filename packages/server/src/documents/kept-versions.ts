@@ -1,0 +1,22 @@
+/** The port for versions that outlive the log. `features/history` implements it. */
+import type { Doc } from '@joinery/core'
+import type { DocumentHead, DocumentKey, StoredSnapshot } from '@joinery/sync'
+
+export interface KeptVersions {
+  /** A kept version of the head's incarnation, for reading; undefined if there is none. */
+  at(head: DocumentHead, version: number): Promise<Doc | undefined>
+  /** All kept versions of the head's incarnation. Throws if one cannot be read. */
+  all(head: DocumentHead): AsyncIterable<Doc>
+  /** Called before a background compaction cuts the log up to `keepAfter`. Reports its failures, and never rejects. */
+  beforeCut(head: DocumentHead, keepAfter: number, snapshot: StoredSnapshot): Promise<void>
+  /** Removes the versions that have no name. */
+  discardUnnamed(key: DocumentKey): Promise<void>
+  /** Whether a kept version names a subject. */
+  mentions(key: DocumentKey, subject: string): Promise<boolean>
+  /** Removes the versions that have no name, and a subject from the others. */
+  forget(key: DocumentKey, subject: string): Promise<void>
+  /** Called after a document was deleted. Reports its failures, and never rejects. */
+  removed(key: DocumentKey): Promise<void>
+  /** Ends background work, and waits for what is in progress. */
+  close(): Promise<void>
+}

@@ -1,0 +1,105 @@
+/** Takes checkpoints from the part of a log that a compaction is about to cut, and thins out the stored ones. */
+import { type DocumentHead, type LogEntry, readLog, type Store, type StoredSnapshot } from '@joinery/sync'
+import { authorOf, documentAttributes } from '../../documents/attributes.ts'
+import type { DocumentLoader, LoadedDocument } from '../../documents/loaded-document.ts'
+import { othersTurn } from '../../documents/others-turn.ts'
+import type { VersionAuthor } from '../../versions.ts'
+import type { HistoryLimits } from './limits.ts'
+import { isCheckpoint, type Slot, type Slots, slotsOf } from './slots.ts'
+import { type Checkpoint, hasAuthor, isSamePeriod, MINUTE_MS, thin } from './thinning.ts'
+
+export interface CheckpointOptions {
+  readonly store: Store
+  readonly slots: Slots
+  readonly loader: DocumentLoader
+  readonly limits: HistoryLimits
+  readonly nowMs: () => number
+  /** Whether a tenant may use so many more bytes for checkpoints. */
+  readonly hasRoom: (tenant: string, bytes: number) => Promise<boolean>
+}
+
+/** A compaction that is about to happen. */
+export interface Cut {
+  readonly head: DocumentHead
+  readonly keepAfter: number
+  readonly snapshot: StoredSnapshot
+}
+
+const PAGE = 1_000
+
+/** Returns whether it stored any. Throws `STORE_CONFLICT` if another server does the same. */
+export async function takeCheckpoints(options: CheckpointOptions, cut: Cut): Promise<boolean> {
+  const { slots, limits, nowMs, hasRoom } = options
+  const { head } = cut
+  const stored = slotsOf(await slots.read(head.key), head)
+    .filter(isCheckpoint)
+    .map(({ kept }) => kept)
+    .sort((a, b) => a.version - b.version)
+  const newest = stored.at(-1)
+  const candidates = await candidatesOf(options.store, cut, newest?.version ?? 0)
+  if (newest !== undefined && candidates.every((candidate) => addsNothing(candidate, newest))) return false
+  const wanted = thin([...stored, ...candidates], nowMs(), limits)
+  let past: LoadedDocument | undefined
+  for (const checkpoint of wanted.filter(({ version }) => version > (newest?.version ?? 0))) {
+    const { version } = checkpoint
+    let snapshot = cut.snapshot.bytes
+    if (version !== cut.snapshot.version) {
+      past = await (past ? options.loader.advance(past, version) : options.loader.at(head, version))
+      // Another server has compacted the log, and has taken the checkpoints.
+      if (past?.doc === undefined) break
+      snapshot = past.doc.snapshot()
+    }
+    if (!(await hasRoom(head.key.tenant, snapshot.length))) break
+    await slots.add(await slots.read(head.key), head, { ...checkpoint, bytes: snapshot.length }, snapshot)
+  }
+  return true
+}
+
+/** A busy document is compacted every few seconds. Within a minute, only a new author is worth another checkpoint. */
+function addsNothing({ untilMs, authors }: Checkpoint, newest: Checkpoint): boolean {
+  return isSamePeriod(newest.atMs, untilMs, MINUTE_MS) && authors.every((author) => hasAuthor(newest.authors, author))
+}
+
+/** The last version of each minute, and the last that is cut. Their sizes are estimates. */
+async function candidatesOf(store: Store, { head, keepAfter, snapshot }: Cut, after: number): Promise<Checkpoint[]> {
+  const candidates: Checkpoint[] = []
+  const begin = Math.max(after, head.compactedVersion, documentAttributes(head).base)
+  let last: { readonly version: number; readonly atMs: number } | undefined
+  let authors: VersionAuthor[] = []
+  for (let from = begin; from <= keepAfter; from += PAGE) {
+    const log = await readLog(store, head, { after: from, upTo: Math.min(keepAfter + 1, from + PAGE) })
+    // Another server has compacted it.
+    if (log === undefined) return []
+    for (const entry of log) {
+      const { author, atMs } = originOf(entry)
+      if (last !== undefined && (last.version === keepAfter || !isSamePeriod(last.atMs, atMs, MINUTE_MS))) {
+        candidates.push({ ...last, untilMs: atMs, bytes: snapshot.bytes.length, authors })
+        authors = []
+      }
+      if (!hasAuthor(authors, author)) authors.push(author)
+      last = { version: entry.version, atMs }
+    }
+    await othersTurn()
+  }
+  return candidates
+}
+
+export function originOf(entry: LogEntry): { readonly author: VersionAuthor; readonly atMs: number } {
+  const { author: who, node, time } = authorOf(entry)
+  return { author: { ...(who !== undefined && { who }), node }, atMs: Date.parse(time) }
+}
+
+/** Removes the checkpoints that are no longer wanted. Throws `STORE_CONFLICT`. */
+export async function thinStored(
+  { slots, limits, nowMs }: CheckpointOptions,
+  owner: DocumentHead,
+  stored: readonly Slot<Checkpoint>[],
+): Promise<void> {
+  const all = stored.map((slot) => ({ ...slot.kept, slot }))
+  const wanted = thin(all, nowMs(), limits)
+  for (const { slot, ...kept } of wanted) {
+    if (kept.authors.some((author) => !hasAuthor(slot.kept.authors, author))) await slots.describe(slot, kept)
+  }
+  const staying = new Set(wanted.map(({ slot }) => slot))
+  for (const slot of stored) if (!staying.has(slot)) await slots.clear(owner.key, slot.head)
+}

@@ -1,0 +1,187 @@
+/** Keeps the versions of documents in step with compaction, deletion, erasure and time. */
+import type { Doc } from '@joinery/core'
+import { readHeads } from '@joinery/storage/archive'
+import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
+import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
+import { KeyedMutex } from '@joinery/sync/keyed-mutex'
+import { labelOf, nameOf } from '../../documents/document-name.ts'
+import type { KeptVersions } from '../../documents/kept-versions.ts'
+import { isConflict } from '../../documents/other-servers.ts'
+import { othersTurn } from '../../documents/others-turn.ts'
+import { type CheckpointOptions, takeCheckpoints, thinStored } from './checkpoints.ts'
+import { isCheckpoint, isClear, isNamed, type Slot, type Slots, slotsOf } from './slots.ts'
+
+export interface KeeperOptions extends CheckpointOptions {
+  /** False if the operator wants no history at all. */
+  readonly takesCheckpoints: boolean
+  readonly onWarning: ((message: string, cause: unknown) => void) | undefined
+}
+
+/** Each attempt loses only to a write that succeeded. */
+const ATTEMPTS_MAX = 30
+const TENANTS_PAGE = 100
+
+/** Repeats a task while another server changes the same slots. */
+export async function retrying<A>(task: () => Promise<A>): Promise<A> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await task()
+    } catch (error) {
+      if (!isConflict(error) || attempt === ATTEMPTS_MAX) throw error
+    }
+  }
+}
+
+/** Throws `STORE_CONFLICT`. */
+export async function clearCheckpoints(slots: Slots, key: DocumentKey): Promise<void> {
+  const { used, free } = await slots.read(key)
+  const heads = [...used.filter(isCheckpoint).map(({ head }) => head), ...free.filter((head) => !isClear(head))]
+  for (const head of heads) await slots.clear(key, head)
+}
+
+export class Keeper implements KeptVersions {
+  readonly #options: KeeperOptions
+  readonly #mutex = new KeyedMutex()
+  #sweeping: Promise<void> | undefined
+  #isClosed = false
+
+  constructor(options: KeeperOptions) {
+    this.#options = options
+  }
+
+  /** Runs a task that writes to the slots of a document, and repeats it if another server was faster. */
+  writing<A>(key: DocumentKey, task: () => Promise<A>): Promise<A> {
+    return this.#mutex.run(nameOf(key), () => retrying(task))
+  }
+
+  at(head: DocumentHead, version: number): Promise<Doc | undefined> {
+    const { slots } = this.#options
+    return retrying(async () => {
+      const slot = slotsOf(await slots.read(head.key), head).find(({ kept }) => kept.version === version)
+      return slot && slots.load(slot)
+    })
+  }
+
+  async *all(head: DocumentHead): AsyncGenerator<Doc> {
+    const { slots } = this.#options
+    const shelf = await slots.read(head.key)
+    if (shelf.damage.length > 0) throw shelf.damage[0]
+    for (const slot of slotsOf(shelf, head)) {
+      // Thinning may have removed it, or left it in another slot.
+      const doc = await slots.load(slot).catch((error: unknown) => {
+        if (!isConflict(error)) throw error
+        return this.at(head, slot.kept.version)
+      })
+      if (doc !== undefined) yield doc
+      await othersTurn()
+    }
+  }
+
+  async beforeCut(head: DocumentHead, keepAfter: number, snapshot: StoredSnapshot): Promise<void> {
+    if (!this.#options.takesCheckpoints) return
+    const { key } = head
+    try {
+      await this.writing(key, async () => {
+        if (await takeCheckpoints(this.#options, { head, keepAfter, snapshot })) await this.prune(key)
+      })
+    } catch (cause) {
+      // The compaction goes on, because a log that is never cut would fill the disk.
+      this.#options.onWarning?.(`checkpoints of ${labelOf(key)} could not be stored`, cause)
+    }
+  }
+
+  discardUnnamed(key: DocumentKey): Promise<void> {
+    return this.writing(key, () => clearCheckpoints(this.#options.slots, key))
+  }
+
+  async mentions(key: DocumentKey, subject: string): Promise<boolean> {
+    const { used, damage } = await this.#options.slots.read(key)
+    if (damage.length > 0) throw damage[0]
+    return used.some((slot) => authorsOf(slot).some((author) => author?.who === subject))
+  }
+
+  forget(key: DocumentKey, subject: string): Promise<void> {
+    const { slots } = this.#options
+    return this.writing(key, async () => {
+      await clearCheckpoints(slots, key)
+      for (const slot of (await slots.read(key)).used.filter(isNamed)) {
+        if (slot.kept.namedBy?.who === subject) await slots.describe(slot, { ...slot.kept, namedBy: undefined })
+      }
+    })
+  }
+
+  removed(key: DocumentKey): Promise<void> {
+    return this.#pruneOrWarn(key)
+  }
+
+  /**
+   * Removes the slots of ended incarnations, and unwanted checkpoints. The document is read after its slots, so another
+   * incarnation there is a later one. Without a document nothing is removed: an import may be about to add it.
+   */
+  async prune(key: DocumentKey): Promise<void> {
+    const { store, slots } = this.#options
+    const shelf = await slots.read(key)
+    const heads = [...shelf.used.map(({ head }) => head), ...shelf.free]
+    const owner = heads.length === 0 ? undefined : await store.head(key)
+    if (owner === undefined) return
+    for (const head of heads) {
+      if (owner.deleted || head.incarnation !== owner.incarnation) await slots.end(key, head)
+      else if (shelf.free.includes(head) && !isClear(head)) await slots.clear(key, head)
+    }
+    if (!owner.deleted) await thinStored(this.#options, owner, slotsOf(shelf, owner).filter(isCheckpoint))
+  }
+
+  async #pruneOrWarn(key: DocumentKey): Promise<void> {
+    try {
+      await this.writing(key, () => this.prune(key))
+    } catch (cause) {
+      this.#options.onWarning?.(
+        `old versions of ${labelOf(key)} could not be removed; this is tried again later`,
+        cause,
+      )
+    }
+  }
+
+  /** Prunes every document that has slots. It also finds those deleted by earlier releases, or before a crash. */
+  sweep(): Promise<void> {
+    this.#sweeping ??= this.#sweep()
+      .catch((cause: unknown) => this.#options.onWarning?.('the search for old versions failed', cause))
+      .finally(() => {
+        this.#sweeping = undefined
+      })
+    return this.#sweeping
+  }
+
+  async #sweep(): Promise<void> {
+    const { store } = this.#options
+    for await (const tenant of companionTenants(store)) {
+      let last: string | undefined
+      for await (const head of readHeads(store, { tenant })) {
+        if (this.#isClosed) return
+        const owner = ownerOf(head.key)
+        if (head.deleted || owner.id === last) continue
+        last = owner.id
+        await this.#pruneOrWarn(owner)
+        await othersTurn()
+      }
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#sweeping
+    await this.#mutex.idle()
+  }
+}
+
+const authorsOf = ({ kept }: Slot) => ('name' in kept ? [kept.namedBy] : kept.authors)
+
+/** They sort before the tenants of clients. */
+async function* companionTenants(store: Store): AsyncGenerator<string> {
+  let cursor: string | undefined
+  do {
+    const page = await store.tenants({ limit: TENANTS_PAGE, ...(cursor !== undefined && { cursor }) })
+    yield* page.items.filter(isCompanionTenant)
+    cursor = page.items.every(isCompanionTenant) ? page.cursor : undefined
+  } while (cursor !== undefined)
+}

@@ -1,0 +1,156 @@
+/** Lists the kept versions of a document for a caller, and adds and deletes the named ones. */
+import { isUsableText } from '@joinery/http'
+import { type DocumentHead, StoreError } from '@joinery/sync'
+import { checkVersion } from '../../api/earlier-version.ts'
+import { readStored, type StoredReading } from '../../api/read-stored.ts'
+import { documentAttributes, grantsOf, stateOf } from '../../documents/attributes.ts'
+import type { Previews } from '../../documents/previews.ts'
+import { ServerError } from '../../errors.ts'
+import { denial } from '../../permissions/permission.ts'
+import { requireNone } from '../../permissions/require.ts'
+import type { Quotas } from '../../quotas/open-quotas.ts'
+import { quotaErrorOf } from '../../quotas/refusals.ts'
+import type { Caller, Operation } from '../../types.ts'
+import type { DocumentVersions, KeptVersion, NameRequest, VersionRequest, VersionsAnswer } from '../../versions.ts'
+import { originOf } from './checkpoints.ts'
+import type { Keeper } from './keeper.ts'
+import type { HistoryLimits } from './limits.ts'
+import { isNamed, type Kept, type Named, type Shelf, type Slot, type Slots, slotsOf } from './slots.ts'
+import { bytesOf } from './thinning.ts'
+
+export interface NamedVersionsOptions extends StoredReading {
+  readonly slots: Slots
+  readonly keeper: Keeper
+  readonly previews: Previews
+  readonly quotas: Quotas | undefined
+  readonly limits: HistoryLimits
+  readonly nowMs: () => number
+}
+
+const FULL = { title: 'The document has too many named versions', advice: 'Delete some of them first.' }
+
+export class NamedVersions implements DocumentVersions {
+  readonly #options: NamedVersionsOptions
+
+  constructor(options: NamedVersionsOptions) {
+    this.#options = options
+  }
+
+  list(caller: Caller, id: string): Promise<VersionsAnswer> {
+    const { store, slots } = this.#options
+    return readStored(this.#options, caller, id, async (head) => {
+      const byVersion = new Map<number, KeptVersion>()
+      for (const { kept } of slotsOf(await slots.read(head.key), head)) {
+        byVersion.set(kept.version, shown(kept, byVersion.get(kept.version)))
+      }
+      const versions = [...byVersion.values()].sort((a, b) => b.version - a.version)
+      return { ...stateOf(head, store.identity.storeId), versions }
+    })
+  }
+
+  async name(caller: Caller, id: string, request: NameRequest): Promise<KeptVersion> {
+    const { keeper, limits, nowMs, store } = this.#options
+    const { name } = request
+    if (typeof name !== 'string' || !isUsableText(name.trim() && name, limits.versionNameBytesMax)) {
+      const expected = `1 to ${limits.versionNameBytesMax} bytes of text without control characters`
+      throw new ServerError('BODY_INVALID', `the name of a version must be ${expected}`)
+    }
+    const head = await this.#permitted(caller, id, request, { type: 'name_version', name })
+    const { version = head.version } = request
+    const namedBy = { ...(caller.subject !== undefined && { who: caller.subject }), node: caller.node }
+    return keeper.writing(head.key, async () => {
+      // The log may have been compacted since.
+      const now = await store.head(head.key)
+      if (now?.deleted !== false || now.incarnation !== head.incarnation) {
+        await keeper.prune(head.key)
+        throw new ServerError('GONE', `the document "${id}" was deleted`)
+      }
+      const named = await this.#store(now, { version, name, namedAtMs: nowMs(), namedBy })
+      // A deletion of the document at the same time may have missed the new slot.
+      await keeper.prune(head.key)
+      return shown(named)
+    })
+  }
+
+  async remove(caller: Caller, id: string, request: VersionRequest): Promise<void> {
+    const { keeper, slots } = this.#options
+    const head = await this.#permitted(caller, id, request, { type: 'delete_version' })
+    await keeper.writing(head.key, async () => {
+      for (const slot of slotsOf(await slots.read(head.key), head).filter(isNamed)) {
+        if (slot.kept.version === request.version) await slots.clear(head.key, slot.head)
+      }
+    })
+  }
+
+  /** Returns the head if the caller may read and write the whole document. */
+  async #permitted(
+    caller: Caller,
+    id: string,
+    request: NameRequest | VersionRequest,
+    operation: Operation,
+  ): Promise<DocumentHead> {
+    const { gate, permissions, previews, store } = this.#options
+    const head = await readStored(this.#options, caller, id, async (found) => found)
+    requireNone(denial(permissions.of(caller, id, grantsOf(head)), 'writer'))
+    const { version = head.version, precondition } = request
+    if (!Number.isSafeInteger(version) || version < 1) {
+      throw new ServerError('BODY_INVALID', `expected a positive integer as the version, got ${version}`)
+    }
+    const { type } = documentAttributes(head)
+    const change = { by: 'operations', type, operations: [{ ...operation, version }] } as const
+    const write = { action: 'write', principal: caller, document: id, door: 'http', change, fields: 'all' } as const
+    await gate.require(write, () => previews.of(head.key, { type, write: () => {} }))
+    precondition?.(stateOf(head, store.identity.storeId))
+    return head
+  }
+
+  /** A named version has a slot of its own, even if it is a checkpoint, so that thinning never touches a name. */
+  async #store(head: DocumentHead, naming: Omit<Named, 'atMs' | 'bytes'>): Promise<Named> {
+    const { slots } = this.#options
+    const shelf = await slots.read(head.key)
+    const same = slotsOf(shelf, head).filter(({ kept }) => kept.version === naming.version)
+    const existing = same.filter(isNamed)
+    for (const slot of existing) await slots.describe(slot, { ...slot.kept, ...naming })
+    if (existing[0] !== undefined) return { ...existing[0].kept, ...naming }
+    const { snapshot, atMs = naming.namedAtMs } = await this.#content(head, naming.version, same[0])
+    await this.#requireRoom(shelf, head, snapshot.length)
+    const named = { ...naming, atMs, bytes: snapshot.length }
+    await slots.add(shelf, head, named, snapshot)
+    return named
+  }
+
+  /** The time is unknown for the oldest version of a compacted log, unless it is a checkpoint. */
+  async #content(
+    head: DocumentHead,
+    version: number,
+    checkpoint: Slot | undefined,
+  ): Promise<{ readonly snapshot: Uint8Array; readonly atMs: number | undefined }> {
+    const { store, loader, slots } = this.#options
+    if (checkpoint !== undefined) return { snapshot: await slots.snapshot(checkpoint), atMs: checkpoint.kept.atMs }
+    checkVersion(head, version)
+    const [entry] = await store.log(head.key, { after: version - 1, limit: 1 })
+    const past = await loader.at(head, version)
+    if (past?.doc === undefined) throw new StoreError('STORE_CONFLICT', 'the log was compacted while it was read')
+    return { snapshot: past.doc.snapshot(), atMs: entry?.version === version ? originOf(entry).atMs : undefined }
+  }
+
+  async #requireRoom(shelf: Shelf, head: DocumentHead, bytes: number): Promise<void> {
+    const { quotas, limits } = this.#options
+    const { namedVersionsMax, namedBytesMax } = limits
+    const named = slotsOf(shelf, head).filter(isNamed)
+    if (named.length >= namedVersionsMax || bytesOf(named.map(({ kept }) => kept)) + bytes > namedBytesMax) {
+      const detail = `a document has at most ${namedVersionsMax} named versions, of ${namedBytesMax} bytes in all`
+      throw new ServerError('LIMIT_EXCEEDED', detail, { words: FULL })
+    }
+    const excess = await quotas?.excess(head.key.tenant, { documents: 0, bytes })
+    if (excess !== undefined) throw quotaErrorOf(excess)
+  }
+}
+
+/** @param other what is known of the same version from another slot. */
+function shown(kept: Kept, other?: KeptVersion): KeptVersion {
+  const common = { version: kept.version, time: new Date(kept.atMs).toISOString(), authors: [], ...other }
+  if (!('name' in kept)) return { ...common, authors: kept.authors }
+  const { name, namedAtMs, namedBy } = kept
+  return { ...common, name, namedAt: new Date(namedAtMs).toISOString(), ...(namedBy && { namedBy }) }
+}

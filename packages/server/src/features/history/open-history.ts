@@ -1,0 +1,33 @@
+/** Puts the feature together. */
+import type { HistoryFeature, HistoryParts } from '../../api/history-feature.ts'
+import { Keeper } from './keeper.ts'
+import { type HistoryLimits, historyLimits } from './limits.ts'
+import { NamedVersions } from './named-versions.ts'
+import { Slots } from './slots.ts'
+
+export function openHistory(parts: HistoryParts, given: Partial<HistoryLimits> = {}): HistoryFeature {
+  const { store, loader, gate, permissions, previews, quotas, scheduler, nowMs, onWarning } = parts
+  const limits = { ...historyLimits, ...given }
+  const onResized = (tenant: string, bytes: number): void => {
+    quotas?.stored(tenant, { documents: 0, bytes })
+    if (bytes < 0) quotas?.compacted(tenant)
+  }
+  const slots = new Slots({ store, nowMs, onResized })
+  // Nobody asked for a checkpoint, so it must not take the room that edits need: half of a quota stays free.
+  const hasRoom = async (tenant: string, bytes: number): Promise<boolean> => {
+    const limit = await quotas?.excess(tenant, { documents: 0, bytes: Number.POSITIVE_INFINITY })
+    return limit === undefined || !(await quotas?.excess(tenant, { documents: 0, bytes: bytes + limit.max / 2 }))
+  }
+  const takesCheckpoints = parts.limits.historyVersionsMin > 0 && limits.checkpointKeptMs > 0
+  const keeper = new Keeper({ store, slots, loader, limits, nowMs, hasRoom, takesCheckpoints, onWarning })
+  const sweep = (): void => {
+    void keeper.sweep()
+    cancel = scheduler.after(limits.versionSweepMs, sweep)
+  }
+  let cancel = scheduler.after(limits.versionSweepMs / 10, sweep)
+  return {
+    keptVersions: keeper,
+    versions: new NamedVersions({ store, loader, gate, permissions, previews, quotas, slots, keeper, limits, nowMs }),
+    stop: () => cancel(),
+  }
+}

@@ -1,0 +1,103 @@
+/** The endpoints about the kept versions of a document. */
+import { z } from '@hono/zod-openapi'
+import { preconditionOf } from '../../entity-tag.ts'
+import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'
+import { stateShape } from '../../http/schemas/answers.ts'
+import { noQuery } from '../../http/schemas/requests.ts'
+import type { DocumentVersions } from '../../versions.ts'
+
+const VERSIONS = '/v1/docs/{docID}/versions'
+
+const time = z.string().openapi({ format: 'date-time' })
+
+const author = z.strictObject({
+  who: z.string().optional().openapi({ description: 'As the server verified it: `user:ID` or `node:NAME`.' }),
+  node: z.string(),
+})
+
+const keptVersion = z
+  .strictObject({
+    version: z.number().int(),
+    time: time.openapi({ description: 'When the version was stored.' }),
+    authors: z.array(author).openapi({ description: 'Of a checkpoint: who edited since the checkpoint before it.' }),
+    name: z.string().optional().openapi({ description: 'Absent for a checkpoint that nobody has named.' }),
+    namedAt: time.optional(),
+    namedBy: author.optional(),
+  })
+  .openapi('KeptVersion')
+
+const versionList = stateShape
+  .extend({ versions: z.array(keptVersion).openapi({ description: 'The newest first.' }) })
+  .openapi('KeptVersions')
+
+const nameRequest = z
+  .strictObject({
+    name: z.string(),
+    version: z.number().int().min(1).optional().openapi({ description: 'The latest by default.' }),
+  })
+  .openapi('NameVersionRequest', { example: { name: 'Approved draft' } })
+
+const versionQuery = z.strictObject({
+  version: z
+    .string()
+    .regex(/^[1-9]\d{0,14}$/, 'is not a positive integer')
+    .transform(Number)
+    .openapi({ type: 'integer', minimum: 1 }),
+})
+
+export function addVersionRoutes(to: Endpoints): void {
+  const { versions } = to.options.service
+  if (versions === undefined) return
+  addList(to, versions)
+  addName(to, versions)
+  addDelete(to, versions)
+}
+
+function addList(to: Endpoints, versions: DocumentVersions): void {
+  addEndpoint(to, {
+    method: 'get',
+    path: VERSIONS,
+    operationId: 'listVersions',
+    summary: 'List the named versions and checkpoints of a document',
+    description: 'They outlive the history. `GET /v1/docs/{docID}?version=N` reads one.',
+    query: noQuery,
+    answers: { 200: { description: 'All of them.', schema: versionList } },
+    refusals: ['NOT_FOUND', 'GONE'],
+    handle: async ({ caller, document }) => ({ status: 200, body: await versions.list(caller, document) }),
+  })
+}
+
+function addName(to: Endpoints, versions: DocumentVersions): void {
+  addEndpoint(to, {
+    method: 'post',
+    path: VERSIONS,
+    operationId: 'nameVersion',
+    summary: 'Name a version, and keep it until it is deleted',
+    description: 'For writers. Naming a version again renames it, so a request with `version` is safe to repeat.',
+    query: noQuery,
+    body: nameRequest,
+    answers: { 200: { description: 'The version is kept.', schema: keptVersion } },
+    refusals: ['NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'LIMIT_EXCEEDED', 'CONDITION_FAILED'],
+    handle: async ({ caller, document, body, conditions }) => ({
+      status: 200,
+      body: await versions.name(caller, document, { ...body, precondition: preconditionOf(conditions) }),
+    }),
+  })
+}
+
+function addDelete(to: Endpoints, versions: DocumentVersions): void {
+  addEndpoint(to, {
+    method: 'delete',
+    path: VERSIONS,
+    operationId: 'deleteVersion',
+    summary: 'Delete a named version',
+    description: 'For writers. The version can still be read while it is in the history, or a checkpoint.',
+    query: versionQuery,
+    answers: { 200: { description: 'The versions that remain.', schema: versionList } },
+    refusals: ['NOT_FOUND', 'GONE', 'CONDITION_FAILED'],
+    async handle({ caller, document, query, conditions }) {
+      await versions.remove(caller, document, { ...query, precondition: preconditionOf(conditions) })
+      return { status: 200, body: await versions.list(caller, document) }
+    },
+  })
+}

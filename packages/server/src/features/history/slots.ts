@@ -1,0 +1,204 @@
+/**
+ * Stores kept versions in numbered slots, which are companions of their document. The attributes of a slot describe the
+ * version, and its last log entry is the snapshot. Slots are reused, because a store keeps a head for ever.
+ * Every write names the version of the slot that it has seen, so servers that share a store need no lock.
+ */
+import { actorId, Doc, HybridClock, replicaId } from '@joinery/core'
+import {
+  blocksOf,
+  type DamagedRecordError,
+  type DocumentHead,
+  type DocumentKey,
+  type NewEntry,
+  readContent,
+  type Store,
+  StoreError,
+} from '@joinery/sync'
+import { companionPrefix, companionTenant } from '@joinery/sync/internal'
+import { Arrivals } from '../../documents/arrivals.ts'
+import { documentAttributes, writeEntryAttributes } from '../../documents/attributes.ts'
+import { writeSnapshotAttributes } from '../../documents/snapshot-attributes.ts'
+import type { VersionAuthor } from '../../versions.ts'
+import type { Checkpoint } from './thinning.ts'
+
+export interface Named extends Pick<Checkpoint, 'version' | 'atMs' | 'bytes'> {
+  readonly name: string
+  readonly namedAtMs: number
+  readonly namedBy?: VersionAuthor | undefined
+}
+
+export type Kept = Checkpoint | Named
+
+export interface Slot<K extends Kept = Kept> {
+  readonly head: DocumentHead
+  readonly kept: K
+}
+
+/** The companions of a document, of any incarnation. */
+export interface Shelf {
+  readonly key: DocumentKey
+  readonly used: readonly Slot[]
+  readonly free: readonly DocumentHead[]
+  /** Every head that could be read, by id: also of deleted slots, and of companions that this code did not write. */
+  readonly heads: ReadonlyMap<string, DocumentHead>
+  readonly damage: readonly DamagedRecordError[]
+}
+
+/** `at` is the version of the slot that `kept` describes. A repair adds a version, and may have lost the content. */
+interface SlotAttributes {
+  readonly slot?: { readonly format: number; readonly at: number; readonly kept?: Kept }
+}
+
+export interface SlotsOptions {
+  readonly store: Store
+  readonly nowMs: () => number
+  /** The bytes that a tenant has stored have changed by this much. */
+  readonly onResized?: (tenant: string, bytes: number) => void
+}
+
+const FORMAT = 1
+const PAGE = 1_000
+
+export const isNamed = (slot: Slot): slot is Slot<Named> => 'name' in slot.kept
+export const isCheckpoint = (slot: Slot): slot is Slot<Checkpoint> => !isNamed(slot)
+
+/** The slots with versions of the incarnation that a head names. */
+export function slotsOf({ used }: Shelf, head: DocumentHead): readonly Slot[] {
+  return used.filter((slot) => slot.head.incarnation === head.incarnation && slot.kept.version <= head.version)
+}
+
+const reader = () => ({ id: actorId(replicaId('reader'), new Uint8Array(12)), clock: new HybridClock(() => 0) })
+
+export class Slots {
+  readonly #options: SlotsOptions
+
+  constructor(options: SlotsOptions) {
+    this.#options = options
+  }
+
+  async read(key: DocumentKey): Promise<Shelf> {
+    const damage: DamagedRecordError[] = []
+    const heads = new Map<string, DocumentHead>()
+    const onDamaged = (error: DamagedRecordError): void => void damage.push(error)
+    const listing = { prefix: companionPrefix(key.id), deleted: true, limit: PAGE, onDamaged }
+    let cursor: string | undefined
+    do {
+      const page = await this.#options.store.documents(companionTenant(key.tenant), {
+        ...listing,
+        ...(cursor !== undefined && { cursor }),
+      })
+      for (const head of page.items) heads.set(head.key.id, head)
+      cursor = page.cursor
+    } while (cursor !== undefined)
+    const [used, free]: [Slot[], DocumentHead[]] = [[], []]
+    for (const head of heads.values()) {
+      const { slot } = JSON.parse(head.attributes) as SlotAttributes
+      if (head.deleted || slot?.format !== FORMAT) continue
+      if (slot.kept !== undefined && slot.at === head.version) used.push({ head, kept: slot.kept })
+      else free.push(head)
+    }
+    return { key, used, free, heads, damage }
+  }
+
+  /** The snapshot in a slot. Throws `STORE_CONFLICT` if the slot has changed since it was read. */
+  async snapshot({ head }: Slot): Promise<Uint8Array> {
+    const content = await readContent(this.#options.store, head)
+    const bytes = content && blocksOf(content).at(-1)
+    const now = await this.#options.store.head(head.key)
+    if (bytes !== undefined && now?.version === head.version) return bytes
+    throw new StoreError('STORE_CONFLICT', 'a kept version was removed while it was read')
+  }
+
+  async load(slot: Slot): Promise<Doc> {
+    return Doc.load(await this.snapshot(slot), { actor: reader() })
+  }
+
+  /** Stores a version in the first vacant slot. Throws `STORE_CONFLICT` if another server has taken that slot. */
+  async add(shelf: Shelf, owner: DocumentHead, kept: Kept, snapshot: Uint8Array): Promise<void> {
+    const { incarnation } = owner
+    const { key, head } = vacantSlot(shelf, incarnation)
+    const expectedVersion = head?.version ?? 0
+    const isBegun = head?.deleted === false
+    const { type } = documentAttributes(owner)
+    const base = isBegun ? documentAttributes(head).base : expectedVersion
+    await this.#options.store.commit({
+      key,
+      expectedVersion,
+      kind: isBegun ? 'append' : 'begin',
+      incarnation,
+      attributes: JSON.stringify({ type, base, slot: { format: FORMAT, at: expectedVersion + 1, kept } }),
+      entries: [this.#entry(snapshot)],
+    })
+    this.#options.onResized?.(owner.key.tenant, snapshot.length)
+  }
+
+  /** Replaces the description of a version. Throws `STORE_CONFLICT`. */
+  async describe({ head }: Slot, kept: Kept): Promise<void> {
+    const { key, version, incarnation } = head
+    const attributes = attributesOf(head, { at: version, kept })
+    await this.#options.store.commit({
+      key,
+      expectedVersion: version,
+      kind: 'append',
+      incarnation,
+      attributes,
+      entries: [],
+    })
+  }
+
+  /** Removes the description and then the content of a slot. Returns its new head. Throws `STORE_CONFLICT`. */
+  async clear({ tenant }: DocumentKey, head: DocumentHead): Promise<DocumentHead> {
+    const { store, onResized } = this.#options
+    const { key, incarnation } = head
+    const empty = new Doc({ actor: reader(), incarnation })
+    const [version, bytes] = [head.version + 1, empty.snapshot()]
+    const attributes = attributesOf(head, { at: version })
+    const entries = [this.#entry(bytes)]
+    await store.commit({ key, expectedVersion: head.version, kind: 'append', incarnation, attributes, entries })
+    const snapshot = { version, incarnation, bytes, attributes: writeSnapshotAttributes(empty, new Arrivals()) }
+    await store.compact(key, snapshot, version)
+    onResized?.(tenant, -((JSON.parse(head.attributes) as SlotAttributes).slot?.kept?.bytes ?? 0))
+    return { ...head, version, attributes, snapshotVersion: version, compactedVersion: version }
+  }
+
+  /** Deletes a slot. It is cleared first, because a store keeps the attributes of deleted documents. */
+  async end(owner: DocumentKey, head: DocumentHead): Promise<void> {
+    const { key, version, incarnation } = isClear(head) ? head : await this.clear(owner, head)
+    const entries = [this.#entry(new Doc({ actor: reader(), incarnation }).snapshot())]
+    await this.#options.store.commit({ key, expectedVersion: version, kind: 'end', incarnation, entries })
+  }
+
+  /** An entry names nobody, because it cannot be rewritten. */
+  #entry(change: Uint8Array): NewEntry {
+    const time = new Date(this.#options.nowMs()).toISOString()
+    return { change, attributes: writeEntryAttributes({ node: 'server', time, op: { type: 'none' } }) }
+  }
+}
+
+/** Whether `clear` has run to its end on a slot, and nothing was stored there since. */
+export function isClear({ version, compactedVersion, attributes }: DocumentHead): boolean {
+  const { slot } = JSON.parse(attributes) as SlotAttributes
+  return slot?.format === FORMAT && slot.kept === undefined && compactedVersion === version
+}
+
+function attributesOf(head: DocumentHead, slot: { readonly at: number; readonly kept?: Kept }): string {
+  const { type, base } = documentAttributes(head)
+  return JSON.stringify({ type, base, slot: { format: FORMAT, ...slot } })
+}
+
+/** Servers that have read the same shelf choose the same slot, so only one of them succeeds. */
+function vacantSlot(
+  { key: owner, heads, damage }: Shelf,
+  incarnation: string,
+): { readonly key: DocumentKey; readonly head: DocumentHead | undefined } {
+  for (let number = 0; ; number += 1) {
+    const id = companionPrefix(owner.id) + number
+    const head = heads.get(id)
+    if (damage.some(({ record }) => record.id === id)) continue
+    // A store refuses to begin the incarnation that has just ended.
+    const isSame = head?.incarnation === incarnation
+    if (head === undefined || (head.deleted ? !isSame : isSame && isClear(head))) {
+      return { key: { tenant: companionTenant(owner.tenant), id }, head }
+    }
+  }
+}

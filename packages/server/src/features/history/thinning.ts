@@ -1,0 +1,78 @@
+/** Decides which checkpoints stay: the older they are, the fewer. */
+import type { VersionAuthor } from '../../versions.ts'
+import type { HistoryLimits } from './limits.ts'
+
+export interface Checkpoint {
+  readonly version: number
+  /** When the version was stored. */
+  readonly atMs: number
+  /** When the next version was stored. */
+  readonly untilMs: number
+  readonly bytes: number
+  readonly authors: readonly VersionAuthor[]
+}
+
+export const MINUTE_MS = 60_000
+const HOUR_MS = 60 * MINUTE_MS
+const DAY_MS = 24 * HOUR_MS
+
+/** The last checkpoint of each period stays. Each length divides the next, so no later pass misses a dropped one. */
+function periodAt(ageMs: number): number {
+  if (ageMs < 15 * MINUTE_MS) return MINUTE_MS
+  if (ageMs < 3 * HOUR_MS) return 10 * MINUTE_MS
+  return ageMs < 2 * DAY_MS ? HOUR_MS : DAY_MS
+}
+
+export function isSamePeriod(oneMs: number, otherMs: number, periodMs: number): boolean {
+  return Math.floor(oneMs / periodMs) === Math.floor(otherMs / periodMs)
+}
+
+export function hasAuthor(authors: readonly VersionAuthor[], { who, node }: VersionAuthor): boolean {
+  return authors.some((author) => author.who === who && author.node === node)
+}
+
+/**
+ * Returns the checkpoints that stay, oldest first. Each gains the authors of those dropped directly before it.
+ * Expiry counts from the next edit: what a document was for a year is worth keeping after today's edits, too.
+ */
+export function thin<C extends Checkpoint>(checkpoints: readonly C[], nowMs: number, limits: HistoryLimits): C[] {
+  const recent = checkpoints.filter(({ untilMs }) => nowMs - untilMs < limits.checkpointKeptMs)
+  recent.sort((a, b) => a.version - b.version)
+  const kept = recent.filter(({ atMs }, i) => {
+    const next = recent[i + 1]
+    return next === undefined || !isSamePeriod(atMs, next.atMs, periodAt(nowMs - atMs))
+  })
+  while (kept.length > limits.checkpointsMax || bytesOf(kept) > limits.checkpointBytesMax) {
+    kept.splice(leastUseful(kept, nowMs), 1)
+  }
+  return withDroppedAuthors(recent, new Set(kept), limits.checkpointAuthorsMax)
+}
+
+export const bytesOf = (all: readonly { readonly bytes: number }[]): number =>
+  all.reduce((sum, { bytes }) => sum + bytes, 0)
+
+/** The index of the checkpoint that leaves the smallest gap for its age. The oldest goes last. */
+function leastUseful(kept: readonly Checkpoint[], nowMs: number): number {
+  let [index, least] = [kept.length - 1, Number.POSITIVE_INFINITY]
+  for (const [i, { untilMs }] of kept.entries()) {
+    const [before, after] = [kept[i - 1], kept[i + 1]]
+    if (before === undefined || after === undefined) continue
+    const gap = (after.atMs - before.atMs) / Math.max(MINUTE_MS, nowMs - untilMs)
+    if (gap < least) [index, least] = [i, gap]
+  }
+  return index
+}
+
+function withDroppedAuthors<C extends Checkpoint>(all: readonly C[], kept: ReadonlySet<C>, authorsMax: number): C[] {
+  const result: C[] = []
+  let authors: VersionAuthor[] = []
+  for (const checkpoint of all) {
+    for (const author of checkpoint.authors) {
+      if (authors.length < authorsMax && !hasAuthor(authors, author)) authors.push(author)
+    }
+    if (!kept.has(checkpoint)) continue
+    result.push({ ...checkpoint, authors })
+    authors = []
+  }
+  return result
+}

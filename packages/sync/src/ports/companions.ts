@@ -1,0 +1,23 @@
+/**
+ * Companions are stored documents that belong to another document, such as its named versions. They are copied with it,
+ * and no client can reach them: their tenant begins with a control character, which every interface refuses.
+ *
+ * That tenant sorts before all others, so a copy of a store in use has no companion that is newer than its document.
+ */
+import type { DocumentKey } from './store.ts'
+
+const MARK = '\u0001'
+
+/** The tenant that holds the companions of a tenant's documents. */
+export const companionTenant = (tenant: string): string => MARK + tenant
+
+export const isCompanionTenant = (tenant: string): boolean => tenant.startsWith(MARK)
+
+/** What the ids of a document's companions begin with, and no others. A number follows. */
+export const companionPrefix = (id: string): string => `${JSON.stringify(id)}/`
+
+/** The document that a companion belongs to. Any other key is returned as it is. */
+export function ownerOf(key: DocumentKey): DocumentKey {
+  const quoted = isCompanionTenant(key.tenant) ? /^(".*")\/\d+$/s.exec(key.id)?.[1] : undefined
+  return quoted === undefined ? key : { tenant: key.tenant.slice(MARK.length), id: JSON.parse(quoted) as string }
+}
