@@ -14,7 +14,7 @@ import type { OrMap } from '../types/or-map.ts'
 import type { Rga } from '../types/rga.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
-import { checkValue, formatPath } from './json/check-value.ts'
+import { checkElements, checkValue, formatPath } from './json/check-value.ts'
 import {
   below,
   type Found,
@@ -135,7 +135,7 @@ export class Json<T extends object = JsonObject> extends Handle {
   #insert(path: Path, index: number | undefined, values: readonly JsonValue[]): void {
     const found = this.#find(checked(path))
     const at = index ?? (isList(found) || isArray(found) ? found.length : 0)
-    for (const [i, value] of values.entries()) checkValue(value, [...path, at + i])
+    checkElements(values, path, at)
     const into = this.#list(path)
     insertAll(into, indexIn(into, path, at, into.length), values)
   }

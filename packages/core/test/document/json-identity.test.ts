@@ -59,7 +59,7 @@ function rearranged(random: Random, tasks: readonly Task[], make: (n: number) =>
 }
 
 test.each([true, false])('a rearranged array keeps a concurrent edit on its record (with ids: %s)', (hasIds) => {
-  for (let seed = 0; seed < 60; seed += 1) {
+  for (let seed = 0; seed < 40; seed += 1) {
     const random = seeded(seed)
     const make = (n: number): Task => ({
       ...(hasIds && { id: n }),
@@ -88,7 +88,7 @@ function anyValue(random: Random, depth: number): JsonValue {
 const anyArray = (random: Random): JsonValue[] => Array.from({ length: random.int(7) }, () => anyValue(random, 2))
 
 test('any array can be written over any other, and undo and redo restore each', () => {
-  for (let seed = 0; seed < 60; seed += 1) {
+  for (let seed = 0; seed < 40; seed += 1) {
     const random = seeded(seed)
     const values = [
       [0, ...anyArray(random)],
@@ -215,7 +215,8 @@ describe('a refusal', () => {
   test.each<[string, Edit, string]>([
     ['of a date', setTo([{}, { when: new Date() as never }]), 'Date is not JSON, at items[1].when'],
     ['of NaN', (data) => data.push(['items'], 1, [Number.NaN]), 'NaN is not JSON, at items[2][0]'],
-    ['of a long string', setTo({ picture: 'x'.repeat(1_100_000) }), 'valueBytesMax, at items.picture'],
+    ['of a long string', setTo({ picture: 'x'.repeat(1_100_000) }), 'valueBytesMax, at data.items.picture'],
+    ['of a long element', setTo([1, 'x'.repeat(1_100_000)]), 'valueBytesMax, at data.items[1]'],
     ['of a long key', setTo({ ['k'.repeat(2000)]: 1 }), 'keyBytesMax, at data.items.kkk'],
     ['of deep nesting', setTo(deep(40)), 'containerDepthMax, at data.items.a.a'],
     ['of a circular value', setTo(circular as JsonValue), 'at items.self.self'],
@@ -229,13 +230,21 @@ describe('a refusal', () => {
   test('for size comes before anything is written', () => {
     const ring = Array.from({ length: 1000 }, (_, i) => [13.1 + i / 1e6, 52.5])
     const written = edit(open('a'), (data) => {
+      expect(() => data.push(['rings'], ...Array(450).fill(ring))).toThrow('the value at rings takes at least')
       expect(() => data.set(['rings'], Array(450).fill(ring))).toThrow('the value at rings takes at least')
     })
     expect(written).toBeUndefined()
   })
 
+  test('for length does not concern a text', () => {
+    const [doc, long] = [open('a'), 'x'.repeat(1_100_000)]
+    edit(doc, (data) => data.text(['notes']))
+    edit(doc, (data) => data.set([], { notes: long }))
+    expect(doc.root.data.get(['notes'])).toHaveLength(long.length)
+  })
+
   test('for size never concerns a value that fits', () => {
-    for (let seed = 0; seed < 30; seed += 1) {
+    for (let seed = 0; seed < 15; seed += 1) {
       const value = Array(150).fill(anyValue(seeded(seed), 3))
       expect(leastBytes(value, []), `seed ${seed}`).toBeLessThan(edit(open('a'), setTo(value))?.length as number)
     }

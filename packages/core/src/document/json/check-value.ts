@@ -1,6 +1,7 @@
-/** Checks a value before any of it is written, so that a refusal is quick, changes nothing, and names the path. */
+/** Checks a value before any of it is written, so that a refusal is quick and names the path. */
 import { type JsonValue, jsonKind, normalizeJson } from '../../codec/json.ts'
 import * as JsonKind from '../../codec/json-kinds.ts'
+import { isWellFormed } from '../../codec/utf8.ts'
 import { CoreError, refuse } from '../../errors.ts'
 import type { Path } from '../../kernel/patch.ts'
 import * as limits from '../../limits.ts'
@@ -30,9 +31,19 @@ export function located(error: unknown, path: Path): unknown {
  * Throws `CORE_VALUE_INVALID` for what is not JSON, and `CORE_LIMIT_EXCEEDED` for what cannot fit into one change.
  * @param present returns the value that it replaces, of which nothing has to be written again.
  */
-export function checkValue(value: JsonValue, path: Path, present?: () => JsonValue | undefined): void {
+export function checkValue(value: JsonValue, path: Path, present: () => JsonValue | undefined): void {
   const bytes = leastBytes(value, path)
-  if (bytes <= limits.changeBytesMax || bytes - leastBytes(present?.() ?? null, path) <= limits.changeBytesMax) return
+  if (bytes > limits.changeBytesMax) checkSize(bytes - leastBytes(present() ?? null, path), path)
+}
+
+/** The same for values that are inserted into the array at a path. */
+export function checkElements(values: readonly JsonValue[], path: Path, index: number): void {
+  const bytes = values.reduce<number>((sum, value, i) => sum + leastBytes(value, [...path, index + i]), 0)
+  checkSize(bytes, path)
+}
+
+function checkSize(bytes: number, path: Path): void {
+  if (bytes <= limits.changeBytesMax) return
   const advice = 'write it in several changes, or store it as a file'
   const message = `the value at ${formatPath(path)} takes at least ${bytes} bytes, above limits.changeBytesMax: ${advice}`
   refuse('CORE_LIMIT_EXCEEDED', message)
@@ -71,9 +82,10 @@ export function leastBytes(value: JsonValue, path: Path): number {
   return bytes
 }
 
+/** The length of a string is checked where it is written, because a text may be longer than a plain value. */
 function scalarBytes(value: JsonValue): number {
+  if (typeof value === 'string' && isWellFormed(value)) return value.length
   normalizeJson(value)
-  if (typeof value === 'string') return value.length
   return jsonKind(value) === JsonKind.float ? 8 : 0
 }
 

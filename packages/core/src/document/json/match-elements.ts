@@ -29,7 +29,7 @@ const COMPARISONS_MAX = 10_000
 const DISTANCE_MIN = 4
 
 /** The id of a record as text; undefined for a value without one. */
-export function idOf(value: JsonValue): string | undefined {
+function idOf(value: JsonValue): string | undefined {
   if (!isObject(value)) return undefined
   const key = ID_KEYS.find((name) => typeof value[name] === 'string' || typeof value[name] === 'number')
   return key && key + JSON.stringify(value[key])

@@ -91,9 +91,12 @@ export function writeElement(into: Rga, index: number, value: JsonValue): void {
 }
 
 function assign(into: Rga, index: number, value: JsonValue): Container | undefined {
-  // Throws if a container would be too deep, before anything is changed.
-  if (!isScalar(value)) at(into, index, () => specFor(value).create(into[$.placeOf](index, false)))
-  assignElement(into, index, isScalar(value) ? [normalizeJson(value)] : [specFor(value).tag, null, false])
+  if (isScalar(value)) assignElement(into, index, [at(into, index, () => normalizeJson(value))])
+  else {
+    // Creating one throws if it would be too deep, before anything is changed.
+    const empty = at(into, index, () => specFor(value).create(into[$.placeOf](index, false)))
+    assignElement(into, index, [empty[$.tag], null, false])
+  }
   const made = into[$.find](index)
   if (made !== undefined) writeInto(made, value)
   return made
@@ -167,6 +170,7 @@ function arrange(
 export function insertAll(into: Rga, index: number, values: JsonArray): void {
   let from = 0
   for (const [i, value] of values.entries()) {
+    if (typeof value === 'string') at(into, index + i, () => normalizeJson(value))
     if (isScalar(value)) continue
     if (i > from) into.insertAll(index + from, values.slice(from, i))
     const made = at(into, index + i, () => into.create(index + i, specFor(value)))
