@@ -20,7 +20,7 @@ import { Listeners, Watched } from './listeners.ts'
 import { Loaded } from './loaded.ts'
 import { undoName } from './local/records.ts'
 import { showsOnlySeed } from './local/replica-state.ts'
-import { Migrator, typesOfMigrations } from './migrations.ts'
+import { loadMigrator, type MigrationState, typesOfMigrations } from './migrations.ts'
 import { exposeDocument } from './parts.ts'
 import { PresenceState } from './presence.ts'
 import { Readers } from './readers.ts'
@@ -56,7 +56,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   readonly #undo: DocUndo
   readonly #endHide: () => void
   readonly #loaded = new Loaded()
-  #migrator: Migrator<S> | undefined
+  #migrator: MigrationState | undefined
   #loadError: ClientError | undefined
   #known = false
   #error: { readonly of: unknown; readonly is: ClientError } | undefined
@@ -218,11 +218,10 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     if (this.#migrator !== undefined) return
     const { id, context, types = typesOfMigrations(migrations) } = this.#options
     const onStatus = (): void => this.touch()
-    this.#migrator = new Migrator({ id, context, types, migrations, replica: this.#replica, onStatus })
-    if (!this.isReady) return
-    if (this.#migrator.isWaiting) this.#loaded.reopen()
-    // Not at once: a component may be rendering, while others show the document.
-    void Promise.resolve().then(onStatus)
+    this.#migrator = loadMigrator({ id, context, types, migrations, replica: this.#replica, onStatus }, (loaded) => {
+      this.#migrator = loaded
+    })
+    if (this.isReady && this.#migrator.isBehind) this.#loaded.reopen()
   }
 
   /** The storage was taken away: the document goes on in this one. */

@@ -1,6 +1,6 @@
 /**
  * Sends one migration. It is made of what the server has: the server takes the first of each name, and every device
- * gets that like any other change. Pages load this when they open a document that has migrations to take.
+ * gets that like any other change.
  */
 import type { FieldSpecs, SchemaDoc, TypeTable } from '@joinery/core'
 import { ClientError } from '@joinery/http-client/common'

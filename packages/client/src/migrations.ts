@@ -1,155 +1,57 @@
-/** Takes an open document through its migrations whenever it lacks one, is connected, and may be written. */
+/** The migrations of an open document. The code that takes them is loaded on demand, so other pages do without it. */
 import type { FieldSpecs, Migration, TypeTable } from '@joinery/core'
 import { planOf } from '@joinery/core/internal'
-import { ClientError } from '@joinery/http-client/common'
-import { mayWrite } from './access.ts'
-import type { ClientContext } from './context.ts'
+import type { ClientError } from '@joinery/http-client/common'
 import { loadLater } from './load-later.ts'
 import { showsOnlySeed } from './local/replica-state.ts'
 import { connectWaitMs } from './local/retry.ts'
-import type { MigrateOptions, Step } from './migrate.ts'
-import type { DocReplica } from './storage-provider.ts'
+import type { Migrator, MigratorOptions } from './migrator.ts'
 
 /** So many suffixes fit into an incarnation. The last one implies all before it; the rest is for earlier releases. */
 const SUFFIXES_MAX = 6
 
-export interface MigratorOptions<S extends FieldSpecs> extends MigrateOptions<S> {
-  readonly replica: Pick<DocReplica<S>, 'doc' | 'pending' | 'saved' | 'isLive' | 'access'>
-  readonly context: Pick<ClientContext, 'migrate' | 'host' | 'limits'>
-  readonly migrations: readonly Migration[]
-  readonly onStatus: () => void
-}
+export type MigrationState = Pick<
+  Migrator<FieldSpecs>,
+  'error' | 'failure' | 'isBehind' | 'isWaiting' | 'touch' | 'close'
+>
 
-export class Migrator<S extends FieldSpecs> {
-  /** A step has thrown: `loaded` rejects. */
-  error: ClientError | undefined
-  /** The server has not taken a migration: the document can be used in its old form. */
-  failure: ClientError | undefined
-  readonly #options: MigratorOptions<S>
-  /** The incarnation that was last seen empty. */
-  #blank: string | undefined
-  /** The incarnation that got its first content here. It lacks the suffix if it was opened without migrations first. */
-  #created: string | undefined
-  /** The incarnation that lacks nothing. */
-  #done: string | undefined
-  /** The permissions under which the server refused for good. Others are worth another attempt. */
-  #refusedUnder: { readonly access: unknown } | undefined
-  #isRunning = false
-  #isClosed = false
-  #wake = (): void => {}
-
-  constructor(options: MigratorOptions<S>) {
-    this.#options = options
+/** Returns the state until the migrator is loaded, and then passes that to `onLoad`. */
+export function loadMigrator<S extends FieldSpecs>(
+  options: MigratorOptions<S>,
+  onLoad: (migrator: MigrationState) => void,
+): MigrationState {
+  const { replica, context, migrations, onStatus } = options
+  const blank = showsOnlySeed(replica.doc) ? replica.doc.incarnation : undefined
+  let isClosed = false
+  let cancel: (() => void) | undefined
+  const state = {
+    error: undefined,
+    failure: undefined as ClientError | undefined,
+    get isBehind() {
+      return !showsOnlySeed(replica.doc) && migrations.at(-1)?.isDone(replica.doc) === false
+    },
+    get isWaiting() {
+      return this.failure === undefined || this.isBehind
+    },
+    touch() {},
+    close() {
+      isClosed = true
+      cancel?.()
+    },
   }
-
-  /** Whether the document is in an old form. */
-  get isBehind(): boolean {
-    return this.#next()?.name !== undefined
+  const load = (failures: number): void => {
+    loadLater(() => import('./migrator.ts'))
+      .then(
+        ({ Migrator }) => isClosed || onLoad(new Migrator(options, blank)),
+        (error: ClientError) => {
+          state.failure = error
+          if (!isClosed) cancel = context.host.setTimer(connectWaitMs(context, failures), () => load(failures + 1))
+        },
+      )
+      .then(onStatus)
   }
-
-  /** Whether `loaded` has to wait, given a connection. */
-  get isWaiting(): boolean {
-    const { replica } = this.#options
-    if (!replica.isLive && showsOnlySeed(replica.doc)) return true
-    const step = this.#next()
-    if (step === undefined || !this.#maySend()) return false
-    // A mark is not worth waiting for, and neither is a proxy that answers in place of the server.
-    return this.failure === undefined || (step.name !== undefined && this.failure.code !== 'CLIENT_BAD_ANSWER')
-  }
-
-  /** Something about the connection or the document may have changed. */
-  touch(): void {
-    this.#wake()
-    const step = this.#next()
-    if (step === undefined) this.failure = undefined
-    else if (!this.#isRunning && this.#options.replica.isLive && this.#maySend()) void this.#run(step)
-  }
-
-  close(): void {
-    this.#isClosed = true
-    this.#wake()
-  }
-
-  #maySend(): boolean {
-    const { access } = this.#options.replica
-    const isRefused = this.#refusedUnder !== undefined && this.#refusedUnder.access === access
-    return !this.#isClosed && !isRefused && this.error === undefined && (access === undefined || mayWrite(access))
-  }
-
-  #next(): Step | undefined {
-    const { migrations, replica } = this.#options
-    const { doc } = replica
-    if (doc.incarnation === this.#done) return undefined
-    if (showsOnlySeed(doc)) {
-      this.#blank = doc.incarnation
-      return undefined
-    }
-    if (doc.incarnation === this.#blank && replica.pending > 0) this.#created = this.#blank
-    this.#blank = undefined
-    const step = stepsOf(migrations, doc.incarnation, doc.incarnation === this.#created).find(
-      (each) => !each.isDone(doc),
-    )
-    if (step === undefined) this.#done = doc.incarnation
-    return step
-  }
-
-  async #run(step: Step): Promise<void> {
-    const { context, onStatus } = this.#options
-    this.#isRunning = true
-    for (let failures = 0; (await this.#attempt(step)) === 'again' && !this.#isClosed; failures += 1) {
-      onStatus()
-      await new Promise<void>((resolve) => {
-        const cancel = context.host.setTimer(connectWaitMs(context, failures), resolve)
-        void this.#changed().then(cancel).then(resolve)
-      })
-    }
-    this.#isRunning = false
-    onStatus()
-  }
-
-  async #attempt(step: Step): Promise<'again' | undefined> {
-    const { access } = this.#options.replica
-    try {
-      const { migrate } = await loadLater(() => import('./migrate.ts'))
-      await migrate(step, this.#options, () => this.#changed())
-      this.failure = undefined
-    } catch (cause) {
-      const error = cause instanceof ClientError ? cause : new ClientError('CLIENT_ARGUMENT', `${cause}`, { cause })
-      if (error.code === 'CLIENT_ARGUMENT') this.error = error
-      else if (!isExpected(error, step)) this.failure = error
-      if (error.code === 'CLIENT_OFFLINE' || error.code === 'CLIENT_BAD_ANSWER') return 'again'
-      this.#refusedUnder = { access }
-    }
-    return undefined
-  }
-
-  #changed(): Promise<void> {
-    return new Promise((resolve) => {
-      this.#wake = resolve
-    })
-  }
-}
-
-/** A closed document needs no migration, and whoever may not write a field leaves its mark to somebody who may. */
-function isExpected({ code, problem }: ClientError, { name }: Step): boolean {
-  return code === 'CLIENT_CLOSED' || (name === undefined && problem?.code === 'PERMISSION_DENIED')
-}
-
-/**
- * What a document has to take, in order: the migrations that it did not begin with, then their marks.
- * @param isNew whether it was created here, although its incarnation may not say so.
- */
-function stepsOf(migrations: readonly Migration[], incarnation: string, isNew: boolean): Step[] {
-  const first = migrations.findLastIndex((migration) => incarnation.includes(planOf(migration)?.suffix ?? '\0')) + 1
-  const later = migrations.slice(first)
-  const steps = later.map((migration): Step => {
-    const isDone: Step['isDone'] = (doc) => migration.isDone(doc)
-    const skip = planOf(migration)?.skip
-    if (isNew && skip) return { isDone, change: skip }
-    return { name: migration.name, isDone, change: (doc, types) => migration.change(doc.snapshot(), types) }
-  })
-  const marks = later.flatMap((migration, i) => planOf(migration)?.retirements(first + i) ?? [])
-  return [...steps, ...marks]
+  load(0)
+  return state
 }
 
 /** What a new document adds to its incarnation, so that it is never migrated. */

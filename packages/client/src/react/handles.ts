@@ -11,6 +11,7 @@ export interface Handle<S extends FieldSpecs> {
   readonly doc: OpenDoc<S>
   readonly schema: Schema<S>
   readonly seed: Seed | undefined
+  readonly migrations: OpenOptions['migrations']
   readonly isClosed: boolean
   /** The error that kept it from loading. */
   readonly error: unknown
@@ -33,19 +34,21 @@ export function handleOf<S extends FieldSpecs>(
   const open = handles.get(client) ?? new Map<string, unknown>()
   handles.set(client, open)
   const known = open.get(id) as Handle<S> | undefined
-  if (known?.schema === schema && (options.seed === undefined || options.seed.actor === known.seed?.actor)) return known
+  const { seed = known?.seed, migrations = known?.migrations } = options
+  const isKnown = known?.schema === schema && seed?.actor === known.seed?.actor && !migrations === !known.migrations
+  if (isKnown) return known
   const doc = client.open(id, schema, options)
   const mayClose = (): boolean => {
     const { durable, pending } = doc.status
     return durable === 0 && (pending === 0 || client.status.storage.durable)
   }
-  const handle = newHandle({ doc, schema, seed: options.seed }, mayClose, () => open.delete(id))
+  const handle = newHandle({ doc, schema, seed, migrations }, mayClose, () => open.delete(id))
   open.set(id, handle)
   return handle
 }
 
 function newHandle<S extends FieldSpecs>(
-  opened: Pick<Handle<S>, 'doc' | 'schema' | 'seed'>,
+  opened: Pick<Handle<S>, 'doc' | 'schema' | 'seed' | 'migrations'>,
   mayClose: () => boolean,
   onClose: () => void,
 ): Handle<S> {

@@ -1,10 +1,11 @@
 /** Documents that are created by a release with migrations, which must never run in them. */
 import { defineMigration, defineSchema, defineSeed, lww, type Migration } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { startServer, type TestServer } from '../../../server/test/live/harness.ts'
 import type { OpenDoc, OpenOptions } from '../../src/index.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
+import { newOrigin } from './origin.ts'
 import { client, until } from './support.ts'
 
 const schema = defineSchema({ price: lww<number>(), note: lww<string>() })
@@ -69,6 +70,15 @@ it('two devices begin it offline, and one is restarted before it connects', asyn
   line.restore()
   await Promise.all([again.saved(), other.saved()])
   expect((await load('c')).toJSON()).toEqual({ price: 500, note: 'net' })
+})
+
+it.each([0, 1])('it is created in tab %i of two', async (index) => {
+  const origin = newOrigin()
+  onTestFinished(() => origin.close())
+  const docs = [0, 1].map(() => origin.openTab({ url: line.url }).open('offer', schema, { migrations }))
+  await Promise.all(docs.map((doc) => doc.loaded))
+  await setPrice(docs[index] as Offer, 500)
+  expect((await load('b')).root.price.value).toBe(500)
 })
 
 it('a document that was begun offline, and turns out to exist in the old form, is migrated', async () => {

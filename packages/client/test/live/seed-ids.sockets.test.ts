@@ -1,5 +1,5 @@
 /** The ids that seeds make, also when the seeds of two releases meet in one document. */
-import { defineSchema, defineSeed, list, lww, type Seed, struct, text, tree } from '@joinery/core'
+import { defineSchema, defineSeed, list, lww, richText, type Seed, struct, text, tree } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { startServer, type TestServer } from '../../../server/test/live/harness.ts'
@@ -8,7 +8,7 @@ import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { client } from './support.ts'
 
 const schema = defineSchema({
-  cards: tree(struct({ title: text() })),
+  cards: tree(struct({ title: text(), body: richText() })),
   labels: list(struct({ name: lww<string>() })),
   favourite: lww<string>(),
 })
@@ -16,7 +16,11 @@ type Board = OpenDoc<typeof schema.fields>
 
 const seedOf = (titles: readonly string[]): Seed<typeof schema.fields> =>
   defineSeed(schema, ({ cards, labels, favourite }) => {
-    for (const title of titles) cards.create({ title })
+    for (const title of titles) {
+      const { body } = cards.create({ title })
+      body.insert(0, title)
+      body.mark(0, 2, 'bold')
+    }
     favourite.set(labels.create({ name: titles[0] as string }).id)
   })
 const [oldSeed, newSeed] = [seedOf(['To do', 'Done']), seedOf(['Ideas', 'Next'])]
@@ -83,6 +87,7 @@ it.each([
   await Promise.all([updated.saved(), b.saved()])
   for (const doc of [first, updated, b, await load('d', seed)]) {
     await expect.poll(() => columnsOf(doc)).toEqual(columns)
+    for (const { body } of doc.root.cards.children()) expect(JSON.stringify(body)).toContain('bold')
     expect(doc.root.labels.byId(doc.root.favourite.value as string)?.name.value).toBe('To do')
   }
 })

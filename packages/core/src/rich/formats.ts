@@ -39,7 +39,7 @@ const OUTSIDE = ''
 /** Anchors as text: `>` before a unit, `<` behind it, its counter, and the name of its author where the key has another. */
 export class Anchors {
   readonly #text: Text
-  readonly #authors = new Map<string, number>()
+  readonly #authors = new Map<string, number[]>()
   #known = 0
 
   constructor(text: Text) {
@@ -60,13 +60,17 @@ export class Anchors {
   read(anchor: unknown, key: string): Anchor | undefined {
     const [, side, counter, name = key.split('.')[1]] =
       (typeof anchor === 'string' && /^([<>])([0-9a-z]{1,7})(?:\.([0-9a-z]+))?$/.exec(anchor)) || []
-    const author = name === undefined ? undefined : this.#author(name)
-    if (author === undefined || counter === undefined) return undefined
-    return { unit: packDot(author, Number.parseInt(counter, 36)), isEnd: side === '<' }
+    if (name === undefined || counter === undefined) return undefined
+    const number = Number.parseInt(counter, 36)
+    const authors = this.#named(name)
+    // All seeds have the same name: it means the one that has written in this text.
+    const author =
+      (authors.length > 1 ? authors.find((each) => this.#text[$.sequence].has(each, number)) : undefined) ?? authors[0]
+    return author === undefined ? undefined : { unit: packDot(author, number), isEnd: side === '<' }
   }
 
-  /** Of actors with the same name, which chance hardly makes, the first in the order of their ids. */
-  #author(name: string): number | undefined {
+  /** The actors with a name, in the order of their ids. */
+  #named(name: string): readonly number[] {
     const { actors } = this.#text[$.place].site
     if (actors.ids.length < this.#known) {
       this.#authors.clear()
@@ -74,10 +78,9 @@ export class Anchors {
     }
     for (; this.#known < actors.ids.length; this.#known += 1) {
       const short = shortName(nameWhenWriting(actors.id(this.#known)))
-      const other = this.#authors.get(short)
-      if (other === undefined || actors.compare(this.#known, other) < 0) this.#authors.set(short, this.#known)
+      this.#authors.set(short, [...(this.#authors.get(short) ?? []), this.#known].sort(actors.compare))
     }
-    return this.#authors.get(name)
+    return this.#authors.get(name) ?? []
   }
 }
 

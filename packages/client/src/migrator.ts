@@ -1,0 +1,150 @@
+/** Takes an open document through its migrations whenever it lacks one, is connected, and may be written. */
+import type { FieldSpecs, Migration } from '@joinery/core'
+import { planOf } from '@joinery/core/internal'
+import { ClientError } from '@joinery/http-client/common'
+import { mayWrite } from './access.ts'
+import type { ClientContext } from './context.ts'
+import { showsOnlySeed } from './local/replica-state.ts'
+import { connectWaitMs } from './local/retry.ts'
+import { type MigrateOptions, migrate, type Step } from './migrate.ts'
+import type { DocReplica } from './storage-provider.ts'
+
+export interface MigratorOptions<S extends FieldSpecs> extends MigrateOptions<S> {
+  readonly replica: Pick<DocReplica<S>, 'doc' | 'pending' | 'saved' | 'isLive' | 'access'>
+  readonly context: Pick<ClientContext, 'migrate' | 'host' | 'limits'>
+  readonly migrations: readonly Migration[]
+  readonly onStatus: () => void
+}
+
+export class Migrator<S extends FieldSpecs> {
+  /** A step has thrown: `loaded` rejects. */
+  error: ClientError | undefined
+  /** The server has not taken a migration: the document can be used in its old form. */
+  failure: ClientError | undefined
+  readonly #options: MigratorOptions<S>
+  /** The incarnation that was last seen empty. */
+  #blank: string | undefined
+  /** The incarnation that got its first content here. It lacks the suffix if it was opened without migrations first. */
+  #created: string | undefined
+  /** The incarnation that lacks nothing. */
+  #done: string | undefined
+  /** The permissions under which the server refused for good. Others are worth another attempt. */
+  #refusedUnder: { readonly access: unknown } | undefined
+  #isRunning = false
+  #isClosed = false
+  #wake = (): void => {}
+
+  /** @param blank the incarnation of the document, if that was empty when it got the migrations. */
+  constructor(options: MigratorOptions<S>, blank: string | undefined) {
+    this.#options = options
+    this.#blank = blank
+  }
+
+  /** Whether the document is in an old form. */
+  get isBehind(): boolean {
+    return this.#next()?.name !== undefined
+  }
+
+  /** Whether `loaded` has to wait, given a connection. */
+  get isWaiting(): boolean {
+    const { replica } = this.#options
+    if (!replica.isLive && showsOnlySeed(replica.doc)) return true
+    const step = this.#next()
+    if (step === undefined || !this.#maySend()) return false
+    // A mark is not worth waiting for, and neither is a proxy that answers in place of the server.
+    return this.failure === undefined || (step.name !== undefined && this.failure.code !== 'CLIENT_BAD_ANSWER')
+  }
+
+  /** Something about the connection or the document may have changed. */
+  touch(): void {
+    this.#wake()
+    const step = this.#next()
+    if (step === undefined) this.failure = undefined
+    else if (!this.#isRunning && this.#options.replica.isLive && this.#maySend()) void this.#run(step)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#wake()
+  }
+
+  #maySend(): boolean {
+    const { access } = this.#options.replica
+    const isRefused = this.#refusedUnder !== undefined && this.#refusedUnder.access === access
+    return !this.#isClosed && !isRefused && this.error === undefined && (access === undefined || mayWrite(access))
+  }
+
+  #next(): Step | undefined {
+    const { migrations, replica } = this.#options
+    const { doc } = replica
+    if (doc.incarnation === this.#done) return undefined
+    if (showsOnlySeed(doc)) {
+      this.#blank = doc.incarnation
+      return undefined
+    }
+    if (doc.incarnation === this.#blank && replica.pending > 0) this.#created = this.#blank
+    this.#blank = undefined
+    const step = stepsOf(migrations, doc.incarnation, doc.incarnation === this.#created).find(
+      (each) => !each.isDone(doc),
+    )
+    if (step === undefined) this.#done = doc.incarnation
+    return step
+  }
+
+  async #run(step: Step): Promise<void> {
+    const { context, onStatus } = this.#options
+    this.#isRunning = true
+    for (let failures = 0; (await this.#attempt(step)) === 'again' && !this.#isClosed; failures += 1) {
+      onStatus()
+      await new Promise<void>((resolve) => {
+        const cancel = context.host.setTimer(connectWaitMs(context, failures), resolve)
+        void this.#changed().then(cancel).then(resolve)
+      })
+    }
+    this.#isRunning = false
+    onStatus()
+  }
+
+  async #attempt(step: Step): Promise<'again' | undefined> {
+    const { access } = this.#options.replica
+    try {
+      await migrate(step, this.#options, () => this.#changed())
+      this.failure = undefined
+    } catch (cause) {
+      const error = cause instanceof ClientError ? cause : new ClientError('CLIENT_ARGUMENT', `${cause}`, { cause })
+      if (error.code === 'CLIENT_ARGUMENT') this.error = error
+      else if (!isExpected(error, step)) this.failure = error
+      if (error.code === 'CLIENT_OFFLINE' || error.code === 'CLIENT_BAD_ANSWER') return 'again'
+      this.#refusedUnder = { access }
+    }
+    return undefined
+  }
+
+  #changed(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve
+    })
+  }
+}
+
+/** A closed document needs no migration, and whoever may not write a field leaves its mark to somebody who may. */
+function isExpected({ code, problem }: ClientError, { name }: Step): boolean {
+  return code === 'CLIENT_CLOSED' || (name === undefined && problem?.code === 'PERMISSION_DENIED')
+}
+
+/**
+ * What a document has to take, in order: the migrations that it did not begin with, then their marks.
+ * @param isNew whether it was created here, although its incarnation may not say so.
+ */
+function stepsOf(migrations: readonly Migration[], incarnation: string, isNew: boolean): Step[] {
+  const first = migrations.findLastIndex((migration) => incarnation.includes(planOf(migration)?.suffix ?? '\0')) + 1
+  const later = migrations.slice(first)
+  const steps = later.map((migration): Step => {
+    const isDone: Step['isDone'] = (doc) => migration.isDone(doc)
+    const skip = planOf(migration)?.skip
+    if (isNew && skip) return { isDone, change: skip }
+    return { name: migration.name, isDone, change: (doc, types) => migration.change(doc.snapshot(), types) }
+  })
+  const marks = later.flatMap((migration, i) => planOf(migration)?.retirements(first + i) ?? [])
+  return [...steps, ...marks]
+}
