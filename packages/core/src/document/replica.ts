@@ -10,7 +10,7 @@ import { plainBytes } from '../codec/reader.ts'
 import { CoreError, refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { reusedActor, unknownTypes } from '../kernel/codec.ts'
-import { ContainerSite, type TypeTable } from '../kernel/container.ts'
+import { ContainerSite, rootPlace, type TypeTable } from '../kernel/container.ts'
 import { KIND_BUNDLE } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
@@ -58,7 +58,7 @@ export class Replica {
     this.site.types = types
     this.past = new Past(this.site)
     this.history = new History(this.site.actors, this.past, keepsPast)
-    this.root = new Struct({ site: this.site, parent: undefined, step: '', removable: false, depth: 0 })
+    this.root = new Struct(rootPlace(this.site))
   }
 
   /** Made for the first change that arrives: a server holds many documents, and most change rarely. */

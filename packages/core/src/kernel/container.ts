@@ -40,6 +40,16 @@ export interface Place {
   /** Whether it is below a removable key: then everything in it must be removable, too. */
   readonly removable: boolean
   readonly depth: number
+  // Every edit uses these two. All places have one hidden class, so they are found faster here than in the container.
+  /** The change in which the container was last touched. @internal */
+  stamp: number
+  /** Whether the parent has queued the container for the next delta. @internal */
+  queued: boolean
+}
+
+/** The place of the root of a document, or of a stand-alone value. */
+export function rootPlace(site: ContainerSite): Place {
+  return { site, parent: undefined, step: '', removable: false, depth: 0, stamp: 0, queued: false }
 }
 
 /**
@@ -92,18 +102,13 @@ const NOTHING: Claim = { has: () => false, covers: () => false }
 
 export abstract class Container extends Handle implements Encodable {
   /** @internal */
-  readonly [$.place]: Place;
-  /** The change in which this container was last touched. @internal */
-  [$.stamp] = 0;
-  /** Whether the parent has queued this for the next delta. @internal */
-  [$.queued] = false
+  readonly [$.place]: Place
   /** How many containers the site had made before. @internal */
   readonly [$.born]: number
 
   constructor(at: Actor | Place) {
     super()
-    this[$.place] =
-      'site' in at ? at : { site: new ContainerSite(at, true), parent: undefined, step: '', removable: false, depth: 0 }
+    this[$.place] = 'site' in at ? at : rootPlace(new ContainerSite(at, true))
     this[$.born] = this[$.place].site.made++
     if (this[$.place].depth > limits.containerDepthMax) {
       refuse('CORE_LIMIT_EXCEEDED', 'above limits.containerDepthMax')
@@ -216,17 +221,19 @@ export abstract class Container extends Handle implements Encodable {
    * Every mutator calls this after its checks and before it changes anything: it makes the keys above this container present. @internal
    */
   [$.touch](): void {
-    const site = this[$.place].site
-    this[$.requireOpen]()
+    let place = this[$.place]
+    const { site } = place
+    if (!site.open) this[$.requireOpen]()
     let child: Container = this
     for (;;) {
-      const known = child[$.stamp] === site.stamp
-      child[$.stamp] = site.stamp
-      const parent = child[$.place].parent
+      const known = place.stamp === site.stamp
+      place.stamp = site.stamp
+      const { parent } = place
       // The container itself is always reported, since a removal in the same change may have made it absent again.
       if (parent === undefined || (known && child !== this)) return
       parent[$.childTouched](child)
       child = parent
+      place = parent[$.place]
     }
   }
 
@@ -244,13 +251,8 @@ export abstract class Container extends Handle implements Encodable {
 
   /** The place of a child of this container. @internal */
   [$.placeOf](step: string | number, removable: boolean): Place {
-    return {
-      site: this[$.place].site,
-      parent: this as Container as Parent,
-      step,
-      removable,
-      depth: this[$.place].depth + 1,
-    }
+    const { site, depth } = this[$.place]
+    return { site, parent: this as Container as Parent, step, removable, depth: depth + 1, stamp: 0, queued: false }
   }
 }
 

@@ -55,9 +55,10 @@ export abstract class Register extends CausalContainer {
     const normal = normalizeJson(value)
     if (stamp !== undefined) checkStamp(stamp)
     this[$.touch]()
-    if (this[$.place].site.inverses !== undefined) this[$.noteWrite](normal)
-    this[$.state].set(this[$.place].site, normal, stamp, this.#keep)
-    if (this[$.place].site.patches !== undefined) emitValue(this)
+    const { site } = this[$.place]
+    if (site.inverses !== undefined) this[$.noteWrite](normal)
+    this[$.state].set(site, normal, stamp, this.#keep)
+    if (site.patches !== undefined) emitValue(this)
   }
 
   /** Records how to undo the write that is about to be made: the values before it, and whether others wrote any of them. @internal */

@@ -88,7 +88,7 @@ export abstract class KeyedEdits extends KeyedValues {
       slot.state.remove(site)
       slot.child?.[$.reset]()
       // The next mutation below must make the key present again.
-      if (slot.child !== undefined) slot.child[$.stamp] = 0
+      if (slot.child !== undefined) slot.child[$.place].stamp = 0
       this[$.slots].enqueue(slot)
       this[$.observer]?.changed(key, true)
     }

@@ -5,7 +5,7 @@
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Decoder, Encoder } from '../kernel/container.ts'
-import type { Apply, WriteMethod } from '../kernel/contract.ts'
+import type { Apply } from '../kernel/contract.ts'
 import { formatElementId, lookUpElementId } from '../kernel/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import { Ordered } from '../kernel/ordered.ts'
@@ -71,11 +71,11 @@ export class SiblingOrder extends Ordered<undefined> {
   }
 
   /** Writes the order as the end of a tree, which has it only where there is something to say. */
-  writePart(out: Encoder, isThere: boolean, as: WriteMethod): void {
+  writePart(out: Encoder, isThere: boolean, as: 'writePending' | 'writeState'): void {
     out.writer.byte(isThere ? 1 : 0)
     if (!isThere) return
     const body = beginPart(out.writer)
-    this[as](out)
+    this[as === 'writeState' ? $.writeState : $.writePending](out)
     endPart(out.writer, body)
   }
 

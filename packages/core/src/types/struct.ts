@@ -27,6 +27,8 @@ export type ViewClass = new (struct: Struct) => object
 
 interface Field {
   readonly name: string
+  /** That of the container, which is slower to read there. */
+  readonly tag: number
   readonly container: Container
 }
 
@@ -68,13 +70,13 @@ export class Struct extends LazyContainer implements Parent {
     if (known !== undefined) return known.container
     checkKey(name)
     const container = spec.create(this[$.placeOf](name, this[$.place].removable))
-    this.#add({ name, container })
+    this.#add({ name, tag: spec.tag, container })
     return container
   }
 
   #field(name: string, tag: number): Field | undefined {
     const fields = this.#fields.get(name)
-    if (fields !== undefined) for (const field of fields) if (field.container[$.tag] === tag) return field
+    if (fields !== undefined) for (const field of fields) if (field.tag === tag) return field
     return undefined
   }
 
@@ -93,7 +95,7 @@ export class Struct extends LazyContainer implements Parent {
     const known = this.#field(name, tag)
     if (known !== undefined) return known.container
     const container = this[$.place].site.types?.(tag, this[$.placeOf](name, this[$.place].removable))
-    if (container !== undefined) this.#add({ name, container })
+    if (container !== undefined) this.#add({ name, tag, container })
     return container
   }
 
@@ -102,13 +104,14 @@ export class Struct extends LazyContainer implements Parent {
     return [...this.#fields.values()]
       .flat()
       .filter(({ container }) => !container[$.isBottom]())
-      .sort((a, b) => byName(a, b) || a.container[$.tag] - b.container[$.tag])
+      .sort((a, b) => byName(a, b) || a.tag - b.tag)
   }
 
   /** @internal */
   [$.childTouched](child: Container): void {
-    if (child[$.queued]) return
-    child[$.queued] = true
+    const place = child[$.place]
+    if (place.queued) return
+    place.queued = true
     if (this.#dirty === NO_CONTAINERS) this.#dirty = [child]
     else this.#dirty[this.#dirtyCount] = child
     this.#dirtyCount += 1
@@ -188,7 +191,7 @@ export class Struct extends LazyContainer implements Parent {
       else if (kept.length < fields.length) this.#read?.set(name, kept)
     }
     this.#arrived = undefined
-    for (let i = 0; i < this.#dirtyCount; i += 1) (this.#dirty[i] as Container)[$.queued] = false
+    for (let i = 0; i < this.#dirtyCount; i += 1) (this.#dirty[i] as Container)[$.place].queued = false
     this.#dirty = NO_CONTAINERS
     this.#dirtyCount = 0
   }
@@ -196,7 +199,7 @@ export class Struct extends LazyContainer implements Parent {
   /** @internal */
   [$.reset](): void {
     for (const container of this.#containers()) {
-      container[$.stamp] = 0
+      container[$.place].stamp = 0
       if (container[$.isBottom]()) continue
       container[$.reset]()
       this[$.childTouched](container)
@@ -209,8 +212,9 @@ export class Struct extends LazyContainer implements Parent {
     writer.varint(this.#dirtyCount)
     for (let i = 0; i < this.#dirtyCount; i += 1) {
       const container = this.#dirty[i] as Container
-      container[$.queued] = false
-      const body = beginField(writer, container)
+      const place = container[$.place]
+      place.queued = false
+      const body = beginField(writer, place.step as string, container[$.tag])
       container[$.writePending](out)
       endPart(writer, body)
     }
@@ -223,8 +227,8 @@ export class Struct extends LazyContainer implements Parent {
     if (this[$.place].parent === undefined) this.#tidy()
     const fields = this[$.parts]()
     writer.varint(fields.length)
-    for (const { container } of fields) {
-      const body = beginField(writer, container)
+    for (const { name, container } of fields) {
+      const body = beginField(writer, name, container[$.tag])
       container[$.writeState](out)
       endPart(writer, body)
     }
@@ -265,7 +269,7 @@ export class Struct extends LazyContainer implements Parent {
         skipPart(input)
         continue
       }
-      if (known === undefined) fresh.push({ name, container })
+      if (known === undefined) fresh.push({ name, tag, container })
       else this.#arrived = known
       shown?.add(container)
       steps.push(readPart(input, container))
@@ -286,11 +290,7 @@ export class Struct extends LazyContainer implements Parent {
     const { reader } = input
     const last = this.#arrived
     if (last === undefined || reader.byte() !== 1 || !reader.takes(last.name)) return false
-    return (
-      reader.byte() === last.container[$.tag] &&
-      reader.varint() === reader.remaining &&
-      last.container[$.joinPlain](input)
-    )
+    return reader.byte() === last.tag && reader.varint() === reader.remaining && last.container[$.joinPlain](input)
   }
 }
 
@@ -307,17 +307,17 @@ function shownOf(fields: readonly Field[], tag: number | undefined): Field | und
   let shown: Field | undefined
   for (const field of fields) {
     if (field.container[$.isBottom]()) continue
-    if (field.container[$.tag] === tag) return field
+    if (field.tag === tag) return field
     if (field.container[$.place].site.isRetired?.(field.container)) continue
-    if (shown === undefined || field.container[$.tag] > shown.container[$.tag]) shown = field
+    if (shown === undefined || field.tag > shown.tag) shown = field
   }
   return shown
 }
 
 /** `name  tag  part`. Answers where the part begins. */
-function beginField(writer: Writer, container: Container): number {
-  writer.string(container[$.place].step as string)
-  writer.byte(container[$.tag])
+function beginField(writer: Writer, name: string, tag: number): number {
+  writer.string(name)
+  writer.byte(tag)
   return beginPart(writer)
 }
 

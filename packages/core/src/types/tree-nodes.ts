@@ -108,7 +108,7 @@ export class TreeNodes implements TreeParts {
     if (slot === undefined || slot.state.dot === 0) return
     slot.state.remove(this.#tree[$.place].site)
     // The next edit must make the node present again.
-    if (slot.child !== undefined) slot.child[$.stamp] = 0
+    if (slot.child !== undefined) slot.child[$.place].stamp = 0
     this.records.enqueue(slot)
     this.layout.noteChanged(id)
   }

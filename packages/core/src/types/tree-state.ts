@@ -111,7 +111,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
   /** @internal */
   [$.childTouched](child: Container): void {
     if (child === this.#order) {
-      child[$.queued] = true
+      child[$.place].queued = true
       return
     }
     const { site } = this[$.place]
@@ -209,7 +209,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
     this.#places.clear()
     this.#records.clear(this[$.place].site.madeMax)
     this.#order[$.clear]()
-    this.#order[$.queued] = false
+    this.#order[$.place].queued = false
     this[$.nodes].layout.invalidate()
   }
 
@@ -223,15 +223,15 @@ export abstract class TreeState extends CausalContainer implements Parent {
   [$.writePending](out: Encoder): void {
     this.#places.writes.writePending(out)
     this.#records.writePending(out)
-    this.#order.writePart(out, this.#order[$.queued], $.writePending)
-    this.#order[$.queued] = false
+    this.#order.writePart(out, this.#order[$.place].queued, 'writePending')
+    this.#order[$.place].queued = false
   }
 
   /** @internal */
   [$.writeState](out: Encoder): void {
     this.#places.writes.writeState(out)
     this.#records.writeState(out)
-    this.#order.writePart(out, !this.#order[$.isBottom](), $.writeState)
+    this.#order.writePart(out, !this.#order[$.isBottom](), 'writeState')
   }
 
   /** Records may have fields of types that are not known here. @internal */
