@@ -22,11 +22,18 @@ import { Site } from './site.ts'
 
 /** A container that holds others. */
 export interface Parent extends Container {
-  /** Called before a mutation of a child: queues it for the next delta, and renews its presence where it has one. @internal */
+  /**
+   * Called before a mutation of a child: queues it for the next delta, and renews its presence where it has one.
+   * @internal
+   */
   [$.childTouched](child: Container): void
   /** The path of a child, as patches show it. @internal */
   [$.childPath](step: string | number): Path
-  /** Whether this value shows a child. It does not where the key is absent, another type shows, or the element is deleted. @internal */
+  /**
+   * Whether this value shows a child. It does not where the key is absent, another type shows, or the element is
+   * deleted.
+   * @internal
+   */
   [$.showsChild](child: Container): boolean
   /** Removes the key of a child, where children have keys. @internal */
   [$.removeChild]?(child: Container): void
@@ -140,7 +147,10 @@ export abstract class Container extends Handle implements Encodable {
   abstract [$.reset](): void
   /** Makes this the empty state, with nothing pending. @internal */
   abstract [$.clear](): void
-  /** The value as JSON from which `paste` makes it again, with the types of containers and the ids of elements. @internal */
+  /**
+   * The value as JSON from which `paste` makes it again, with the types of containers and the ids of elements.
+   * @internal
+   */
   abstract [$.copy](): JsonValue
   /** Writes a copied value where nothing shows. What others wrote since stays. @internal */
   abstract [$.paste](copied: JsonValue): void
@@ -218,7 +228,9 @@ export abstract class Container extends Handle implements Encodable {
   }
 
   /**
-   * Every mutator calls this after its checks and before it changes anything: it makes the keys above this container present. @internal
+   * Every mutator calls this after its checks and before it changes anything: it makes the keys above this container
+   * present.
+   * @internal
    */
   [$.touch](): void {
     let place = this[$.place]

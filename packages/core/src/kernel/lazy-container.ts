@@ -18,7 +18,10 @@ export interface PartReader {
    * @internal
    */
   [$.pass](input: Decoder): boolean
-  /** The value in a whole state as plain JSON; undefined where that takes a container. Changes nothing here. @internal */
+  /**
+   * The value in a whole state as plain JSON; undefined where that takes a container. Changes nothing here.
+   * @internal
+   */
   [$.jsonIn]?(input: Decoder): JsonValue | undefined
 }
 

@@ -152,7 +152,10 @@ export abstract class LocalEdits<C> extends ElementIds {
     return true
   }
 
-  /** Deletes an element that shows, without making the keys above present: they may be about to be removed. @internal */
+  /**
+   * Deletes an element that shows, without making the keys above present: they may be about to be removed.
+   * @internal
+   */
   protected [$.removeElement](element: number): void {
     const slot = this[$.slotOf](element)
     this[$.place].site.mark()

@@ -201,7 +201,10 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     return slot === element || isPending(this[$.place].site, slot) ? undefined : this[$.shownAt](element)
   }
 
-  /** Deletes elements that a block has as deleted, unless it hides them only because it has them at another place. @internal */
+  /**
+   * Deletes elements that a block has as deleted, unless it hides them only because it has them at another place.
+   * @internal
+   */
   protected override [$.arriveDeleted]({ actor, counter, count }: Ids): void {
     for (const element of this.#moves.elementsIn(actor, counter, count)) {
       if (!this.#movedThere?.has(element)) this.#deleteMoved(element)

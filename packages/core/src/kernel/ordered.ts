@@ -65,15 +65,24 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     return this.#readsContent
   }
 
-  /** The order of the ids. Reads it if that was left for later, and throws `CORE_DECODE_*` when it is damaged. @internal */
+  /**
+   * The order of the ids. Reads it if that was left for later, and throws `CORE_DECODE_*` when it is damaged.
+   * @internal
+   */
   protected get [$.sequence](): Sequence {
     if (this.#unread !== undefined) this.#open(this.#unread)
     return this.#sequence
   }
 
-  /** Skips content and remembers where it is. Only for types whose encoding ends with what this class reads. @internal */
+  /**
+   * Skips content and remembers where it is. Only for types whose encoding ends with what this class reads.
+   * @internal
+   */
   protected [$.passContent]?(input: Decoder): void
-  /** Reads moves, in types that have them. The function that it answers runs before anything else is applied. @internal */
+  /**
+   * Reads moves, in types that have them. The function that it answers runs before anything else is applied.
+   * @internal
+   */
   protected [$.readMoves]?(input: Decoder, loaded: Sequence | undefined): Apply
   /** Reads the content of `count` ids. @internal */
   protected abstract [$.readContent](input: Pick<Decoder, 'reader'>, count: number): C
@@ -326,7 +335,10 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     })
   }
 
-  /** Orders runs, which come after their parents already, so that they also come after everything else they need. @internal */
+  /**
+   * Orders runs, which come after their parents already, so that they also come after everything else they need.
+   * @internal
+   */
   protected [$.arrange](entries: readonly Entry<C>[]): readonly Entry<C>[] {
     return entries
   }

@@ -20,7 +20,11 @@ export abstract class PendingRuns<C> extends Undoable<C> {
   protected abstract [$.writePlaced](out: Encoder, from: number, count: number): void
   /** Writes stretches of content one after the other. @internal */
   protected abstract [$.writeContent](out: Encoder, sources: readonly Source<C>[]): void
-  /** Writes one id if it is an ASCII character typed after the previous id. Answers false, with nothing written, for any other. @internal */
+  /**
+   * Writes one id if it is an ASCII character typed after the previous id. Answers false, with nothing written, for any
+   * other.
+   * @internal
+   */
   protected [$.writeTyped]?(out: Encoder, counter: number): boolean
 
   /** @internal */

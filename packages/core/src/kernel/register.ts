@@ -61,7 +61,10 @@ export abstract class Register extends CausalContainer {
     if (site.patches !== undefined) emitValue(this)
   }
 
-  /** Records how to undo the write that is about to be made: the values before it, and whether others wrote any of them. @internal */
+  /**
+   * Records how to undo the write that is about to be made: the values before it, and whether others wrote any of them.
+   * @internal
+   */
   [$.noteWrite](written: JsonValue): void {
     const former = this[$.copy]()
     if (former.length === 0) unmarkSharedEdit(this)

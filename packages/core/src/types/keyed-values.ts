@@ -111,7 +111,10 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return child ?? openRegister(tag, this[$.placeOf](key, true), state)
   }
 
-  /** Whether a key holds no more than the rest of a record, which was deleted while somebody else edited it. @internal */
+  /**
+   * Whether a key holds no more than the rest of a record, which was deleted while somebody else edited it.
+   * @internal
+   */
   protected [$.isRest](key: string): boolean {
     return this[$.hidesRests] && isRest(this[$.find](key), this[$.values] as Spec)
   }

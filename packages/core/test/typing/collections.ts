@@ -1,4 +1,6 @@
-/** The methods of arrays, maps and sets, as TypeScript sees them. Compiled by `json-of.processes.test.ts`, never run. */
+/**
+ * The methods of arrays, maps and sets, as TypeScript sees them. Compiled by `json-of.processes.test.ts`, never run.
+ */
 import {
   type Actor,
   Doc,
