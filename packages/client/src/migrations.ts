@@ -40,7 +40,7 @@ export function loadMigrator<S extends FieldSpecs>(
     },
   }
   const load = (failures: number): void => {
-    loadLater(() => import('./migrator.ts'))
+    void loadLater(() => import('./migrator.ts'))
       .then(
         ({ Migrator }) => isClosed || onLoad(new Migrator(options, blank)),
         (error: ClientError) => {
