@@ -25,8 +25,6 @@ export const pageSchema = defineSchema({
   comments: tree(comment),
   /** Names of people by their device, for the history. */
   writers: orMap(),
-  /** The latest named version. The history has the names of all of them, as messages. */
-  named: lww<{ name: string; atMs: number }>(),
 })
 
 export type Page = DocOf<typeof pageSchema>

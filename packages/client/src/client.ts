@@ -17,7 +17,7 @@ import type { Client, ClientOptions, ClientStatus, ForgetOptions } from './clien
 import { Connections, type ConnectionsOptions } from './connection/connections.ts'
 import { DeviceUser } from './connection/device-user.ts'
 import { ServerClock } from './connection/server-clock.ts'
-import type { ClientContext } from './context.ts'
+import type { ClientContext, DocumentRequests } from './context.ts'
 import type { OpenDoc, OpenOptions } from './document-types.ts'
 import { Documents } from './documents.ts'
 import { drawActor, onNetwork } from './host.ts'
@@ -48,8 +48,6 @@ function requireHere(name: string, option: 'openSocket' | 'randomBytes', options
     refuse('CLIENT_ARGUMENT', `this platform has no ${name}: pass \`${option}\``)
   }
 }
-
-type DocumentRequests = typeof import('@joinery/http-client/document-requests')
 
 class LiveClient implements Client {
   readonly #options: ClientOptions
@@ -117,7 +115,7 @@ class LiveClient implements Client {
       clock,
       readHistory: (id, query) => this.#request(({ readHistory }, options) => readHistory(id, query, options)),
       migrate: (id, change) => this.#request(({ migrateDocument }, options) => migrateDocument(id, change, options)),
-      readVersion: (id, version) => this.#request(({ readVersion }, options) => readVersion(id, version, options)),
+      request: (send) => this.#request(send),
       randomBytes,
       undoGrouping: options.undoGrouping,
       drawActorId: () => drawActor(nodeId, clock.nowMs, randomBytes).id,

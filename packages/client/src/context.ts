@@ -1,7 +1,7 @@
 /** What the documents of a client share, and what each of them is made with. */
 import type { ActorId, FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
-import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
+import type { DocumentRequestOptions, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { Peers, SyncSession } from '@joinery/sync'
 import type { ClientOptions } from './client-types.ts'
 import type { ServerClock } from './connection/server-clock.ts'
@@ -9,6 +9,8 @@ import type { LiveDocEvent } from './document-types.ts'
 import type { LiveLimits } from './limits.ts'
 import type { LocalChange } from './local/pending-changes.ts'
 import type { OpenStorage, Shelf, Tabs, WriteAhead } from './storage-provider.ts'
+
+export type DocumentRequests = typeof import('@joinery/http-client/document-requests')
 
 /** Sees what becomes of changes at the server. */
 export interface EditObserver {
@@ -37,7 +39,8 @@ export interface ClientContext {
   readonly readHistory: (id: string, query: HistoryQuery) => Promise<HistoryPage>
   /** Resolves when a document has taken a migration: this one, or another of its name. */
   readonly migrate: (id: string, change: Uint8Array) => Promise<void>
-  readonly readVersion: (id: string, version: number) => Promise<Uint8Array>
+  /** Sends a request beside the sessions. The module with the requests is loaded on first use. */
+  readonly request: <A>(send: (requests: DocumentRequests, options: DocumentRequestOptions) => Promise<A>) => Promise<A>
   readonly randomBytes: ClientOptions['randomBytes']
   readonly undoGrouping?: ClientOptions['undoGrouping']
   /** An actor that no other replica has. */

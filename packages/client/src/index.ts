@@ -56,4 +56,11 @@ export { refusalText } from './recovery/refusal-text.ts'
 export { isEqual } from './select.ts'
 export { type SharedDocument, type SharedDocuments, sharedDocuments } from './shared.ts'
 export type { StorageProvider } from './storage-provider.ts'
-export { readVersion } from './versions.ts'
+export {
+  deleteVersion,
+  type KeptVersion,
+  listVersions,
+  nameVersion,
+  readVersion,
+  type VersionAuthor,
+} from './versions.ts'

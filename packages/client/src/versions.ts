@@ -1,22 +1,96 @@
-/** Documents as they were at earlier versions. */
+/** Documents as they were at earlier versions, and the versions that the server keeps beyond its history. */
 import { type FieldSpecs, HybridClock, type JsonValue, SchemaDoc } from '@joinery/core'
-import { refuse } from '@joinery/http-client/common'
+import { ClientError, refuse } from '@joinery/http-client/common'
+import type { DocumentRequests } from './context.ts'
 import type { OpenDoc } from './document-types.ts'
 import { partsOfDocument } from './parts.ts'
 
 /**
  * Reads what a document contained at an earlier version, as `toJSON()` shows it. To restore a part of it, write that in a new change.
- * @param version from an entry of `doc.history()`.
+ * @param version from an entry of `doc.history()` or `listVersions()`.
  * Rejects with `CLIENT_OFFLINE`, and with `CLIENT_REFUSED` for versions that the server does not keep, or where the document may not be read.
  */
 export async function readVersion<S extends FieldSpecs, J extends JsonValue>(
   doc: OpenDoc<S, J>,
   version: number,
 ): Promise<J> {
-  if (!Number.isSafeInteger(version) || version < 1) refuse('CLIENT_ARGUMENT', 'a version is a positive integer')
+  checkVersion(version)
   const { context, schema, types } = partsOfDocument(doc)
-  const bytes = await context.readVersion(doc.id, version)
+  const bytes = await context.request((requests, options) => requests.readVersion(doc.id, version, options))
   // It is only read.
   const actor = { id: context.drawActorId(), clock: new HybridClock(() => 0) }
   return SchemaDoc.load(bytes, { schema, actor, ...(types && { types }) }).toJSON() as J
+}
+
+export interface VersionAuthor {
+  /** As the server verified it: `user:ID`, or `node:NAME` for a device with a key of its own. Absent for others. */
+  readonly who?: string
+  /** The name of the device. */
+  readonly node: string
+}
+
+/** A version that somebody has named, or a checkpoint that the server keeps by age. */
+export interface KeptVersion {
+  readonly version: number
+  /** When the server stored the version, in milliseconds since 1970. */
+  readonly storedAtMs: number
+  /** Of a checkpoint: who edited the document since the checkpoint before it. */
+  readonly authors: readonly VersionAuthor[]
+  /** Absent for a checkpoint that nobody has named. */
+  readonly name?: string
+  readonly namedAtMs?: number
+  /** Absent after that person was erased. */
+  readonly namedBy?: VersionAuthor
+}
+
+type WireVersion = Omit<KeptVersion, 'storedAtMs' | 'namedAtMs'> & { readonly time: string; readonly namedAt?: string }
+type Document = Pick<OpenDoc<FieldSpecs>, 'id' | 'status' | 'saved'>
+
+/** Returns the named versions and checkpoints of a document, the newest first. Rejects as `doc.history()` does. */
+export async function listVersions(doc: Document): Promise<readonly KeptVersion[]> {
+  try {
+    const { versions } = await send<{ readonly versions: readonly WireVersion[] }>(doc, { method: 'GET' })
+    return versions.map(fromWire)
+  } catch (error) {
+    // The server creates a document with its first change.
+    if (error instanceof ClientError && error.problem?.code === 'NOT_FOUND') return []
+    throw error
+  }
+}
+
+/**
+ * Names a version, which the server then keeps until it is deleted. Naming a version again renames it.
+ * @param options.version by default the server's latest, once the edits made here are saved.
+ * Rejects with `CLIENT_OFFLINE`, and with `CLIENT_REFUSED` without the role `writer`, beyond a limit, or before the
+ * document's first edit, when the server does not have it yet.
+ */
+export async function nameVersion(
+  doc: Document,
+  name: string,
+  { version }: { readonly version?: number } = {},
+): Promise<KeptVersion> {
+  if (version !== undefined) checkVersion(version)
+  else if (doc.status.connection !== 'offline') await doc.saved()
+  else refuse('CLIENT_OFFLINE', 'naming the latest version needs a connection to the server')
+  return fromWire(await send(doc, { method: 'POST', body: JSON.stringify({ name, version }) }))
+}
+
+/** Deletes a named version, if there is one. Rejects as `nameVersion` does. */
+export async function deleteVersion(doc: Document, version: number): Promise<void> {
+  checkVersion(version)
+  await send(doc, { method: 'DELETE', query: `?version=${version}` })
+}
+
+function send<Answer>(doc: Document, request: Parameters<DocumentRequests['requestVersions']>[1]): Promise<Answer> {
+  const { context } = partsOfDocument(doc)
+  return context.request((requests, options) => requests.requestVersions(doc.id, request, options) as Promise<Answer>)
+}
+
+function fromWire({ version, time, authors, name, namedAt, namedBy }: WireVersion): KeptVersion {
+  const naming = name !== undefined && { name, namedAtMs: Date.parse(namedAt as string), ...(namedBy && { namedBy }) }
+  return { version, storedAtMs: Date.parse(time), authors, ...naming }
+}
+
+function checkVersion(version: number): void {
+  if (!Number.isSafeInteger(version) || version < 1) refuse('CLIENT_ARGUMENT', 'a version is a positive integer')
 }

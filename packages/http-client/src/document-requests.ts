@@ -39,6 +39,15 @@ export async function readVersion(id: string, version: number, options: Document
   return fromBase64(bytes as string)
 }
 
+/** A request about the named versions and checkpoints of a document. Throws as `send`. */
+export function requestVersions(
+  id: string,
+  { query = '', ...request }: Pick<WireRequest, 'method' | 'body'> & { readonly query?: string },
+  options: DocumentRequestOptions,
+): Promise<JsonObject> {
+  return send({ ...request, path: `/docs/${encodeURIComponent(id)}/versions${query}` }, options)
+}
+
 /** Resolves when the server has taken a migration, now or earlier. Throws as `send`. */
 export async function migrateDocument(id: string, change: Uint8Array, options: DocumentRequestOptions): Promise<void> {
   const path = `/docs/${encodeURIComponent(id)}/migrations`
@@ -55,6 +64,8 @@ export interface HistoryQuery {
   readonly before?: number
   /** Whether to tell the ids of what was written. */
   readonly ids?: boolean
+  /** Lists what several devices edited at the same time as one entry, with `authors`. */
+  readonly together?: boolean
 }
 
 /** Ids that follow each other, such as those of typed characters. */
@@ -81,6 +92,8 @@ export interface HistoryEntry {
   readonly message: string | undefined
   /** What it changed, as the events of the document tell it. */
   readonly patches: readonly Patch[]
+  /** With `together`: everybody who took part, if there were several. `who` and `node` are the last of them. */
+  readonly authors?: readonly { readonly who?: string; readonly node: string }[]
   /** The ids that it used, if the query asked for them. */
   readonly ids?: readonly IdRange[]
 }
@@ -97,10 +110,10 @@ type WireEntry = Omit<HistoryEntry, 'madeAtMs' | 'storedAtMs'> & { readonly made
 /** Throws as `send`. */
 export async function readHistory(
   id: string,
-  { limit, before, ids }: HistoryQuery,
+  { limit, before, ids, together }: HistoryQuery,
   options: DocumentRequestOptions,
 ): Promise<HistoryPage> {
-  const query = Object.entries({ limit, before, ids }).flatMap(([name, value]) =>
+  const query = Object.entries({ limit, before, ids, together }).flatMap(([name, value]) =>
     value === undefined ? [] : `${name}=${value}`,
   )
   try {

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest'
 import { richTextSchema as schema } from '../src/editing/schema.ts'
 import type { PastChange } from '../src/history/past-document.ts'
 import { differences, documentOf } from '../src/history/past-text.ts'
+import { namesOf, rowsOf } from '../src/history/rows.ts'
 import { describe, joinSessions } from '../src/history/sessions.ts'
 
 const MINUTE = 60_000
@@ -61,4 +62,16 @@ test('an earlier text has marks where words were deleted or inserted since', () 
   expect(marked(['Sail on Friday'], ['Sail on Sunday'])).toEqual(['Friday', ''])
   expect(marked(['Sail on Friday', 'Bring bread'], ['Sail on Friday'])).toEqual(['Bring bread'])
   expect(marked(['Sail'], ['Sail', 'Bring bread'])).toEqual([''])
+})
+
+test('named versions stand among the changes, and checkpoints follow the oldest change', () => {
+  const entries = [entry(12, 3), entry(11, 2), entry(10, 1)]
+  const authors = [{ node: 'ann' }, { node: 'ben' }]
+  const kept = (version: number, name?: string) => ({ version, storedAtMs: 0, authors, ...(name && { name }) })
+  const versions = [kept(11, 'Sent'), kept(10), kept(7), kept(3, 'Draft')]
+  const shown = (next?: number) => rowsOf({ entries, next }, versions).map(({ kind, version }) => `${kind} ${version}`)
+  expect(shown()).toEqual(['change 12', 'named 11', 'change 11', 'checkpoint 7', 'named 3'])
+  expect(shown(10)).toEqual(['change 12', 'named 11', 'change 11', 'named 3'])
+  const rows = rowsOf({ entries: [], next: undefined }, [kept(7)])
+  expect(rows.map((row) => namesOf(row, ({ node }) => node))).toEqual(['ann, ben'])
 })

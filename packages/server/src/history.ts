@@ -1,6 +1,7 @@
 /** Who changed a document, when, and what. */
 import type { Patch } from '@joinery/core'
 import type { Caller, DocumentState } from './types.ts'
+import type { VersionAuthor } from './versions.ts'
 
 export interface HistoryQuery {
   /** Only what was changed before this version. */
@@ -8,6 +9,8 @@ export interface HistoryQuery {
   readonly limit: number
   /** Whether to tell the ids of what was written. */
   readonly ids?: boolean
+  /** Lists what several devices edited at the same time as one entry. */
+  readonly together?: boolean
 }
 
 /** Ids that follow each other, such as those of typed characters. */
@@ -27,6 +30,8 @@ export interface HistoryEntry {
   readonly who?: string
   /** The device. */
   readonly node: string
+  /** With `together`: everybody who took part, if there were several. `who` and `node` are the last of them. */
+  readonly authors?: readonly VersionAuthor[]
   /** When it was made, by the clock of the device. RFC 3339. */
   readonly madeAt: string
   /** When it was stored here. */

@@ -41,7 +41,7 @@ export interface NameRequest extends Pick<VersionRequest, 'precondition'> {
 export interface DocumentVersions {
   list(caller: Caller, id: string): Promise<VersionsAnswer>
   /** Keeps a version until it is deleted. A version has one name, so naming it again renames it. */
-  name(caller: Caller, id: string, request: NameRequest): Promise<KeptVersion>
+  name(caller: Caller, id: string, request: NameRequest): Promise<DocumentState & KeptVersion>
   /** Deletes a named version, if there is one. */
   remove(caller: Caller, id: string, request: VersionRequest): Promise<void>
 }

@@ -11,13 +11,16 @@ export function useWriterName(doc: Page): void {
   useEffect(
     () =>
       doc.subscribe(({ origin }) => {
-        // People who may only comment sign their comments.
-        if (origin !== 'local' || !doc.access.mayWrite(['writers'])) return
-        if (doc.root.writers.getLww(nodeId) === me.name) return
-        doc.change(({ writers }) => writers.setLww(nodeId, me.name), { undo: false })
+        if (origin === 'local') addWriterName(doc)
       }),
     [doc],
   )
+}
+
+export function addWriterName(doc: Page): void {
+  // People who may only comment sign their comments.
+  if (!doc.access.mayWrite(['writers']) || doc.root.writers.getLww(nodeId) === me.name) return
+  doc.change(({ writers }) => writers.setLww(nodeId, me.name), { undo: false })
 }
 
 /** The name of who uses a device, as far as the page has it. */

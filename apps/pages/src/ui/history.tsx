@@ -1,14 +1,14 @@
 /** Who changed the page, when, and what it was like before. */
-import { readVersion } from '@joinery/client'
+import { ClientError, deleteVersion, listVersions, nameVersion, readVersion } from '@joinery/client'
 import { openFiles } from '@joinery/client/files'
 import { useClient, useValue } from '@joinery/client/react'
 import { RichTextHistory } from '@joinery/prosemirror/react/history'
-import { type ReactElement, useMemo } from 'react'
+import { type ReactElement, useMemo, useState } from 'react'
 import { useAccess } from '../../../todo/src/ui/use-access.ts'
 import { picturesPlugin } from '../editor/pictures.ts'
 import { schema } from '../editor/schema.ts'
 import { type PastPage, restore } from '../history/restore.ts'
-import { nameOfAuthor } from '../history/writers.ts'
+import { addWriterName, nameOfAuthor } from '../history/writers.ts'
 import type { Page } from '../model.ts'
 import { useAsk } from './ask.tsx'
 
@@ -23,16 +23,13 @@ export function History({ doc }: { readonly doc: Page }): ReactElement {
   // The names may arrive later than the history.
   useValue(doc, ({ writers }) => writers.toJSON())
   const { canEdit } = useAccess(doc, 'body')
-  const ask = useAsk()
-  const nameVersion = async (): Promise<void> => {
-    const name = await ask({ title: 'Name this version', placeholder: 'Such as “Sent to the printer”', action: 'Save' })
-    if (name) doc.change(({ named }) => named.set({ name, atMs: Date.now() }), { message: name, undo: false })
-  }
   return (
     <RichTextHistory
       doc={doc}
       select={({ body }) => body}
       read={(version) => readPage(doc, version)}
+      versions={() => listVersions(doc)}
+      onDeleteVersion={(version) => deleteVersion(doc, version)}
       nameOf={(entry) => nameOfAuthor(doc, entry)}
       readOnly={!canEdit}
       schema={schema}
@@ -40,11 +37,34 @@ export function History({ doc }: { readonly doc: Page }): ReactElement {
       above={({ title }) => <p className="past-title">{title || 'Untitled'}</p>}
       onRestore={(then, message) => restore(doc, then, message)}
     >
-      {canEdit && (
-        <button type="button" onClick={() => void nameVersion()}>
-          Name this version
-        </button>
-      )}
+      {(reload) => canEdit && <NameVersion doc={doc} onNamed={reload} />}
     </RichTextHistory>
   )
+}
+
+function NameVersion({ doc, onNamed }: { readonly doc: Page; readonly onNamed: () => void }): ReactElement {
+  const ask = useAsk()
+  const [problem, setProblem] = useState('')
+  const askAndName = async (): Promise<void> => {
+    setProblem('')
+    const name = await ask({ title: 'Name this version', placeholder: 'Such as “Sent to the printer”', action: 'Save' })
+    if (!name) return
+    // The list shows who named it. This also sends a page that has only its seed, and is not on the server yet.
+    addWriterName(doc)
+    await nameVersion(doc, name)
+    onNamed()
+  }
+  return (
+    <>
+      <button type="button" onClick={() => void askAndName().catch((error: unknown) => setProblem(explain(error)))}>
+        Name this version
+      </button>
+      {problem !== '' && <p role="alert">The version was not named: {problem}.</p>}
+    </>
+  )
+}
+
+function explain(error: unknown): string {
+  if (!(error instanceof ClientError)) return String(error)
+  return error.code === 'CLIENT_OFFLINE' ? 'the server cannot be reached' : (error.problem?.detail ?? error.message)
 }

@@ -13,6 +13,22 @@ export interface PastChange {
   readonly madeAtMs: number
   readonly message: string | undefined
   readonly patches: readonly Patch[]
+  /** Everybody who took part, if several edited at the same time. */
+  readonly authors?: readonly PastAuthor[]
+}
+
+interface PastAuthor {
+  readonly who?: string | undefined
+  readonly node: string
+}
+
+/** A named version or a checkpoint, as `listVersions` of `joinery/client` returns it. */
+export interface LastingVersion {
+  readonly version: number
+  readonly storedAtMs: number
+  readonly authors: readonly PastAuthor[]
+  readonly name?: string
+  readonly namedBy?: PastAuthor
 }
 
 /** The newest first. */
@@ -27,5 +43,5 @@ export interface PastDocument {
   onStatus(listener: () => void): () => void
   subscribe(listener: () => void): () => void
   saved(): Promise<void>
-  history(query: { readonly before?: number }): Promise<PastChanges>
+  history(query: { readonly before?: number; readonly together?: boolean }): Promise<PastChanges>
 }

@@ -18,8 +18,8 @@ export function joinSessions(entries: readonly PastChange[]): readonly PastChang
   return joined
 }
 
-function belongsTo(later: PastChange, { who, node, message, madeAtMs }: PastChange): boolean {
-  const isSamePerson = later.who === who && later.node === node
+function belongsTo(later: PastChange, { who, node, authors, message, madeAtMs }: PastChange): boolean {
+  const isSamePerson = later.who === who && later.node === node && !later.authors && !authors
   const isNamed = later.message !== undefined || message !== undefined
   return isSamePerson && !isNamed && later.madeAtMs - madeAtMs < TOGETHER_MS
 }

@@ -5,13 +5,14 @@ import type { Schema } from 'prosemirror-model'
 import type { Plugin } from 'prosemirror-state'
 import { type ReactElement, type ReactNode, useState } from 'react'
 import { richTextSchema } from '../editing/schema.ts'
-import type { PastChange, PastDocument } from '../history/past-document.ts'
-import { describe, joinSessions } from '../history/sessions.ts'
+import type { LastingVersion, PastChange, PastDocument } from '../history/past-document.ts'
+import { namesOf, type Row, rowsOf } from '../history/rows.ts'
+import { describe } from '../history/sessions.ts'
 import type { BoundDocument } from '../plugin.ts'
 import { type EarlierVersion, EMPTY, PastVersion } from './past-version.tsx'
 import { useHistory } from './use-history.ts'
 
-export type { PastChange, PastChanges, PastDocument } from '../history/past-document.ts'
+export type { LastingVersion, PastChange, PastChanges, PastDocument } from '../history/past-document.ts'
 export type { EarlierVersion } from './past-version.tsx'
 
 interface EditedDocument<R> extends PastDocument {
@@ -26,6 +27,10 @@ export interface RichTextHistoryProps<R, V extends EarlierVersion> {
   readonly select: (root: R) => RichText
   /** Reads an earlier version: `async (version) => ({ text: (await readVersion(doc, version)).body })`. */
   readonly read: (version: number) => Promise<V>
+  /** Lists named versions and checkpoints: `() => listVersions(doc)`. Without it, only recent changes are shown. */
+  readonly versions?: () => Promise<readonly LastingVersion[]>
+  /** Deletes a named version: `(version) => deleteVersion(doc, version)`. */
+  readonly onDeleteVersion?: (version: number) => Promise<void>
   /** The name of whoever made a change. By default the id of a person who signed in, or the name of the device. */
   readonly nameOf?: (change: PastChange) => string
   /** What the text can contain; `richTextSchema` by default. Give the same object at each render. */
@@ -37,8 +42,8 @@ export interface RichTextHistoryProps<R, V extends EarlierVersion> {
   readonly onRestore?: (then: V, message: string) => void
   /** Shown above an earlier text, such as the title that the document had. */
   readonly above?: (then: V) => ReactNode
-  /** Shown beside the heading, such as a button that names the present version. */
-  readonly children?: ReactNode
+  /** Shown beside the heading, such as a button that names the present version. `reload` updates the list. */
+  readonly children?: ReactNode | ((reload: () => void) => ReactNode)
 }
 
 export function RichTextHistory<R, V extends EarlierVersion>(props: RichTextHistoryProps<R, V>): ReactElement {
@@ -47,19 +52,11 @@ export function RichTextHistory<R, V extends EarlierVersion>(props: RichTextHist
 }
 
 function History<R, V extends EarlierVersion>(props: RichTextHistoryProps<R, V>): ReactElement {
-  const {
-    doc,
-    select,
-    read,
-    nameOf = nameOfDefault,
-    schema = richTextSchema,
-    plugins = [],
-    readOnly,
-    above,
-    children,
-  } = props
-  const { entries, next, isUnreachable, loadOlder } = useHistory(doc)
-  const [shown, setShown] = useState<PastChange>()
+  const { doc, select, read, nameOf = nameOfDefault, schema = richTextSchema, plugins = [] } = props
+  const { readOnly, above, onDeleteVersion, children } = props
+  const { entries, next, versions, isUnreachable, loadOlder, reload } = useHistory(doc, props.versions)
+  const [shown, setShown] = useState<Row>()
+  const remove = shown?.kind === 'named' && !readOnly ? onDeleteVersion : undefined
   const [field] = textPathOf(select(doc.root))
   const restore = (then: V, message: string): void => {
     // Undo then takes back the restoration, and nothing else.
@@ -72,16 +69,18 @@ function History<R, V extends EarlierVersion>(props: RichTextHistoryProps<R, V>)
     <section className="history" aria-label="History">
       <header>
         <h2>History</h2>
-        {children}
+        {typeof children === 'function' ? children(reload) : children}
       </header>
       {isUnreachable && <p role="alert">The history is on the server, which cannot be reached now.</p>}
       <ol>
-        {joinSessions(entries).map((entry) => (
-          <li key={entry.version}>
+        {rowsOf({ entries, next }, versions).map((entry) => (
+          <li key={`${entry.kind} ${entry.version}`}>
             <button type="button" onClick={() => setShown(entry)}>
               <time dateTime={new Date(entry.madeAtMs).toISOString()}>{timeOf(entry)}</time>
-              <strong>{nameOf(entry)}</strong>
-              <span className={entry.message === undefined ? '' : 'is-named'}>{describe(entry, field)}</span>
+              <strong>{namesOf(entry, nameOf)}</strong>
+              <span className={entry.message === undefined ? '' : 'is-named'}>
+                {entry.kind === 'checkpoint' ? 'Earlier edits' : describe(entry, field)}
+              </span>
             </button>
           </li>
         ))}
@@ -101,6 +100,7 @@ function History<R, V extends EarlierVersion>(props: RichTextHistoryProps<R, V>)
           plugins={plugins}
           above={above}
           onRestore={readOnly ? undefined : (then) => restore(then, `Restored the version of ${timeOf(shown)}`)}
+          onDelete={remove && (() => remove(shown.version).then(reload))}
           onClose={() => setShown(undefined)}
         />
       )}

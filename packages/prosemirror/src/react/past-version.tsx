@@ -22,11 +22,13 @@ interface PastVersionProps<V extends EarlierVersion> {
   readonly above: ((then: V) => ReactNode) | undefined
   /** Undefined where the text may not be changed. */
   readonly onRestore: ((then: V) => void) | undefined
+  /** Undefined unless it is a named version that may be deleted. */
+  readonly onDelete: (() => Promise<void>) | undefined
   readonly onClose: () => void
 }
 
 export function PastVersion<V extends EarlierVersion>(props: PastVersionProps<V>): ReactElement {
-  const { time, schema, above, onRestore, onClose } = props
+  const { time, schema, above, onRestore, onDelete, onClose } = props
   const latest = useRef(props)
   latest.current = props
   const dialog = useRef<HTMLDialogElement>(null)
@@ -48,6 +50,7 @@ export function PastVersion<V extends EarlierVersion>(props: PastVersionProps<V>
     if (!then || !paper.current) return
     return showPastText(paper.current, { past: then.text ?? EMPTY, now: isMarked ? now() : undefined, schema, plugins })
   }, [then, isMarked, schema])
+  const showNotDeleted = ({ message }: Error): void => setProblem(`The version was not deleted: ${message}`)
   return (
     <dialog ref={dialog} className="past" aria-labelledby={title} onCancel={onClose}>
       <header>
@@ -69,6 +72,7 @@ export function PastVersion<V extends EarlierVersion>(props: PastVersionProps<V>
             Restore this version
           </button>
         )}
+        {onDelete && <DeleteButton onDelete={() => void onDelete().then(onClose, showNotDeleted)} />}
         <button type="button" onClick={onClose}>
           Close
         </button>
@@ -77,6 +81,16 @@ export function PastVersion<V extends EarlierVersion>(props: PastVersionProps<V>
       {then && above?.(then)}
       <div ref={paper} />
     </dialog>
+  )
+}
+
+/** Takes two clicks, because undo cannot bring the version back. */
+function DeleteButton({ onDelete }: { readonly onDelete: () => void }): ReactElement {
+  const [isAsked, setAsked] = useState(false)
+  return (
+    <button type="button" onClick={isAsked ? onDelete : () => setAsked(true)} onBlur={() => setAsked(false)}>
+      {isAsked ? 'Delete permanently' : 'Delete this version'}
+    </button>
   )
 }
 

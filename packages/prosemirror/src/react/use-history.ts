@@ -1,6 +1,6 @@
 /** The history of a document, loaded again after each change. */
-import { useCallback, useEffect, useState, useSyncExternalStore } from 'react'
-import type { PastChanges, PastDocument } from '../history/past-document.ts'
+import { useCallback, useEffect, useRef, useState, useSyncExternalStore } from 'react'
+import type { LastingVersion, PastChanges, PastDocument } from '../history/past-document.ts'
 
 const NONE: PastChanges = { entries: [], next: undefined }
 /** Typing ends before the list is loaded again. */
@@ -8,10 +8,15 @@ const PAUSE_MS = 500
 
 interface ShownHistory extends PastChanges {
   readonly isUnreachable: boolean
+  readonly versions: readonly LastingVersion[]
   readonly loadOlder: () => void
+  readonly reload: () => void
 }
 
-export function useHistory(doc: PastDocument): ShownHistory {
+export function useHistory(doc: PastDocument, listVersions?: () => Promise<readonly LastingVersion[]>): ShownHistory {
+  const list = useRef(listVersions)
+  list.current = listVersions
+  const [versions, setVersions] = useState<readonly LastingVersion[]>([])
   const [page, setPage] = useState(NONE)
   const [isUnreachable, setUnreachable] = useState(false)
   const isOffline = useSyncExternalStore(
@@ -21,7 +26,10 @@ export function useHistory(doc: PastDocument): ShownHistory {
   const load = useCallback(
     async (before?: number) => {
       try {
-        const loaded = await doc.history(before === undefined ? {} : { before })
+        // A server that is too old for kept versions refuses `together`, too.
+        const query = { ...(before !== undefined && { before }), ...(list.current && { together: true }) }
+        const [loaded, kept] = await Promise.all([doc.history(query), list.current?.()])
+        if (kept !== undefined) setVersions(kept)
         setPage((shown) => (before === undefined ? renew(shown, loaded) : append(shown, loaded)))
         setUnreachable(false)
       } catch {
@@ -51,7 +59,7 @@ export function useHistory(doc: PastDocument): ShownHistory {
       end()
     }
   }, [doc, load, isOffline])
-  return { ...page, isUnreachable, loadOlder: () => void load(page.next) }
+  return { ...page, versions, isUnreachable, loadOlder: () => void load(page.next), reload: () => void load() }
 }
 
 const append = (shown: PastChanges, { entries, next }: PastChanges): PastChanges => ({

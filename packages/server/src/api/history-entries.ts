@@ -3,6 +3,7 @@ import { isReservedActor, isSnapshot, openChange, type Patch } from '@joinery/co
 import type { LogEntry } from '@joinery/sync'
 import { authorOf } from '../documents/attributes.ts'
 import type { HistoryEntry, IdRange } from '../history.ts'
+import type { VersionAuthor } from '../versions.ts'
 
 /** Consecutive entries of the log that are shown as one. */
 export interface EntryGroup {
@@ -11,29 +12,68 @@ export interface EntryGroup {
   readonly shown: Omit<HistoryEntry, 'patches'>
 }
 
-const TOGETHER_MS = 60_000
+type Shown = EntryGroup['shown']
 
-/** @param log oldest first. */
-export function groupEntries(log: readonly LogEntry[]): readonly EntryGroup[] {
-  const groups: EntryGroup[] = []
+interface OpenGroup {
+  readonly log: LogEntry[]
+  bytes: number
+  shown: Shown
+}
+
+const TOGETHER_MS = 60_000
+/** A device that edits again within this time was still at work while others edited. */
+const OVERLAP_MS = 5_000
+/** Groups that are searched for an earlier edit of the same device. */
+const OVERLAPPING_MAX = 50
+
+/**
+ * @param log oldest first.
+ * @param together also joins the edits of devices that were at work at the same time.
+ */
+export function groupEntries(log: readonly LogEntry[], together = false): readonly EntryGroup[] {
+  const groups: OpenGroup[] = []
   for (const entry of log) {
     const shown = describe(entry)
     const last = groups.at(-1)
-    if (last === undefined || !belongsTo(last.shown, shown)) {
-      groups.push({ log: [entry], bytes: entry.change.length, shown })
-      continue
-    }
-    const { madeAt } = last.shown
-    groups[groups.length - 1] = {
-      log: [...last.log, entry],
-      bytes: last.bytes + entry.change.length,
-      shown: { ...shown, madeAt, changes: last.shown.changes + 1 },
-    }
+    const continued = last !== undefined && belongsTo(last.shown, shown) ? groups.length - 1 : undefined
+    const from = continued ?? (together ? overlapOf(groups, shown) : undefined)
+    groups.push({ log: [entry], bytes: entry.change.length, shown })
+    if (from !== undefined) for (const later of groups.splice(from + 1)) append(groups[from] as OpenGroup, later)
   }
   return groups
 }
 
-function describe(entry: LogEntry): EntryGroup['shown'] {
+/** The index of the group in which the same device edited a moment ago. A message keeps groups apart. */
+function overlapOf(groups: readonly EntryGroup[], next: Shown): number | undefined {
+  if (next.message !== undefined) return undefined
+  for (let i = groups.length - 1; i >= Math.max(0, groups.length - OVERLAPPING_MAX); i -= 1) {
+    const { shown } = groups[i] as EntryGroup
+    if (shown.message !== undefined || Date.parse(next.time) - Date.parse(shown.time) >= OVERLAP_MS) break
+    if (authorsOf(shown).some((author) => isSameAuthor(author, next))) return i
+  }
+  return undefined
+}
+
+function append(group: OpenGroup, later: EntryGroup): void {
+  for (const entry of later.log) group.log.push(entry)
+  group.bytes += later.bytes
+  const before = authorsOf(group.shown)
+  const authors = [
+    ...before,
+    ...authorsOf(later.shown).filter((one) => !before.some((other) => isSameAuthor(one, other))),
+  ]
+  const changes = group.log.length
+  group.shown = { ...later.shown, madeAt: group.shown.madeAt, changes, ...(authors.length > 1 && { authors }) }
+}
+
+function authorsOf({ authors, who, node }: Shown): readonly VersionAuthor[] {
+  return authors ?? [{ ...(who !== undefined && { who }), node }]
+}
+
+const isSameAuthor = (one: VersionAuthor, other: VersionAuthor): boolean =>
+  one.who === other.who && one.node === other.node
+
+function describe(entry: LogEntry): Shown {
   const { author, node, time } = authorOf(entry)
   const { version, change } = entry
   // A snapshot that was brought back has changes of many.
@@ -50,7 +90,7 @@ function describe(entry: LogEntry): EntryGroup['shown'] {
   }
 }
 
-function belongsTo(before: EntryGroup['shown'], { who, node, message, time }: EntryGroup['shown']): boolean {
+function belongsTo(before: Shown, { who, node, message, time }: Shown): boolean {
   if (before.who !== who || before.node !== node || before.message !== message) return false
   const ms = Date.parse(time) - Date.parse(before.time)
   // With a message, only what was written by the same request.

@@ -1,13 +1,14 @@
 /** Reads who changed a document, the newest first. */
 import type { Patch } from '@joinery/core'
-import { type DocumentHead, readLog } from '@joinery/sync'
+import { type DocumentHead, type LogEntry, readLog, type Store } from '@joinery/sync'
 import { documentAttributes, stateOf } from '../documents/attributes.ts'
+import { othersTurn } from '../documents/others-turn.ts'
 import type { DocumentHistory, HistoryAnswer, HistoryEntry, HistoryQuery } from '../history.ts'
 import { type EntryGroup, groupEntries, idsOf, joinPatches } from './history-entries.ts'
 import { readStored, type StoredReading } from './read-stored.ts'
 
-/** Versions that are read for a page. */
-const VERSIONS_MAX = 1_000
+/** Versions that are read first, and at most, for one page. Only an entry of more changes than that is split. */
+const [VERSIONS_STEP, VERSIONS_MAX] = [1_000, 10_000]
 /** Bytes of the changes on a page, if it has more than one entry. */
 const BYTES_MAX = 1_048_576
 
@@ -19,17 +20,15 @@ export function documentHistory(options: StoredReading): DocumentHistory {
 async function readPage(
   { store, loader }: StoredReading,
   head: DocumentHead,
-  { before = head.version + 1, limit, ids = false }: HistoryQuery,
+  { before = head.version + 1, limit, ids = false, together = false }: HistoryQuery,
 ): Promise<HistoryAnswer | undefined> {
   const { base, type } = documentAttributes(head)
   const oldest = Math.max(head.compactedVersion, base)
   const upTo = Math.min(before - 1, head.version)
   const state = stateOf(head, store.identity.storeId)
   if (upTo <= oldest) return { ...state, entries: [] }
-  const after = Math.max(oldest, upTo - VERSIONS_MAX)
-  const log = await readLog(store, head, { after, upTo })
-  if (log === undefined) return undefined
-  const groups = pageOf(groupEntries(log), limit)
+  const groups = await readGroups(store, head, { oldest, upTo, limit, together })
+  if (groups === undefined) return undefined
   const from = (groups[0]?.log[0]?.version as number) - 1
   const past = await loader.at(head, from)
   if (past?.doc === undefined) return undefined
@@ -48,6 +47,32 @@ async function readPage(
   // Roles and invitations are entries of the log, too, and change nothing in the document.
   const visible = entries.filter((entry) => entry.patches.length > 0 || entry.message !== undefined)
   return { ...state, entries: visible.reverse(), ...(from > oldest && { next: from + 1 }) }
+}
+
+interface Range {
+  readonly oldest: number
+  readonly upTo: number
+  readonly limit: number
+  readonly together: boolean
+}
+
+/** Reads backwards until the page is full, so that its oldest entry is whole. Undefined if the log was compacted. */
+async function readGroups(store: Store, head: DocumentHead, range: Range): Promise<readonly EntryGroup[] | undefined> {
+  const { upTo, limit, together } = range
+  const oldest = Math.max(range.oldest, upTo - VERSIONS_MAX)
+  let log: readonly LogEntry[] = []
+  for (let end = upTo, step = VERSIONS_STEP; ; step = log.length) {
+    const after = Math.max(oldest, end - step)
+    const older = await readLog(store, head, { after, upTo: end })
+    if (older === undefined) return undefined
+    log = [...older, ...log]
+    const groups = groupEntries(log, together)
+    const page = pageOf(groups, limit)
+    const bytes = page.reduce((sum, group) => sum + group.bytes, 0)
+    if (after === oldest || page.length < groups.length || bytes > BYTES_MAX) return page
+    end = after
+    await othersTurn()
+  }
 }
 
 /** The last groups that fit on a page. */

@@ -10,7 +10,7 @@ import { denial } from '../../permissions/permission.ts'
 import { requireNone } from '../../permissions/require.ts'
 import type { Quotas } from '../../quotas/open-quotas.ts'
 import { quotaErrorOf } from '../../quotas/refusals.ts'
-import type { Caller, Operation } from '../../types.ts'
+import type { Caller, DocumentState, Operation } from '../../types.ts'
 import type { DocumentVersions, KeptVersion, NameRequest, VersionRequest, VersionsAnswer } from '../../versions.ts'
 import { originOf } from './checkpoints.ts'
 import type { Keeper } from './keeper.ts'
@@ -48,7 +48,7 @@ export class NamedVersions implements DocumentVersions {
     })
   }
 
-  async name(caller: Caller, id: string, request: NameRequest): Promise<KeptVersion> {
+  async name(caller: Caller, id: string, request: NameRequest): Promise<DocumentState & KeptVersion> {
     const { keeper, limits, nowMs, store } = this.#options
     const { name } = request
     if (typeof name !== 'string' || !isUsableText(name.trim() && name, limits.versionNameBytesMax)) {
@@ -68,7 +68,7 @@ export class NamedVersions implements DocumentVersions {
       const named = await this.#store(now, { version, name, namedAtMs: nowMs(), namedBy })
       // A deletion of the document at the same time may have missed the new slot.
       await keeper.prune(head.key)
-      return shown(named)
+      return { ...stateOf(now, store.identity.storeId), ...shown(named) }
     })
   }
 

@@ -30,6 +30,8 @@ const versionList = stateShape
   .extend({ versions: z.array(keptVersion).openapi({ description: 'The newest first.' }) })
   .openapi('KeptVersions')
 
+const namedVersion = stateShape.extend(keptVersion.shape).openapi('NamedVersion')
+
 const nameRequest = z
   .strictObject({
     name: z.string(),
@@ -76,7 +78,7 @@ function addName(to: Endpoints, versions: DocumentVersions): void {
     description: 'For writers. Naming a version again renames it, so a request with `version` is safe to repeat.',
     query: noQuery,
     body: nameRequest,
-    answers: { 200: { description: 'The version is kept.', schema: keptVersion } },
+    answers: { 200: { description: 'The version is kept.', schema: namedVersion } },
     refusals: ['NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'LIMIT_EXCEEDED', 'CONDITION_FAILED'],
     handle: async ({ caller, document, body, conditions }) => ({
       status: 200,

@@ -2,7 +2,7 @@
 import { z } from '@hono/zod-openapi'
 import type { DocumentHistory } from '../../history.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
-import { historyAnswer } from '../schemas/history.ts'
+import { historyAnswer, together } from '../schemas/history.ts'
 import { before, pageLimit, withIds } from '../schemas/requests.ts'
 
 export function addHistoryRoute(to: Endpoints, history: DocumentHistory): void {
@@ -13,7 +13,7 @@ export function addHistoryRoute(to: Endpoints, history: DocumentHistory): void {
     summary: 'Read who changed a document, when, and what',
     description:
       'The newest first. What a device changed within a minute is one entry, unless it has a message. Compacted history is missing.',
-    query: z.strictObject({ before, limit: pageLimit(to.options.limits), ids: withIds }),
+    query: z.strictObject({ before, limit: pageLimit(to.options.limits), ids: withIds, together }),
     answers: { 200: { description: 'One page.', schema: historyAnswer } },
     refusals: ['NOT_FOUND', 'GONE'],
     handle: async ({ caller, document, query }) => ({ status: 200, body: await history.read(caller, document, query) }),

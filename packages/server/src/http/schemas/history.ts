@@ -21,12 +21,22 @@ const entry = z.strictObject({
   changes: z.number().int().openapi({ description: 'How many changes it combines.' }),
   who: z.string().optional().openapi({ description: 'As the server verified it: `user:ID` or `node:NAME`.' }),
   node: z.string(),
+  authors: z
+    .array(z.strictObject({ who: z.string().optional(), node: z.string() }))
+    .optional()
+    .openapi({ description: 'With `together=true`: everybody who took part, if there were several.' }),
   madeAt: time.openapi({ description: 'By the clock of the device.' }),
   time: time.openapi({ description: 'When it was stored.' }),
   message: z.string().optional(),
   patches: z.array(patch),
   ids: z.array(idRange).optional().openapi({ description: 'With `ids=true`: the ids of what it wrote.' }),
 })
+
+export const together: z.ZodType<boolean> = z
+  .enum(['true', 'false'])
+  .default('false')
+  .transform((value) => value === 'true')
+  .openapi({ description: 'Lists what several devices edited at the same time as one entry.' })
 
 export const historyAnswer: z.ZodType<unknown> = stateShape
   .extend({
