@@ -40,6 +40,8 @@ interface Surroundings {
 /** A change of the text from a position on. */
 interface Edit {
   readonly at: number
+  /** How many units it deletes. */
+  readonly count: number
   readonly run: () => void
 }
 
@@ -108,8 +110,8 @@ export class BlockWriter {
         present[first - 1] ?? around.former,
       )
     const edits = gaps.flatMap((gap) => this.#editsFor(gap, present, around))
-    // From the end on, so that the places before stay.
-    for (const { run } of edits.sort((a, b) => b.at - a.at)) run()
+    // From the end on, so that the places before stay. Of two edits at one place, the deletion is first.
+    for (const { run } of edits.sort((a, b) => b.at - a.at || b.count - a.count)) run()
   }
 
   #editsFor(gap: Gap, present: readonly StoredBlock[], { former, following, at }: Surroundings): Edit[] {
@@ -135,7 +137,8 @@ export class BlockWriter {
     const beside = (before ?? behind) as StoredBlock
     const position = before?.to ?? beside.from - 1
     const units = wanted.join(MARKER)
-    if (position < 0 && beside.inside === undefined) return { at: 0, run: () => text.insert(0, units + MARKER) }
+    if (position < 0 && beside.inside === undefined)
+      return { at: 0, count: 0, run: () => text.insert(0, units + MARKER) }
     // The first block stays where it is if it begins a list or a table and has no marker of its own, or if it was moved: what goes before it is moved there.
     const isMoved = before === undefined && (position < 0 || beside.place !== undefined)
     const at = isMoved ? beside.to : position
@@ -145,12 +148,12 @@ export class BlockWriter {
       this.#placeBeside({ place }, at, at + MARKER.length + units.length)
     }
     // What goes before all is written last.
-    return { at: position < 0 ? 0 : at, run }
+    return { at: position < 0 ? 0 : at, count: 0, run }
   }
 
-  /** New blocks show beside one that was moved. */
+  /** New blocks show beside one that was moved, and not with another moved block whose place reaches over them. */
   #placeBeside({ place }: Pick<StoredBlock, 'place'>, from: number, to: number): void {
-    if (place !== undefined) this.#parts.formats.write({ name: PLACE, value: place, from, to })
+    this.#parts.formats.write({ name: PLACE, value: place ?? null, from, to })
   }
 
   /** Deletes whole blocks. What others write in them at the same time shows in blocks of its own. */
@@ -162,7 +165,7 @@ export class BlockWriter {
         formats.write({ name: REMOVED, value: true, from: start - 1, to })
         text.delete(from, to - from)
       }
-      return { at: from, run }
+      return { at: from, count: to - from, run }
     })
   }
 
@@ -203,7 +206,7 @@ export class BlockWriter {
       const border = inserted.indexOf(MARKER)
       if (border >= 0) this.#placeBeside(block, at + border, at + inserted.length)
     }
-    return { at, run }
+    return { at, count, run }
   }
 
   #writeFormats(present: readonly StoredBlock[], wanted: readonly Block[], knows: Knows): void {

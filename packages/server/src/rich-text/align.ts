@@ -168,13 +168,15 @@ class Aligner {
     const sources = to.map(({ line }) => [
       ...new Set(contentOf(line).flatMap((unit) => places.get(this.#sourceOf(unit) as Line) ?? [])),
     ])
-    const used = new Set(sources.flat())
+    // For each line, the first source of the nearest line from there on that has one.
+    const bounds = sources.map(([first]) => first)
+    for (let k = to.length - 1; k >= 0; k -= 1) bounds[k] ??= bounds[k + 1] ?? from.length
     let next = 0
     for (const [k, { line, tokens }] of to.entries()) {
       const own = sources[k] as number[]
       const place = own[0] ?? next
       const source = from[place]
-      if (source === undefined || (own.length === 0 && used.has(place))) continue
+      if (source === undefined || (own.length === 0 && place >= (bounds[k] as number))) continue
       if (place >= next) this.origins[line.start] = source.line.start
       if (own.length === 0) this.#pairTokens(source.tokens, tokens)
       next = (own.at(-1) ?? place) + 1

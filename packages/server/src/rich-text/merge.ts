@@ -3,7 +3,6 @@
  * since stays, and so does everything that the format left out: comments, suggestions, attributes and unknown nodes.
  */
 import type { Block, RichText } from '@joinery/core'
-import { commonPairs, gapsOf } from './common-pairs.ts'
 import { type Edits, editsOf } from './edits.ts'
 import { contentOf, type Line } from './flat-text.ts'
 import { type MergedBlock, mergedBlocks } from './merged-blocks.ts'
@@ -11,7 +10,7 @@ import { Versions } from './versions.ts'
 
 /** `RichText.replace` recognises moved blocks among this many. */
 const COMPARED_BLOCKS_MAX = 500
-const ATTEMPTS_MAX = 5
+const ATTEMPTS_MAX = 3
 
 export interface Revision {
   /** The text that the author read; undefined if there was none yet. */
@@ -34,29 +33,25 @@ export function mergeInto(target: RichText, { base, shown, sent }: Revision): vo
 }
 
 /**
- * Next to blocks that were moved, `replace` can leave a block in another place or with another type. What differs is
- * written again; if that does not help, the change fails rather than store a text that nobody sent.
+ * Next to a first block that was moved, `replace` can leave a block in another place. Writing the blocks again puts it
+ * right. If it does not, the change fails rather than store a text that nobody sent.
  */
 function settle(target: RichText, blocks: readonly Block[]): void {
-  const outline = ({ type, inside, runs }: Block): string =>
-    JSON.stringify([
-      type,
-      inside.map((wrapper) => wrapper.type),
-      runs
-        .map(({ text }) => text)
-        .join('')
-        .replaceAll('\u2028', '\n'),
-    ])
-  const wanted = blocks.map(outline)
-  for (let attempt = 0; blocks.length > 0; attempt += 1) {
-    const present = target.blocks().map(outline)
-    const gaps = [...gapsOf(present, blocks, commonPairs(present, wanted))].filter(
-      ({ a, b }) => a.length + b.length > 0,
-    )
-    if (gaps.length === 0) return
+  const wanted = outlineOf(blocks)
+  for (let attempt = 0; blocks.length > 0 && outlineOf(target.blocks()) !== wanted; attempt += 1) {
     if (attempt === ATTEMPTS_MAX) throw new Error('a rich text differs from the blocks that were written')
-    for (const { start, a, b } of gaps.reverse()) target.replace(start[0], start[0] + a.length, b)
+    target.replace(0, target.versions.length, blocks)
   }
+}
+
+/** The types and texts of blocks, and the wrappers that each begins. */
+function outlineOf(blocks: readonly Block[]): string {
+  const outline = blocks.map(({ type, inside, runs }, i) => [
+    type,
+    inside.map((wrapper, depth) => wrapper.ref === blocks[i - 1]?.inside[depth]?.ref || wrapper.type),
+    runs.reduce((all, { text }) => all + text.replaceAll('\u2028', '\n'), ''),
+  ])
+  return JSON.stringify(outline)
 }
 
 /** Makes the edits within blocks one by one, as `replace` would rewrite all from the first to the last of them. */

@@ -50,7 +50,8 @@ class Builder {
     let before: Block['inside'] = []
     return drafts.map(({ isNew, ...draft }, i) => {
       before = isNew ? this.#wrappers.added(draft.inside, before, following[i] ?? []) : draft.inside
-      return { ...draft, inside: before }
+      const inside = this.#wrappers.placed(before)
+      return { ...draft, inside, unchanged: inside === before ? draft.unchanged : undefined }
     })
   }
 

@@ -15,6 +15,8 @@ export class Wrappers {
   readonly #visible: Set<unknown>
   /** Each stored wrapper with those around it. */
   readonly #paths = new Map<unknown, Path>()
+  /** By the `ref` of a wrapper, the `ref` that it has within each other one. */
+  readonly #places = new Map<unknown, Map<unknown, unknown>>()
 
   constructor(versions: Versions) {
     const { base, shown, sent, current } = versions
@@ -50,6 +52,23 @@ export class Wrappers {
   added(sent: Path, before: Path, after: Path): Path {
     const shared = before.filter(({ ref }, depth) => ref === after[depth]?.ref)
     return this.#withHidden(this.#stored(sent), [shared])
+  }
+
+  /**
+   * A wrapper stands in one place. Where a block that others have kept alive still has it in another, that block gets
+   * a copy. Returns the path itself otherwise. Call it for all blocks in order.
+   */
+  placed(path: Path): Path {
+    let parent: unknown
+    const placed = path.map((wrapper) => {
+      const copies = this.#places.get(wrapper.ref) ?? new Map([[parent, wrapper.ref]])
+      this.#places.set(wrapper.ref, copies)
+      const ref = copies.get(parent) ?? {}
+      copies.set(parent, ref)
+      parent = ref
+      return ref === wrapper.ref ? wrapper : { ...wrapper, ref }
+    })
+    return placed.every((wrapper, depth) => wrapper === path[depth]) ? path : placed
   }
 
   #stored(path: Path): Path {
