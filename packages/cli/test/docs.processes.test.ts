@@ -18,7 +18,7 @@ curl() { command curl -w '\\n%{http_code}' "$@"; }
 `
 
 /** Replaces values that differ in each run. */
-const volatile = new Set(['incarnation', 'storeId', 'time', 'madeAt', 'requestId', 'ids'])
+const volatile = new Set(['incarnation', 'storeId', 'time', 'madeAt', 'requestId', 'ids', 'createdIds', '$id'])
 
 function settled(value: unknown): unknown {
   if (typeof value === 'string') return value.replace(/(incarnation) [\w-]{22}/, '$1 …')

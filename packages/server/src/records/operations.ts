@@ -2,8 +2,8 @@
  * The operations of the HTTP API with records and rich text. Whatever concerns neither is passed on to the operations
  * of `@joinery/sync`.
  */
-import { type Container, type Doc, type JsonValue, OrMap, Rga, Struct, Tree, tags } from '@joinery/core'
-import { childOf, isObject, isUnwritten, type JsonObject, placeOf, tagOf } from '@joinery/core/internal'
+import { type Container, type Doc, type JsonValue, OrMap, Rga, Struct, specOf, Tree, tags } from '@joinery/core'
+import { childOf, fieldsOf, isUnwritten, type JsonObject, placeOf, tagOf } from '@joinery/core/internal'
 import { applyOperation, type DocumentType, type Operation, rootOf, writeValue } from '@joinery/sync'
 import {
   fieldsIn,
@@ -21,20 +21,30 @@ import { isContent } from '../rich-text/content.ts'
 import { isRichText } from '../rich-text/stored.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { applyToList } from './list-operations.ts'
+import { applyToMap } from './map-operations.ts'
 import { patchRecord, patchRichText } from './patch.ts'
 import { Shape } from './shape.ts'
 import { type ContentType, contentType, specFor, storedType, typeOf } from './types.ts'
-import { clear, write, writeKey, writeRecord } from './write.ts'
+import { clear, write, writeRecord } from './write.ts'
 
 /** What is new on a path has the type that it has in other records. */
 const PATH_TYPES: PathTypes = {
-  named: (name) => storedType(contentType(name)),
+  named: (name, parent, step) => (name === 'ormap' && meansRecord(parent, step) ? 'struct' : storedType(contentType(name))),
   absent(parent, step) {
     const shape = Shape.of(parent)
     if (parent instanceof OrMap) return shape.inner.elementType === 'record' ? 'struct' : 'ormap'
     const type = shape.field(step).fieldType
     return type === 'lww' ? 'ormap' : storedType(type)
   },
+}
+
+/** GET shows a record as an object, so requests may call it a map. A map in its place would hide it, or be hidden. */
+function meansRecord(parent: Container, step: JsonValue): boolean {
+  if (typeof step !== 'string' || !(parent instanceof Struct || parent instanceof OrMap)) return false
+  const present = childOf(parent, step)
+  if (parent instanceof OrMap) return present ? present instanceof Struct : Shape.of(parent).inner.isAlwaysRecord
+  const isMap = ([name, field]: [string, Container]): boolean => name === step && field instanceof OrMap
+  return present instanceof Struct && !fieldsOf(parent).some(isMap)
 }
 
 /**
@@ -56,10 +66,15 @@ function apply(target: Container, type: ContentType, op: Operation, context: Wri
   kindOf(op)
   requireShown(target, type)
   if (type === 'record' || type === 'richtext') return applyToStruct(target, type, op, context)
+  if (target instanceof Struct && type === 'ormap' && (op.type === 'set' || op.type === 'merge')) {
+    const values = op.type === 'set' ? { [text(op, 'key')]: member(op, 'value') } : member(op, 'value')
+    applyToStruct(target, 'record', { type: 'set', values }, { ...context, past: undefined })
+    return op
+  }
   context.past?.written.add(target)
   const effective =
     (target instanceof Rga && applyToList(target, op, context)) ||
-    (target instanceof OrMap && applyToMap(target, op, context)) ||
+    (target instanceof OrMap && applyToKeys(target, op, context)) ||
     (target instanceof Tree && applyToTree(target, op, context))
   return effective || applyOperation(target, op, context)
 }
@@ -67,7 +82,8 @@ function apply(target: Container, type: ContentType, op: Operation, context: Wri
 /** Refuses to begin a second field of a name, if the record has one of another type that would hide it. */
 function requireShown(target: Container, type: ContentType): void {
   const { parent, step } = placeOf(target)
-  if (!(parent instanceof Struct) || !isUnwritten(target)) return
+  const isNew = parent instanceof OrMap ? target instanceof Struct : parent instanceof Struct && isUnwritten(target)
+  if (parent === undefined || !isNew) return
   const shown = childOf(parent, step)
   if (shown === undefined || shown === target) return
   const isReleased = tagOf(target) !== tags.struct
@@ -90,34 +106,9 @@ function applyToStruct(target: Container, type: ContentType, op: Operation, cont
   return op
 }
 
-function applyToMap(map: OrMap, op: Operation, context: WriteContext): Operation | undefined {
-  if (op.type === 'update') return update(op, (key, type) => map.open(key, specFor(type)), context)
-  if (op.type !== 'set' && op.type !== 'merge') return undefined
-  const { inner: shape } = Shape.of(map)
-  if (shape.elementType !== 'record') return undefined
-  if (op.type === 'merge') {
-    onlyMembers(op, 'value')
-    for (const [key, value] of Object.entries(fieldsIn(member(op, 'value')))) mergeKey(map, key, value, shape, context)
-    return op
-  }
-  onlyMembers(op, 'key', 'value', 'ts_unix_ns')
-  const [key, value] = [text(op, 'key'), member(op, 'value')]
-  if (!isObject(value) && !shape.isAlwaysRecord) return undefined
-  writeKey(map, key, { type: 'record', value, shape }, context)
-  return op
-}
-
-function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
-  const present = childOf(map, key)
-  const now = { ...context, past: undefined }
-  if (value === null) map.remove(key)
-  else if (present instanceof Struct && isObject(value) && !shape.isRichTextFor(value)) {
-    patchRecord(present, value, shape, now)
-  } else {
-    const plain = map.getLww(key) as JsonValue | undefined
-    const whole = isObject(plain) && isObject(value) ? { ...plain, ...value } : value
-    writeKey(map, key, { type: 'record', value: whole, shape }, now)
-  }
+function applyToKeys(map: OrMap, op: Operation, context: WriteContext): Operation | undefined {
+  if (op.type !== 'update') return applyToMap(map, op, context) ? op : undefined
+  return update(op, (key, type) => map.open(key, specOf(PATH_TYPES.named(type, map, key))), context)
 }
 
 function applyToTree(tree: Tree, op: Operation, context: WriteContext): Operation | undefined {
@@ -153,8 +144,7 @@ export function put(doc: Doc, type: DocumentType, value: JsonValue, context: Wri
 
 function putField(doc: Doc, name: string, { type: named, value, types }: JsonObject, context: WriteContext): void {
   const type = contentType(named)
-  // GET shows a record as an object, and a map of the same name would be hidden by it.
-  const isRecord = type === 'ormap' && doc.find([name]) instanceof Struct
+  const isRecord = type === 'ormap' && meansRecord(doc.find([]) as Struct, name)
   const target = doc.field(name, specFor(isRecord ? 'record' : type))
   requireShown(target, type)
   const fields = types === undefined ? undefined : fieldsIn(types)
@@ -165,7 +155,6 @@ function putField(doc: Doc, name: string, { type: named, value, types }: JsonObj
 function putValue(target: Container, value: JsonValue, declared: JsonValue | undefined, context: WriteContext): void {
   const shape = Shape.of(target, declared)
   const isCollection = [Struct, Rga, Tree].some((type) => target instanceof type)
-  // Throws for `types` on a field that has no records.
   if (shape.declaredType || isCollection || (target instanceof OrMap && !shape.isJson))
     write(target, value, shape, context)
   else writeValue(target, value, context)

@@ -108,11 +108,20 @@ test('maps, trees and fields get records, too', async () => {
     { ...people, type: 'merge', value: { ann: { age: 31 }, cy: { name: 'Cy' } } },
     { path: ['people', 'di', 'name'], of: 'text', type: 'insert', index: 0, text: 'Di' },
     { path: ['people', 'ed'], of: 'record', type: 'set', values: { name: 'Ed' } },
+    { path: ['people', 'flo'], of: 'ormap', type: 'set', key: 'name', value: 'Flo' },
+    {
+      ...people,
+      type: 'patch',
+      patch: [
+        { op: 'copy', from: '/ann', path: '/gus' },
+        { op: 'replace', path: '/gus/name', value: 'Gus' },
+      ],
+    },
     { path: ['pages'], of: 'tree', type: 'create', values: { title: 'About' } },
     { path: ['settings'], of: 'record', type: 'set', values: { theme: 'dark' } },
   ])
-  const names = ['ann', 'ben', 'cy', 'di', 'ed'].map((key) => doc.root.people.get(key)?.name.toString())
-  expect(names).toEqual(['Ann', 'Ben', 'Cy', 'Di', 'Ed'])
+  const names = ['ann', 'ben', 'cy', 'di', 'ed', 'flo', 'gus'].map((key) => doc.root.people.get(key)?.name.toString())
+  expect(names).toEqual(['Ann', 'Ben', 'Cy', 'Di', 'Ed', 'Flo', 'Gus'])
   expect(doc.root.people.get('ann')?.age.value).toBe(31)
   expect(doc.root.pages.byId(createdIds[0])?.title.toString()).toBe('About')
   expect(doc.root.settings.theme.value).toBe('dark')

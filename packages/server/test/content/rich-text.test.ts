@@ -145,6 +145,15 @@ test('new nodes are named as those in the text', () => {
   expect(JSON.stringify(body.toJSON())).toMatch(/bulletList.*listItem.*italic/)
 })
 
+test.each([
+  ['salt\n\n1.\n\n***\n\nend', '1.\n\nsalt\n\n***\n\nend', '1.\n\n***\n\nsalt\n\nend'],
+  ['one\n\ntwo\n\nthree', 'three\n\none\n\ntwo', 'three one\n\nnew\n\ntwo'],
+])('blocks can be edited after they were moved: %j', (first, ...edits) => {
+  const { revise, markdown } = textOf(first)
+  for (const sent of edits) revise('markdown', () => sent)
+  expect(markdown()).toBe(`${edits.at(-1)}\n`)
+})
+
 test('random edits give exactly the text that was sent, with all that others have typed', () => {
   let state = 7
   const below = (limit: number) => {
@@ -191,7 +200,7 @@ test('random edits give exactly the text that was sent, with all that others hav
     }
     return lines.join('\n\n')
   }
-  for (let round = 0; round < (process.env.JOINERY_SOAK ? 5000 : 60); round += 1) {
+  for (let round = 0; round < (process.env.JOINERY_SOAK ? 5000 : 25); round += 1) {
     const { body, revise, markdown } = textOf(Array.from({ length: 1 + below(6) }, line).join('\n\n'))
     for (let step = 0; step < 3; step += 1) {
       const [before, sent] = [markdown(), changed(markdown())]

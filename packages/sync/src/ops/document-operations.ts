@@ -101,7 +101,7 @@ function typedValue(field: JsonValue): Operation {
 /** Decides the types of the containers on a path. */
 export interface PathTypes {
   /** The type for a name in `of`. Throws `TYPE_UNKNOWN`. */
-  named(name: JsonValue | undefined): TypeName
+  named(name: JsonValue | undefined, parent: Container, step: JsonValue): TypeName
   /** The type of a container that `of` does not name, and that does not exist yet. */
   absent(parent: Container, step: string): TypeName
 }
@@ -120,7 +120,8 @@ export function openPath(doc: Doc, op: Operation, context: OperationContext, typ
   let at = doc.find([]) as Container
   for (const [i, step] of (path as readonly JsonValue[]).entries()) {
     // `of` names the type of the last container, or of every one along the path.
-    const named = Array.isArray(of) ? types.named(of[i]) : i === path.length - 1 ? types.named(of) : undefined
+    const isNamed = Array.isArray(of) || i === path.length - 1
+    const named = isNamed ? types.named(Array.isArray(of) ? of[i] : of, at, step) : undefined
     at = at instanceof Rga ? openElement(at, step, context) : openStep(at, step, named, types)
   }
   return at

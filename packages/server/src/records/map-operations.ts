@@ -1,0 +1,64 @@
+/** Operations on a map whose values are records. Those of `@joinery/sync` would write plain values or maps instead. */
+import { Doc, type JsonValue, type OrMap, Struct, specOf } from '@joinery/core'
+import { newActor } from '@joinery/core/system'
+import { childOf, isObject } from '@joinery/core/internal'
+import { applyOperation, type Operation } from '@joinery/sync'
+import { array, fieldsIn, member, onlyMembers, text } from '@joinery/sync/internal'
+import { refuse, type WriteContext } from './context.ts'
+import { patchRecord } from './patch.ts'
+import { Shape } from './shape.ts'
+import { writeKey } from './write.ts'
+
+/** Returns false for another map, and for an operation that needs no types. */
+export function applyToMap(map: OrMap, op: Operation, context: WriteContext): boolean {
+  if (op.type !== 'set' && op.type !== 'merge' && op.type !== 'patch') return false
+  const { inner: shape } = Shape.of(map)
+  if (shape.elementType !== 'record') return false
+  if (op.type === 'patch') patch(map, op, shape, context)
+  else if (op.type === 'merge') {
+    onlyMembers(op, 'value')
+    for (const [key, value] of Object.entries(fieldsIn(member(op, 'value')))) mergeKey(map, key, value, shape, context)
+  } else {
+    onlyMembers(op, 'key', 'value', 'ts_unix_ns')
+    const [key, value] = [text(op, 'key'), member(op, 'value')]
+    if (!isObject(value) && !shape.isAlwaysRecord) return false
+    writeKey(map, key, { type: 'record', value, shape }, context)
+  }
+  return true
+}
+
+function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
+  const present = childOf(map, key)
+  const now = { ...context, past: undefined }
+  if (value === null) map.remove(key)
+  else if (present instanceof Struct && isObject(value) && !shape.isRichTextFor(value)) {
+    patchRecord(present, value, shape, now)
+  } else {
+    const plain = map.getLww(key) as JsonValue | undefined
+    const whole = isObject(plain) && isObject(value) ? { ...plain, ...value } : value
+    writeKey(map, key, { type: 'record', value: whole, shape }, now)
+  }
+}
+
+/** Applies a JSON Patch to plain copies of the records that it names, and writes the difference. */
+function patch(map: OrMap, op: Operation, shape: Shape, context: WriteContext): void {
+  const pointers = array(op, 'patch')
+    .flatMap((step) => (isObject(step) ? [step.path, step.from] : []))
+    .filter((pointer) => typeof pointer === 'string')
+  if (context.past !== undefined && pointers.some((pointer) => /^\/[^/]*\/.*\/\d+(?:\/|$)/.test(pointer))) {
+    refuse('OP_INVALID', 'with an earlier "since", a patch cannot have an index within a record: use "path" instead')
+  }
+  const keyOf = (pointer: string): string => (pointer.split('/')[1] ?? '').replaceAll('~1', '/').replaceAll('~0', '~')
+  const keys = new Set(pointers.includes('') ? map.keys() : pointers.map(keyOf))
+  const scratch = new Doc({ actor: newActor('patch'), incarnation: 'patch' })
+  const copy = scratch.field('copy', specOf<OrMap>('ormap'))
+  const { node, nowMicros, driftMsMax } = context
+  scratch.change(() => {
+    for (const key of keys) if (map.has(key)) copy.setLww(key, childOf(map, key)?.toJSON() ?? null)
+    applyOperation(copy, op, { node, nowMicros, driftMsMax })
+  })
+  for (const [key, value] of Object.entries(copy.toJSON())) {
+    writeKey(map, key, { type: 'record', value: value as JsonValue, shape }, context)
+  }
+  for (const key of keys) if (!copy.has(key)) map.remove(key)
+}
