@@ -1,7 +1,7 @@
 /** Operations on a map whose values are records. Those of `@joinery/sync` would write plain values or maps instead. */
 import { Doc, type JsonValue, type OrMap, Struct, specOf } from '@joinery/core'
-import { newActor } from '@joinery/core/system'
 import { childOf, isObject } from '@joinery/core/internal'
+import { newActor } from '@joinery/core/system'
 import { applyOperation, type Operation } from '@joinery/sync'
 import { array, fieldsIn, member, onlyMembers, text } from '@joinery/sync/internal'
 import { refuse, type WriteContext } from './context.ts'

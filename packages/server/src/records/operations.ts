@@ -29,7 +29,8 @@ import { clear, write, writeRecord } from './write.ts'
 
 /** What is new on a path has the type that it has in other records. */
 const PATH_TYPES: PathTypes = {
-  named: (name, parent, step) => (name === 'ormap' && meansRecord(parent, step) ? 'struct' : storedType(contentType(name))),
+  named: (name, parent, step) =>
+    name === 'ormap' && meansRecord(parent, step) ? 'struct' : storedType(contentType(name)),
   absent(parent, step) {
     const shape = Shape.of(parent)
     if (parent instanceof OrMap) return shape.inner.elementType === 'record' ? 'struct' : 'ormap'
