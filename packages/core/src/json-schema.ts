@@ -16,8 +16,11 @@ export type { JsonSchema }
  * other arrays lists, and everything else a value of which the latest write wins.
  * Throws `CORE_SCHEMA_INVALID` with the path of what cannot be stored.
  */
-export function fromJsonSchema<const J extends JsonSchema | AnyJsonSchema>(schema: J): SchemaFor<J> {
-  return specFrom(schema as JsonSchema) as SchemaFor<J>
+export function fromJsonSchema<const J extends JsonSchema>(schema: J): SchemaFor<J>
+/** The same for a JSON Schema with `true` as a schema, or with the tuples of draft 7. */
+export function fromJsonSchema<const J extends AnyJsonSchema>(schema: J): SchemaFor<J>
+export function fromJsonSchema(schema: JsonSchema | AnyJsonSchema): Spec {
+  return specFrom(schema as JsonSchema)
 }
 
 /**

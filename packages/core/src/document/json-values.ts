@@ -5,6 +5,7 @@
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
+import { enableAssignments } from '../kernel/assign.ts'
 import type { Container } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
@@ -34,6 +35,7 @@ const TEXT: Spec<Text> = text()
 
 /** Any JSON as a field of a document: `json<Settings>()`. */
 export function json<T extends object = JsonObject>(): Spec<Json<T>> {
+  enableAssignments()
   const spec: FillingSpec<Json<T>> = {
     tag: tags.ormap,
     resettable: true,

@@ -72,7 +72,10 @@ type Reachable<Root, R, Known = never> = [R] extends [never]
 type ReferencedSpec<R extends string, S extends Scope, J = Target<S[0], R>> =
   S[1] extends Reachable<S[0], R>
     ? SpecFor<J extends { readonly properties: unknown } ? { readonly type: 'object' } : Pick<J, 'type' & keyof J>, S>
-    : SpecFor<J, [S[0], R]>
+    : Widened<SpecFor<J, [S[0], R]>>
+
+/** A plain value behind a reference takes any JSON, which released programs may pass. */
+type Widened<T> = T extends Spec<LwwRegister<infer _>> ? Spec<LwwRegister> : T
 
 type FieldsFor<P, S extends Scope> = { readonly [K in keyof P]: SpecFor<P[K], S> } extends infer F extends FieldSpecs
   ? F

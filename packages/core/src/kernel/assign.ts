@@ -6,6 +6,7 @@
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { valueKey } from '../codec/value-key.ts'
+import { assignments } from './assign-undo.ts'
 import { type Inverse, noteInverse } from './container.ts'
 import { formatElementId, lookUpElementId } from './element-id.ts'
 import type { ListContent } from './list-content.ts'
@@ -28,6 +29,7 @@ const depths = new WeakMap<List, Map<number, number>>()
 
 /** Replaces the element at an index. O(log n). */
 export function assignElement(list: List, index: number, content: Content): void {
+  enableAssignments()
   const { site } = list[$.place]
   const { inverses } = site
   const element = list[$.dotAt](index)
@@ -50,8 +52,13 @@ export function assignElement(list: List, index: number, content: Content): void
   noteInverse(list, 'assign', formatElementId(site, copy), 0, former, content, formatElementId(site, element))
 }
 
+/** Lets lists undo assignments, also those in steps that an earlier session has stored. */
+export function enableAssignments(): void {
+  assignments.revert = revertAssignment
+}
+
 /** Undoes an assignment, unless the element was deleted, assigned again or edited by others. */
-export function revertAssignment(list: List, inverse: Inverse): void {
+function revertAssignment(list: List, inverse: Inverse): void {
   const [, id, , former, written, replaced] = inverse as unknown as Undoing
   const index = list[$.namedAt](id)
   if (index === undefined || list[$.isOthersAt](index)) return

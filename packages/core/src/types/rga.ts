@@ -13,7 +13,7 @@ import type { Actor } from '../causality/actor.ts'
 import { type JsonValue, normalizeAll } from '../codec/json.ts'
 import { CoreError, refuse } from '../errors.ts'
 import { ArrayMethods } from '../kernel/array-methods.ts'
-import { revertAssignment } from '../kernel/assign.ts'
+import { assignments } from '../kernel/assign-undo.ts'
 import type { Container, Inverse, Place, TypeTable } from '../kernel/container.ts'
 import { lookUpElementId } from '../kernel/element-id.ts'
 import { loadEncoded } from '../kernel/frame.ts'
@@ -247,7 +247,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
 
   /** @internal */
   override [$.revert](inverse: Inverse): void {
-    if (inverse[0] === 'assign') revertAssignment(this, inverse)
+    if (inverse[0] === 'assign') assignments.revert?.(this, inverse)
     else super[$.revert](inverse)
   }
 

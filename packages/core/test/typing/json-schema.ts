@@ -53,6 +53,6 @@ new Doc({ schema: referring, actor, incarnation: '' }).change(({ home, notes, pa
   notes.insert(0, 'a')
   pair.push('a', 1)
   anything.set([1])
-  // @ts-expect-error: a number where the definition has a string.
-  home.city.set(1)
+  // @ts-expect-error: the definition has no such field.
+  home.town.set('Bonn')
 })
