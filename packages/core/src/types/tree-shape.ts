@@ -39,10 +39,10 @@ export interface Standing {
   readonly isPresent: boolean
 }
 
-/** Is told when a node appears or disappears with everything below it. During the call the node is in the shape. */
+/** Is told when the child at an index appears or disappears. During either call, that child is in the shape. */
 export interface ShapeListener {
-  inserted(node: TreeNode): void
-  deleting(node: TreeNode): void
+  inserted(parent: TreeNode, index: number): void
+  deleted(parent: TreeNode, index: number): void
 }
 
 export class TreeShape {
@@ -117,11 +117,11 @@ export class TreeShape {
     while (top.parent?.parent !== undefined && !top.parent.isPresent && top.parent.children.length === 1) {
       top = top.parent
     }
-    this.#listener.deleting(top)
-    for (let at = node; at !== top.parent; at = at.parent as TreeNode) {
-      const { children } = at.parent as TreeNode
-      children.splice(this.#indexOf(children, at), 1)
-    }
+    const parent = top.parent as TreeNode
+    const index = this.#indexOf(parent.children, top)
+    this.#listener.deleted(parent, index)
+    parent.children.splice(index, 1)
+    for (let at = node; at !== top; at = at.parent as TreeNode) at.parent?.children.pop()
   }
 
   /** Puts a node that was taken off below a parent. @param isLast whether its slot is behind those of all siblings. */
@@ -139,7 +139,7 @@ export class TreeShape {
       const index = isLast && top === node ? parent.children.length : this.#indexFor(parent.children, top)
       parent.children.splice(index, 0, top)
       if (isSeen) {
-        this.#listener.inserted(top)
+        this.#listener.inserted(parent, index)
         return
       }
     }
@@ -244,20 +244,4 @@ export function depthOf(node: TreeNode): number {
   let depth = 0
   for (let at = node.parent; at !== undefined; at = at.parent) depth += 1
   return depth
-}
-
-/** A node and everything that shows below it, each before its children. */
-export function* subtree(top: TreeNode): Generator<TreeNode> {
-  const waiting = [top]
-  for (let node = waiting.pop(); node !== undefined; node = waiting.pop()) {
-    yield node
-    for (let i = node.children.length - 1; i >= 0; i -= 1) waiting.push(node.children[i] as TreeNode)
-  }
-}
-
-/** The number of levels that a node and those that show below it take. */
-export function heightOf(top: TreeNode): number {
-  let height = 0
-  for (let level = [top]; level.length > 0; level = level.flatMap(({ children }) => children)) height += 1
-  return height
 }

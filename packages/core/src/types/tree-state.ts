@@ -23,15 +23,17 @@ import { readRegister } from '../kernel/register-block.ts'
 import { RemovableCounterState } from '../kernel/removable-counter-state.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import { readWrites } from '../kernel/writes-delta.ts'
+import { copyNodes, eraseNodes, pasteNodes } from '../tree/copy.ts'
+import { TreeEdits } from '../tree/edits.ts'
+import { TreeJson } from '../tree/json.ts'
+import { TreeNodes } from '../tree/nodes.ts'
 import { isNodeId, type NodePlaces } from './node-places.ts'
 import type { SiblingOrder } from './sibling-order.ts'
 import { Slot, type Slots } from './slots.ts'
 import * as tags from './tag-numbers.ts'
-import { copyNodes, eraseNodes, pasteNodes } from './tree-copy.ts'
-import { TreeEdits } from './tree-edits.ts'
-import { TreeJson } from './tree-json.ts'
-import { TreeNodes } from './tree-nodes.ts'
 import { depthOf } from './tree-shape.ts'
+
+export { CHILDREN } from '../tree/json.ts'
 
 export abstract class TreeState extends CausalContainer implements Parent {
   /** @internal */

@@ -5,9 +5,9 @@ import { type Container, noteInverse, unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { type ContainerCopy, copyOf, markSharedEdit } from '../kernel/shared-edit-marks.ts'
 import type { Site } from '../kernel/site.ts'
-import { slotName } from './sibling-order.ts'
-import type { TreeNodes } from './tree-nodes.ts'
-import { ROOT, type TreeNode } from './tree-shape.ts'
+import { slotName } from '../types/sibling-order.ts'
+import { ROOT, type TreeNode } from '../types/tree-shape.ts'
+import type { TreeNodes } from './nodes.ts'
 
 /** Steps of format 2 have only the nodes that showed, in order, and end with the content. */
 type CopiedNode = readonly [

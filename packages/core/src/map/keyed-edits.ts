@@ -13,10 +13,10 @@ import {
 } from '../kernel/shared-edit-marks.ts'
 import { specIn } from '../kernel/spec.ts'
 import { after, compareWrites, type Write } from '../kernel/writes.ts'
-import { KeyedValues } from './keyed-values.ts'
-import { NOTHING } from './presences.ts'
-import type { Slot } from './slots.ts'
-import * as tags from './tag-numbers.ts'
+import { KeyedValues } from '../types/keyed-values.ts'
+import { NOTHING } from '../types/presences.ts'
+import type { Slot } from '../types/slots.ts'
+import * as tags from '../types/tag-numbers.ts'
 
 /** A key, a copy of the value that shows, and copies of its values of other types. */
 type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...hidden: ContainerCopy[]]

@@ -1,13 +1,13 @@
 /** The nodes of a tree, and the elementary writes to them. Nothing here checks arguments or records undo steps. */
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import { NodePlaces } from './node-places.ts'
-import { SiblingOrder } from './sibling-order.ts'
-import { Slot, Slots } from './slots.ts'
-import { Struct } from './struct.ts'
-import * as tags from './tag-numbers.ts'
-import { TreeLayout, type TreeParts } from './tree-layout.ts'
-import { ROOT, type ShapeListener, type TreeNode, type TreeShape } from './tree-shape.ts'
+import { NodePlaces } from '../types/node-places.ts'
+import { SiblingOrder } from '../types/sibling-order.ts'
+import { Slot, Slots } from '../types/slots.ts'
+import { Struct } from '../types/struct.ts'
+import * as tags from '../types/tag-numbers.ts'
+import { ROOT, type ShapeListener, type TreeNode, type TreeShape } from '../types/tree-shape.ts'
+import { TreeLayout, type TreeParts } from './layout.ts'
 
 export class TreeNodes implements TreeParts {
   readonly places: NodePlaces

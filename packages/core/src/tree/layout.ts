@@ -1,11 +1,11 @@
 /** Keeps the shape of a tree in step with the places and the presence of its nodes. The shape is built on first use. */
 import type { Site } from '../kernel/site.ts'
-import type { NodePlaces } from './node-places.ts'
-import type { SiblingOrder } from './sibling-order.ts'
-import type { Slots } from './slots.ts'
-import * as tags from './tag-numbers.ts'
-import { ROOT, type ShapeListener, type Standing, type TreeNode, TreeShape } from './tree-shape.ts'
-import { type Placement, Standings } from './tree-standings.ts'
+import type { NodePlaces } from '../types/node-places.ts'
+import type { SiblingOrder } from '../types/sibling-order.ts'
+import type { Slots } from '../types/slots.ts'
+import * as tags from '../types/tag-numbers.ts'
+import { ROOT, type ShapeListener, type Standing, type TreeNode, TreeShape } from '../types/tree-shape.ts'
+import { type Placement, Standings } from '../types/tree-standings.ts'
 
 /** The three parts of a tree's state, which merge by themselves. */
 export interface TreeParts {

@@ -10,7 +10,8 @@ import { type Container, emit } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import * as limits from '../limits.ts'
-import { depthOf, type ShapeListener, subtree, type TreeNode, type TreeShape } from './tree-shape.ts'
+import { depthOf, type ShapeListener, type TreeNode, type TreeShape } from '../types/tree-shape.ts'
+import { subtree } from './walks.ts'
 
 /** The name of the list of children in paths and plain data. */
 export const CHILDREN = 'children'
@@ -71,22 +72,28 @@ export class TreeJson implements ShapeListener {
     return indices.flatMap((index, i) => (i === 0 ? [index] : [CHILDREN, index]))
   }
 
-  inserted(node: TreeNode): void {
-    this.#emit(node, (levels) => ({ type: 'insert', value: this.#json([node], levels) }))
+  inserted(parent: TreeNode, index: number): void {
+    this.#emit(parent.children[index] as TreeNode, (node, levels) => ({
+      type: 'insert',
+      value: this.#json([node], levels),
+    }))
   }
 
-  deleting(node: TreeNode): void {
-    this.#emit(node, (levels) => ({ type: 'delete', count: listed([node], levels).length }))
+  deleted(parent: TreeNode, index: number): void {
+    this.#emit(parent.children[index] as TreeNode, (node, levels) => ({
+      type: 'delete',
+      count: listed([node], levels).length,
+    }))
   }
 
-  #emit(node: TreeNode, edit: (levels: number) => Splice): void {
+  #emit(node: TreeNode, edit: (node: TreeNode, levels: number) => Splice): void {
     const steps = this.#tree[$.place].site.patches && this.stepsTo(node)
     if (steps === undefined) return
     const levels = this.#levels - depthOf(node) + 1
     emit(this.#tree, (path) => ({
       path: [...path, ...steps.slice(0, -1)],
       index: steps.at(-1) as number,
-      ...edit(levels),
+      ...edit(node, levels),
     }))
   }
 }

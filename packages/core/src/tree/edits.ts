@@ -21,9 +21,10 @@ import {
   markSharedEdit,
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
-import { slotName } from './sibling-order.ts'
-import type { TreeNodes } from './tree-nodes.ts'
-import { ROOT, subtree, type TreeNode } from './tree-shape.ts'
+import { slotName } from '../types/sibling-order.ts'
+import { ROOT, type TreeNode } from '../types/tree-shape.ts'
+import type { TreeNodes } from './nodes.ts'
+import { subtree } from './walks.ts'
 
 /** Whether a node is present, and whether it was deleted itself and not only with a node above it. */
 export type Showing = readonly [id: string, isPresent: boolean, isMarked: boolean]
