@@ -60,8 +60,11 @@ function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
   const [did, first, second, ...rest] = earlier as readonly [string, JsonValue, JsonValue, ...JsonValue[]]
   const [does, subject, detail] = later as readonly [string, JsonValue, JsonValue]
   if (did === 'write' && does === did) {
-    // If somebody else wrote in between, undo returns to their value.
-    return valueKey(detail) === valueKey([first]) ? [did, subject, second, ...rest] : later
+    // If somebody else wrote or removed it in between, undo returns to that.
+    const former = detail as JsonValue[]
+    const others = former.filter((value) => valueKey(value) !== valueKey(first))
+    const isOwn = others.length === 0 && former.length > 0
+    return isOwn ? [did, subject, second, ...rest] : [did, subject, others, later[3] as JsonValue]
   }
   if (did === 'move' && does === did) return later[4] === second ? [did, first, detail, ...rest] : undefined
   if (does === 'assign') {

@@ -11,7 +11,6 @@ export class KeyedRegisterState implements RegisterState {
   readonly #key: string
 
   // The map encodes and joins the writes of all its keys at once.
-  readonly add: () => never = byItsMap
   readonly clear: () => never = byItsMap
   readonly writePending: () => never = byItsMap
   readonly writeState: () => never = byItsMap
@@ -49,6 +48,10 @@ export class KeyedRegisterState implements RegisterState {
 
   set(site: Site, value: JsonValue, stamp: Stamp | undefined): void {
     this.#writes.set(site, this.#key, this.#writes.head(this.#key), value, stamp)
+  }
+
+  add(site: Site, value: JsonValue): void {
+    this.#writes.addLoser(site, this.#key, value)
   }
 
   remove(site: Site): void {

@@ -93,6 +93,13 @@ export class KeyedWrites {
     } else this.#setAmong(site, key, number, value, isNow)
   }
 
+  /** Adds a value beside those of a key, with a smaller timestamp. */
+  addLoser(site: Site, key: string, value: JsonValue): void {
+    const time = Math.max(0, (this.live(key).at(-1)?.time ?? 0) - 1)
+    this.#pending.addAgain(key)
+    this.#table.add(site, key, this.#table.stamps.add(site.dot(), time, undefined), value)
+  }
+
   /** The write in a row is about to be replaced. If others may have seen it, the next delta must list its removal. */
   #overwritten(site: Site, key: string, row: number): void {
     const dot = this.#table.dotAt(row)

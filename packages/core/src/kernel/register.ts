@@ -91,7 +91,8 @@ export abstract class Register extends CausalContainer {
     const live = this[$.state].live()
     const own = live.find(({ dot, value }) => this.#isOwn(dot) && valueKey(value) === valueKey(written))
     if (own === undefined) return
-    if (live.some(({ dot }) => !this.#isOwn(dot))) {
+    // Concurrent writes that undo has restored have own dots, too.
+    if (live.length > 1) {
       this[$.touch]()
       noteInverse(this, 'write beside', written)
       const { site, parent, step } = this[$.place]
@@ -131,10 +132,9 @@ export abstract class Register extends CausalContainer {
     if (others.length > 0) emitValue(this)
   }
 
-  /** The values that the register reads, the winner first. @internal */
+  /** The values of all concurrent writes, the winner first. @internal */
   [$.copy](): JsonValue[] {
-    const writes = isUnwritten(this[$.state]) ? [] : this[$.state].live()
-    return (this.#keep === 'unseen' ? writes : writes.slice(0, 1)).map(({ value }) => value)
+    return isUnwritten(this[$.state]) ? [] : this[$.state].live().map(({ value }) => value)
   }
 
   /** @internal */

@@ -1,11 +1,13 @@
 /** Undo in trees, graphs and records, where others act at the same time or steps come from an earlier release. */
 import { describe, expect, test } from 'vitest'
-import { Doc, defineSchema, graph, list, lww, pnCounter, richText, struct, text, tree } from '../../src/index.ts'
+import { Doc, defineSchema, graph, list, lww, orMap, pnCounter, richText, struct, text, tree } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 
 const page = struct({ title: text(), votes: pnCounter() })
 const schema = defineSchema({
   pages: tree(page),
+  values: orMap(),
+  names: orMap(struct({ first: lww<string>() })),
   tasks: graph({ node: struct({ title: lww<string>() }) }),
   loose: graph({ node: struct({}) }, { edges: 'follow' }),
   cards: list(struct({ title: lww<string>(), outline: tree(page), body: richText() })),
@@ -135,6 +137,21 @@ describe('graphs', () => {
       expect(again.root[name].edges().length).toBe(1)
     },
   )
+})
+
+test.each(['ann', 'bob'])('a concurrent value outlasts the deletion and undo of its key, if %s wins', (winner) => {
+  const { ann, bob, sync, byAnn, undo } = pair(({ names }) => names.open('k').first.set('none'))
+  for (const [name, doc] of Object.entries({ ann, bob })) {
+    const timeMicros = 1_700_000_000_000_000 + (name === winner ? 2 : 1)
+    doc.change(({ values, names }) => [values.set('k', name), names.open('k').first.set(name)], { timeMicros })
+  }
+  sync()
+  byAnn(({ values, names }) => [values.delete('k'), names.delete('k')])
+  for (const name of [winner, 'bob']) {
+    undo.undo()
+    sync()
+    for (const doc of [ann, bob]) expect(doc.toJSON()).toEqual({ values: { k: name }, names: { k: { first: name } } })
+  }
 })
 
 describe('a restored record', () => {
