@@ -43,6 +43,18 @@ async function editor(client: Client, id: string) {
 }
 
 describe('steps of undo', () => {
+  it('are there when `loaded` resolves', async () => {
+    const phone = device('early')
+    const { doc: before, edit } = await editor(phone.on(), 'early')
+    edit((root) => root.title.set('one'))
+    await before.saved()
+    await phone.off()
+    const doc = phone.on().open('early', schema)
+    await doc.loaded
+    expect(doc.undo.canUndo).toBe(true)
+    await phone.off()
+  })
+
   it('are there after a restart, both ways, and go on from there', async () => {
     const phone = device('phone')
     const { doc: before, edit } = await editor(phone.on(), 'kept')

@@ -119,11 +119,12 @@ function State({ doc }: { readonly doc: Doc }): ReactElement {
 
 /** Renders for itself only. */
 const Steps = memo(function Steps({ doc }: { readonly doc: Doc }): ReactElement {
-  const { canUndo, canRedo, undo, redo } = useUndo(doc)
+  const { canUndo, canRedo, undo, redo, beginStep, endStep } = useUndo(doc)
   return (
     <>
       <button type="button" id="undo" disabled={!canUndo} onClick={() => undo()} />
       <button type="button" id="redo" disabled={!canRedo} onClick={() => redo()} />
+      <button type="button" id="handle" onPointerDown={beginStep} onPointerUp={endStep} />
     </>
   )
 })

@@ -193,6 +193,20 @@ describe('useValue', () => {
     await page.click('#redo')
     await wait('h1', 'Tart')
     expect(await page.locator('#redo').isDisabled()).toBe(true)
+
+    const write = (title: string) =>
+      page.evaluate(async (to) => void (await bench.here(to.id)).change((root) => root.title.set(to.title)), {
+        id,
+        title,
+      })
+    await page.dispatchEvent('#handle', 'pointerdown')
+    for (const title of ['Pie', 'Strudel']) await write(title)
+    await page.dispatchEvent('#handle', 'pointerup')
+    await write('Bun')
+    for (const title of ['Strudel', 'Tart']) {
+      await page.click('#undo')
+      await wait('h1', title)
+    }
   })
 })
 
