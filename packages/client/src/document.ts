@@ -231,6 +231,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   /** Somebody else uses the device. */
   changeUser(): void {
+    this.#presence.changeUser()
     this.#replica.changeUser?.()
   }
 

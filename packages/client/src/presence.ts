@@ -29,6 +29,7 @@ export class PresenceState implements Presence {
   #others: ReadonlyMap<string, PresencePeer> = new Map()
   #state: Uint8Array = GONE
   #isLive = false
+  #isStateSent = false
   #sentMs = Number.NEGATIVE_INFINITY
   #cancelSend: (() => void) | undefined
   #cancelSweep: (() => void) | undefined
@@ -46,11 +47,17 @@ export class PresenceState implements Presence {
     const { presenceBytesMax } = this.#options.limits
     if (bytes.length > presenceBytesMax) refuse('CLIENT_ARGUMENT', `presence has at most ${presenceBytesMax} bytes`)
     this.#state = bytes
+    this.#isStateSent = false
     this.#sendSoon()
   }
 
   subscribe(listener: () => void): () => void {
     return this.#listeners.add(listener)
+  }
+
+  /** Somebody else has signed in. A state that was not sent yet may already be theirs. */
+  changeUser(): void {
+    if (this.#isStateSent) this.#state = GONE
   }
 
   /** The subscription began or ended. */
@@ -99,6 +106,7 @@ export class PresenceState implements Presence {
     const { host, limits, send } = this.#options
     this.#sentMs = host.nowMs()
     send(this.#state)
+    this.#isStateSent = true
     this.#cancelSend = undefined
     if (this.#state.length > 0) this.#cancelSend = host.setTimer(limits.presenceMsMax / RENEWALS, () => this.#send())
   }

@@ -115,3 +115,18 @@ test('a file is not sent with the cookie of the next person', async () => {
   session.who = 'ann'
   await files.saved()
 })
+
+test("the presence of one person is not sent in the next one's session", async () => {
+  const { at, visit, switchTo } = await start()
+  const device = await visit()
+  const watcher = at.client('cy').open('plan', schema)
+  const seen = () => [...watcher.presence.others.values()].map(({ state }) => state)
+  device.doc.change(({ tags }) => tags.add('first'))
+  device.doc.presence.set('Ann')
+  await expect.poll(seen).toEqual(['Ann'])
+  await switchTo('ben', device)
+  await expect.poll(() => device.doc.status.connection).toBe('live')
+  device.doc.change(({ tags }) => tags.add('second'))
+  await expect.poll(() => watcher.root.tags.has('second')).toBe(true)
+  await expect.poll(seen).toEqual([])
+})
