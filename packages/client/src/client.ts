@@ -70,8 +70,7 @@ class LiveClient implements Client {
     this.#limits = { ...defaultLiveLimits, ...options.limits }
     const clock = new ServerClock(this.#host, this.#limits)
     const subject = options.user === undefined ? undefined : `user:${options.user}`
-    const isClosed = (): boolean => this.#closed !== undefined
-    const user = new DeviceUser(tenant, subject, (write) => retryUntil(isClosed, write, this.#context))
+    const user = new DeviceUser(tenant, subject, (write) => this.#persist(write))
     this.#user = user
     this.#storage = new StorageManager({
       storage,
@@ -146,6 +145,10 @@ class LiveClient implements Client {
       // The next client tries again, and a storage that cannot be read is reported when a document is opened.
     })
     this.#endNetwork = onNetwork(() => this.connectNow())
+  }
+
+  #persist(write: () => Promise<void>): Promise<void> {
+    return retryUntil(() => this.#closed !== undefined, write, this.#context)
   }
 
   /** Tabs share each connection of a tenant; a fragment of the address tells which. */
