@@ -77,7 +77,7 @@ export async function writeRecord(store: FileStore, folder: string, record: File
   await store.write(folder + RECORD, Buffer.from(JSON.stringify(record)))
 }
 
-export function piecesOf({ pieces }: FileRecord): readonly Piece[] {
+export function piecesOf({ pieces }: Pick<FileRecord, 'pieces'>): readonly Piece[] {
   let start = 0
   return pieces.map((length) => {
     const piece = { start, length }

@@ -14,10 +14,11 @@ import { examine } from './examine.ts'
 import { listFile } from './expected-files.ts'
 import type { FileLocks, Renew } from './file-locks.ts'
 import type { FileLimits } from './limits.ts'
-import { markFiles } from './ownership.ts'
+import { filesOwner, markFiles, standingOf } from './ownership.ts'
 import { beginningOf, folderOfFile, nameOfPiece, type Piece, pieceNamed } from './pieces.ts'
-import { DAMAGED, type FileRecord, piecesOf, RECORD, readRecord, writeRecord } from './record.ts'
-import { type RemovalContext, removeListed } from './removal.ts'
+import { type FileRecord, piecesOf, RECORD, readRecord, writeRecord } from './record.ts'
+import { type RemovalContext, type RemovalReason, removeListed } from './removal.ts'
+import { copyPieces, stagingFolder } from './staging.ts'
 import { type StoredFile, storedFile } from './stored-files.ts'
 import type { Reservation } from './usage.ts'
 
@@ -35,6 +36,8 @@ export interface Progress {
   readonly complete: boolean
 }
 
+type Content = Pick<FileRecord, 'size' | 'pieces' | 'imageType'>
+
 /** Pieces beyond those that a file needs, for connections that break often. */
 const BREAKS_MAX = 2_000
 
@@ -44,12 +47,16 @@ export class Upload {
   readonly #key: DocumentKey
   readonly #file: FileUpload
   readonly #folder: string
+  /** Where its pieces go: the folder of the file, or its staging folder. */
+  #target: string
+  #staging: string | undefined
 
   constructor(context: UploadContext, key: DocumentKey, file: FileUpload) {
     this.#context = context
     this.#key = key
     this.#file = file
     this.#folder = folderOfFile(key, file.hash)
+    this.#target = this.#folder
   }
 
   /**
@@ -104,7 +111,7 @@ export class Upload {
 
   async #reserve(bytes: number): Promise<Reservation> {
     const { usage, fileLimits, makeRoom } = this.#context
-    const reserve = (): Promise<Reservation> => usage.reserve(this.#folder, bytes, fileLimits.filesTenantBytesMax)
+    const reserve = (): Promise<Reservation> => usage.reserve(this.#target, bytes, fileLimits.filesTenantBytesMax)
     try {
       return await reserve()
     } catch (error) {
@@ -118,74 +125,79 @@ export class Upload {
   #write(piece: Piece, bytes: Uint8Array, room: Reservation): Promise<void> {
     const { files, locks } = this.#context
     return locks.run(this.#folder, async (renew) => {
-      if ((await files.read(this.#folder + RECORD)) !== undefined) return
+      if ((await files.read(this.#target + RECORD)) !== undefined) return
       await renew()
-      await files.write(this.#folder + nameOfPiece(piece), bytes)
+      await files.write(this.#target + nameOfPiece(piece), bytes)
       room.written(piece.length)
     })
   }
 
   /** Finds out how much has arrived, and completes the file if that is all of it. */
   #review(): Promise<Progress> {
-    const { files, locks, fileLimits } = this.#context
-    const { size, hash } = this.#file
+    const { files, store, locks } = this.#context
     return locks.run(this.#folder, async (renew) => {
-      const stored = await storedFile(files, this.#folder)
-      if (stored?.record !== undefined && (await this.#isHeld())) {
-        // Knowing its hash must not bring a deleted file back: it has to be sent again.
-        if (this.#file.from === 0)
-          await removeListed(this.#context, stored, { reason: 'deleted', key: this.#key, renew })
-        return { received: 0, complete: false }
+      this.#staging ??= await stagingFolder(store, this.#key, this.#file.hash)
+      this.#target = this.#staging
+      const staged = await storedFile(files, this.#staging)
+      if (arrived(staged).length > 0) return await this.#assemble(staged, renew)
+      const record = await readRecord(files, this.#folder)
+      const isValid = typeof record === 'object'
+      // Knowing its hash must not bring a deleted file back: it has to be sent again.
+      if (isValid && hasEnded(record, await readState(store, this.#key))) return await this.#assemble(staged, renew)
+      if (isValid && (await this.#isIntact(record, renew))) {
+        await this.#record(record, renew)
+        await this.#discard(staged, renew, 'leftover')
+        return { received: this.#file.size, complete: true }
       }
-      const isThere = stored?.record !== undefined && (await this.#confirm(stored, renew))
-      if (isThere) return { received: size, complete: true }
-      const listed = stored?.record === undefined ? stored : await storedFile(files, this.#folder)
-      const pieces = beginningOf(
-        listed?.pieces.flatMap(({ name }) => pieceNamed(name.slice(this.#folder.length)) ?? []) ?? [],
-      )
-      const received = pieces.reduce((sum, { length }) => sum + length, 0)
-      if (received !== size) {
-        if (pieces.length <= size / fileLimits.filePieceBytesMax + BREAKS_MAX) return { received, complete: false }
-        await this.#discard(listed, renew)
-        throw new ServerError('LIMIT_EXCEEDED', 'the file came in too many parts: send it again, in larger ones')
+      const standing = await standingOf(files, await filesOwner(store))
+      if (standing !== 'owned' && standing !== 'empty') return await this.#assemble(staged, renew)
+      this.#target = this.#folder
+      if (record !== undefined) {
+        // A damaged file makes way. Without a valid record, its pieces may still be the file.
+        const stored = await storedFile(files, this.#folder)
+        await this.#discard(isValid ? stored : stored && { ...stored, pieces: [] }, renew)
       }
-      const found = await examine(files, this.#folder, pieces, renew)
-      if (found?.hash !== hash) {
-        await this.#discard(listed, renew)
-        throw new FileError('FILE_DIFFERS', `the ${size} bytes that arrived have another SHA-256`)
-      }
-      await this.#record({ size, pieces: pieces.map(({ length }) => length), imageType: found.imageType }, renew)
-      return { received, complete: true }
+      return await this.#assemble(await storedFile(files, this.#folder), renew)
     })
   }
 
-  async #isHeld(): Promise<boolean> {
-    const record = await readRecord(this.#context.files, this.#folder)
-    return (
-      record !== undefined && record !== DAMAGED && hasEnded(record, await readState(this.#context.store, this.#key))
-    )
+  /** Completes the file if the pieces in the target are all of it. */
+  async #assemble(listed: StoredFile | undefined, renew: Renew): Promise<Progress> {
+    const { files, fileLimits } = this.#context
+    const { size, hash } = this.#file
+    const pieces = arrived(listed)
+    const received = pieces.reduce((sum, { length }) => sum + length, 0)
+    if (received !== size) {
+      if (pieces.length <= size / fileLimits.filePieceBytesMax + BREAKS_MAX) return { received, complete: false }
+      await this.#discard(listed, renew)
+      throw new ServerError('LIMIT_EXCEEDED', 'the file came in too many parts: send it again, in larger ones')
+    }
+    const found = await examine(files, this.#target, pieces, renew)
+    if (found?.hash !== hash) {
+      await this.#discard(listed, renew)
+      throw new FileError('FILE_DIFFERS', `the ${size} bytes that arrived have another SHA-256`)
+    }
+    const content = { size, pieces: pieces.map(({ length }) => length), imageType: found.imageType }
+    const isStaged = this.#target !== this.#folder
+    await this.#record(isStaged ? await this.#install(content, renew) : content, renew)
+    if (isStaged) await this.#discard(listed, renew, 'leftover')
+    return { received, complete: true }
   }
 
-  /** Returns whether a file with a record is intact. A damaged one makes way, so that adding it again repairs it. */
-  async #confirm(stored: StoredFile, renew: Renew): Promise<boolean> {
-    const { files } = this.#context
-    const record = await readRecord(files, this.#folder)
-    const isValid = record !== undefined && record !== DAMAGED
-    if (isValid && (await examine(files, this.#folder, piecesOf(record), renew))?.hash === this.#file.hash) {
-      await this.#record(record, renew, record)
-      return true
-    }
-    // Without a valid record, the pieces may still be the file.
-    await this.#discard(isValid ? stored : { ...stored, pieces: [] }, renew)
-    return false
+  /** Copies the staged pieces, unless the file is there and intact. Returns what the folder of the file then has. */
+  async #install(staged: Content, renew: Renew): Promise<Content> {
+    const record = await readRecord(this.#context.files, this.#folder)
+    if (typeof record === 'object' && (await this.#isIntact(record, renew))) return record
+    await copyPieces(this.#context, piecesOf(staged), { from: this.#target, to: this.#folder, renew })
+    return staged
+  }
+
+  async #isIntact(record: FileRecord, renew: Renew): Promise<boolean> {
+    return (await examine(this.#context.files, this.#folder, piecesOf(record), renew))?.hash === this.#file.hash
   }
 
   /** A file that is added again is kept as if it were new: its next reference is on the way. */
-  async #record(
-    { size, pieces, imageType }: Pick<FileRecord, 'size' | 'pieces' | 'imageType'>,
-    renew: Renew,
-    previous?: FileRecord,
-  ): Promise<void> {
+  async #record({ size, pieces, imageType }: Content, renew: Renew): Promise<void> {
     const { files, store, nowMs } = this.#context
     const { tenant, id: document } = this.#key
     await markFiles(files, store)
@@ -194,13 +206,20 @@ export class Upload {
     const bound = boundTo({ head, tombstone: await readTombstone(store, this.#key) }, nowMs())
     await renew()
     const record = { tenant, document, size, pieces, imageType, ...bound, unusedSinceMs: nowMs() }
-    await writeRecord(files, this.#folder, previous ? keepingBindings(record, previous) : record)
+    const previous = await readRecord(files, this.#folder)
+    await writeRecord(files, this.#folder, typeof previous === 'object' ? keepingBindings(record, previous) : record)
     await listFile(store, { tenant, document, hash: this.#file.hash }, bound)
   }
 
-  async #discard(listed: StoredFile | undefined, renew: Renew): Promise<void> {
-    if (listed !== undefined) await removeListed(this.#context, listed, { reason: 'invalid', key: this.#key, renew })
+  async #discard(listed: StoredFile | undefined, renew: Renew, reason: RemovalReason = 'invalid'): Promise<void> {
+    if (listed === undefined) return
+    await removeListed(this.#context, { ...listed, hash: this.#file.hash }, { reason, key: this.#key, renew })
   }
+}
+
+/** The pieces that form the beginning of a file. */
+function arrived(listed: StoredFile | undefined): readonly Piece[] {
+  return beginningOf(listed?.pieces.flatMap(({ name }) => pieceNamed(name.slice(listed.folder.length)) ?? []) ?? [])
 }
 
 function elsewhere(received: number, why: string): FileError {

@@ -50,8 +50,7 @@ export class FileUsage {
     return {
       written: (length) => {
         upload.bytes -= length
-        const current = this.#measurements.get(tenant)
-        if (current !== undefined) current.change += length
+        this.added(folder, length)
       },
       release: () => this.#uploads.delete(upload),
     }
@@ -59,6 +58,11 @@ export class FileUsage {
 
   isUploading(folder: string): boolean {
     return [...this.#uploads].some((upload) => upload.folder === folder)
+  }
+
+  added(folder: string, bytes: number): void {
+    const measurement = this.#measurements.get(tenantFolderOf(folder))
+    if (measurement !== undefined) measurement.change += bytes
   }
 
   removed(folder: string, bytes: number): void {

@@ -1,7 +1,7 @@
 /**
  * Stores are backed up, restored, imported and migrated at random, into places of their own and into those of others,
- * and all of them stay in use. Each must serve the files that it has had since its last deletion of their document, and
- * none that it has deleted.
+ * and all of them stay in use. Some uploads are abandoned. Each store must serve the files that it has had since its
+ * last deletion of their document, and none that it has deleted.
  */
 import { migrate } from '@joinery/storage/archive'
 import { memoryStore } from '@joinery/storage/memory'
@@ -57,11 +57,12 @@ class Run {
 
   async step(): Promise<void> {
     this.#clock.nowMs += this.#any([1, 1_000, 600_000])
-    const [site, id, kind] = [this.#any(this.#sites), this.#any(IDS), this.#random(12)]
+    const [site, id, kind] = [this.#any(this.#sites), this.#any(IDS), this.#random(14)]
     if (kind < 4) await this.#add(site, id)
     else if (kind < 6) await this.#replace(site, id)
     else if (kind === 6) await site.server.files.collect()
     else if (kind === 7) await copyFiles(this.#any(this.#sites).place, site.place, { onDamaged })
+    else if (kind > 11) await this.#abandon(site, id)
     else if (kind === 8 || this.#backups.length === 0) await this.#backUp(site)
     else if (kind === 9) await this.#writeFiles(this.#any(this.#backups), site)
     else await this.#restore(this.#any(this.#backups), kind === 10 ? site.place : this.#newPlace())
@@ -91,6 +92,15 @@ class Run {
     for (let edits = this.#random(4); edits >= 0; edits -= 1) await server.write(id, [...CONTENTS, Buffer.of(edits)])
     await server.send(id, content)
     promised.set(id, (promised.get(id) ?? new Set<Buffer>()).add(content))
+  }
+
+  /** Begins an upload and never finishes it, sometimes with wrong bytes. */
+  async #abandon({ server }: Site, id: string): Promise<void> {
+    const content = this.#any(CONTENTS)
+    const part = content.subarray(0, this.#random(content.length))
+    if (this.#random(2) === 0) return void (await server.send(id, content, [part]))
+    const wrong = server.send(id, content, [Buffer.alloc(content.length)])
+    await wrong.catch((error: unknown) => expect(error).toMatchObject({ code: 'FILE_DIFFERS' }))
   }
 
   async #replace({ server, promised }: Site, id: string): Promise<void> {
