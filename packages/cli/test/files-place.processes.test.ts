@@ -168,6 +168,45 @@ test('an older archive or copy does not end a file that was added again', async 
   expect(await (await fetch(`${url}/v1/docs/plan/files/${hash}`, { headers })).text()).toBe('signed')
 })
 
+test.each([
+  ['damaged', '-6'],
+  ['missing', 'record'],
+])('a store that is filled from one with a %s file still misses it', async (reason, ending) => {
+  const { at, store, server } = await start()
+  await server.stop()
+  const names = readdirSync(at('disk'), { recursive: true }) as string[]
+  const path = at(`disk/${names.find((name) => name.includes(hash) && name.endsWith(ending))}`)
+  if (reason === 'damaged') writeFileSync(path, 'forged')
+  else rmSync(path)
+  expect(await joineryHere(['backup', '--store', store, at('night.jsonl')])).toMatchObject({ code: 3 })
+  const named = `Left out the ${reason} file ${hash} of "plan" of "acme".`
+  for (const [command, code, said] of [
+    [['restore', at('night.jsonl'), '--store'], 3, named],
+    [['import', at('night.jsonl'), '--store'], 0, named],
+    [['migrate', '--from', store, '--to'], 3, hash],
+  ] as const) {
+    const to = `sqlite:${at(`${command[0]}.sqlite`)}`
+    expect(await joineryHere([...command, to])).toMatchObject({ code, stderr: expect.stringContaining(said) })
+    expect(await joineryHere(['verify', '--store', to])).toMatchObject({
+      code: 3,
+      stdout: expect.stringContaining(hash),
+    })
+  }
+})
+
+test('an import gives no files to an unrelated document with the same id', async () => {
+  const { at, store } = await start()
+  await joineryHere(['export', '--store', store, at('plan.jsonl')])
+  const other = ['--store', `sqlite:${at('other.sqlite')}`]
+  const first = await serve(other)
+  const json = { ...headers, 'Content-Type': 'application/json' }
+  await fetch(`${first.url}/v1/docs/plan`, { method: 'PUT', headers: json, body: '{"type":"lww","value":1}' })
+  await first.stop()
+  expect(await joineryHere(['import', at('plan.jsonl'), ...other, '--existing', 'skip'])).toMatchObject({ code: 0 })
+  const { url } = await serve(other)
+  expect((await fetch(`${url}/v1/docs/plan/files/${hash}`, { headers })).status).toBe(404)
+})
+
 test('a copy of a store does not take over the folder that its link leads to', async () => {
   const { at, store, server } = await start()
   await server.stop()

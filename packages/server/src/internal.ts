@@ -7,6 +7,7 @@ export {
   type ExpectedFile,
   expectedFiles,
   giveUpMissingFiles,
+  listLostFiles,
   listServedFiles,
   missingFiles,
 } from './files/expected-files.ts'

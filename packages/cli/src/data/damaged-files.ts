@@ -10,10 +10,15 @@ const ADVICE =
 export const MISSING_ADVICE =
   'If files are missing, check that the server and this command use the right --files. joinery claim-files gives up those that are lost.'
 
+export const nameOfFile = ({ tenant, document, hash }: DamagedFile): string =>
+  `${hash} of ${JSON.stringify(document)} of ${JSON.stringify(tenant)}`
+
+/** For the restore of a backup that has left out files. */
+export const lacksFiles = (): DamagedDataError =>
+  new DamagedDataError('the backup lacks files that were damaged or missing', ADVICE)
+
 function named(what: string, files: readonly DamagedFile[]): string[] {
-  const names = files
-    .slice(0, NAMED_MAX)
-    .map(({ tenant, document, hash }) => `${hash} of ${JSON.stringify(document)} of ${JSON.stringify(tenant)}`)
+  const names = files.slice(0, NAMED_MAX).map(nameOfFile)
   const more = files.length > NAMED_MAX ? ` and ${files.length - NAMED_MAX} more` : ''
   return files.length === 0 ? [] : [`${what}: ${names.join(', ')}${more}`]
 }

@@ -14,6 +14,7 @@ import {
 import {
   type DocumentDeletion,
   filesOwner,
+  listLostFiles,
   listServedFiles,
   markFiles,
   missingFiles,
@@ -22,11 +23,13 @@ import {
 } from '@joinery/server/internal'
 import { type FilesUrl, formatFilesUrl } from '@joinery/storage/files'
 import type { StoreUrl } from '@joinery/storage/url'
-import type { FileStore, Store } from '@joinery/sync'
+import type { DocumentKey, FileStore, Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
-import { requireIntact } from './damaged-files.ts'
+import { printable } from '../printable.ts'
+import { nameOfFile, requireIntact } from './damaged-files.ts'
 import { type KnownFiles, openPlace, placeOfFiles, requireFilesOf } from './files-source.ts'
 import { interrupted } from './interruption.ts'
+import { type LostFile, notesOf, readNote } from './lost-files.ts'
 import type { Progress } from './progress.ts'
 
 export interface FilesFlag {
@@ -47,6 +50,10 @@ const ADVICE = 'Give their place with --files, or leave them out with --no-files
 export class DocumentFiles {
   readonly #work: Work
   readonly #damaged: DamagedFile[] = []
+  /** The files that the source of a store that is written did not have. */
+  readonly #lost: LostFile[] = []
+  /** The folders of documents whose files are not written. */
+  readonly #skipped = new Set<string>()
   #deletions: readonly DocumentDeletion[] = []
   #missing: readonly DamagedFile[] = []
   #store: FileStore | undefined
@@ -102,8 +109,9 @@ export class DocumentFiles {
     )
   }
 
+  /** Whether `read` has anything to yield. */
   async areThere(scope: FileScope): Promise<boolean> {
-    return this.#store !== undefined && (await hasFiles(this.#store, scope))
+    return this.#store !== undefined && (this.#missing.length > 0 || (await hasFiles(this.#store, scope)))
   }
 
   async *read(scope: FileScope): AsyncGenerator<FilePiece, void, undefined> {
@@ -114,11 +122,23 @@ export class DocumentFiles {
       yield piece
       if (isEndOfFile(piece)) this.#count += 1
     }
+    yield* notesOf(this.#damaged, this.#missing)
+  }
+
+  /** Leaves out the files of a document from now on. */
+  skip(key: DocumentKey): void {
+    this.#skipped.add(folderOfScope(key))
+  }
+
+  #isWanted(name: string, scope: FileScope): boolean {
+    return name.startsWith(folderOfScope(scope)) && !this.#skipped.has(`${name.split('/', 2).join('/')}/`)
   }
 
   /** Writes a piece of an archive. */
   async write(piece: FilePiece, scope: FileScope = {}): Promise<void> {
-    if (!piece.name.startsWith(folderOfScope(scope))) return
+    const lost = readNote(piece)
+    if (lost && this.#isWanted(folderOfScope({ tenant: lost.tenant, id: lost.document }), scope)) this.#lost.push(lost)
+    if (lost || !this.#isWanted(piece.name, scope)) return
     this.#proceed('writing files')
     if (!this.#store) {
       if (isEndOfFile(piece)) this.#leftOut += 1
@@ -137,12 +157,23 @@ export class DocumentFiles {
       onProgress: () => this.#proceed('copying files'),
     })
     this.#count = files
+    for (const note of notesOf(this.#damaged, this.#missing)) await target.write(note)
   }
 
-  /** Notes in the store that was written which files it has, so that their loss is noticed from now on. */
+  /** Notes in the store that was written which files it has or should have, so that `verify` can name those it lacks. */
   async list(scope: FileScope = {}): Promise<void> {
-    if (!this.#store || !this.#target) return
-    await listServedFiles(this.#target, this.#store, { scope, nowMs: this.#work.environment.nowMs() })
+    if (!this.#target) return
+    const nowMs = this.#work.environment.nowMs()
+    await listLostFiles(this.#target, this.#lost, nowMs)
+    if (this.#store) await listServedFiles(this.#target, this.#store, { scope, nowMs })
+  }
+
+  /** Names the files that the archive lacks. Returns whether there are any. */
+  reportLost(): boolean {
+    for (const file of this.#lost) {
+      this.#work.environment.stderr.write(`${printable(`Left out the ${file.reason} file ${nameOfFile(file)}.`)}\n`)
+    }
+    return this.#lost.length > 0
   }
 
   #proceed(phase: string): void {

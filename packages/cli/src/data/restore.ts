@@ -9,6 +9,7 @@ import { printLine } from '../output.ts'
 import { warnIfIncomplete } from '../running.ts'
 import { fileBytes } from './archive-file.ts'
 import { DamagedDataError } from './damage.ts'
+import { lacksFiles } from './damaged-files.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { interruption } from './interruption.ts'
 import { leftOutAdvice, printLeftOut } from './left-out.ts'
@@ -53,7 +54,9 @@ export async function restoreStore(
     said.end(restored, files.count)
     environment.stderr.write(NO_WEBHOOKS_IN_BACKUPS)
     files.reportLeftOut(options.file)
+    const hasLost = files.reportLost()
     await requireWhole(to!, environment)
+    if (hasLost) throw lacksFiles()
   }).finally(() => files.close())
 }
 
@@ -98,6 +101,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
         environment.stderr.write('Warning: the backup was made of a damaged store.\n')
         printLeftOut(environment.stderr, JSON.parse(value) as LeftOut)
       },
+      onUnrelated: (key) => files.skip(key),
       onPiece: (piece) => files.write(piece, scope),
       onHash: said.onHash,
       onProgress: ({ phase, done }) => shown.update(phase, done),
@@ -107,5 +111,6 @@ export async function importDocuments(options: ImportOptions, environment: Envir
     const text = `${imported} documents imported, ${skipped} skipped${files.count > 0 ? `, ${files.count} files` : ''}`
     printLine(environment.stdout, json ? { imported, skipped, ...(files.count > 0 && { files: files.count }) } : text)
     files.reportLeftOut(options.file)
+    files.reportLost()
   }).finally(() => files.close())
 }

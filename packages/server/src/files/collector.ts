@@ -70,6 +70,11 @@ interface Judged {
 
 const isWhole = (verdict: Verdict): boolean => verdict.action === 'remove' && verdict.reason !== 'leftover'
 
+const isDeletion = (verdict: Verdict): boolean =>
+  verdict.action === 'update'
+    ? verdict.record.deletedMs !== undefined
+    : verdict.action === 'remove' && verdict.reason === 'deleted'
+
 /** One pass over all files, or over those of a deleted document, or of a tenant that is short of room. */
 export class Sweep {
   files = 0
@@ -129,8 +134,7 @@ export class Sweep {
       await this.#forgetIfChanged()
       const { verdict, key } = await this.#judge(file, sinceMs)
       await renew()
-      const isEnding = verdict.action === 'update' ? verdict.record.deletedMs !== undefined : isWhole(verdict)
-      if (isEnding) await unlistFile(store, folder)
+      if (isDeletion(verdict)) await unlistFile(store, folder)
       if (verdict.action === 'update') await writeRecord(files, folder, verdict.record)
       if (verdict.action !== 'remove') return
       await removeListed(this.#options, verdict.listed, { reason: verdict.reason, key, renew })

@@ -1,6 +1,7 @@
 /**
  * The store's own list of the files that were uploaded, by which their loss is noticed. Backups do not contain it:
- * the commands that fill a store, its first server and each search add the files that they find.
+ * the commands that fill a store, its first server and each search add the files that they find. A file that was
+ * removed as unused stays in it until its document is deleted, so that a late reference to it is noticed too.
  */
 import { actorId, Doc, HybridClock, replicaId } from '@joinery/core'
 import {
@@ -86,6 +87,21 @@ export async function listServedFilesOnce(store: Store, files: FileStore, option
   const { storeId } = store.identity
   if ((await unlessDamaged(store.value(LISTED))) === storeId) return
   if ((await listServedFiles(store, files, options)) > 0) await store.setValue(LISTED, storeId)
+}
+
+/** Lists files that the source of a restore, import or migration did not have, so that they are still missed. */
+export async function listLostFiles(store: Store, lost: Iterable<DamagedFile>, nowMs: number): Promise<void> {
+  for (const { tenant, document, hash } of lost) {
+    const state = await readState(store, { tenant, id: document })
+    if (state.head?.deleted === false) await listFile(store, { tenant, document, hash }, boundTo(state, nowMs))
+  }
+}
+
+/** Forgets the files that have ended with a document, including those that were removed as unused before. */
+export async function unlistEndedFiles(store: Store, key: DocumentKey): Promise<void> {
+  for (const { name, value } of await store.values(PREFIX + folderOfScope(key), () => {})) {
+    if (isDeletedSince(parseEntry(value), await readState(store, key))) await store.setValue(name, undefined)
+  }
 }
 
 export function unlistFile(store: Store, folder: string): Promise<void> {

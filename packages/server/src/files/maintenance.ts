@@ -7,7 +7,7 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { unlessDamaged } from '../damage/watched-store.ts'
 import type { Collected } from '../files.ts'
 import { type Findings, Sweep, type SweepOptions } from './collector.ts'
-import { listServedFilesOnce } from './expected-files.ts'
+import { listServedFilesOnce, unlistEndedFiles } from './expected-files.ts'
 import { advanceToken } from './history-token.ts'
 import { filesOwner, followStore, type Standing, settleStanding, standingOf } from './ownership.ts'
 import { folderOfTenant } from './pieces.ts'
@@ -95,6 +95,7 @@ export class FileMaintenance {
     this.#background(key.tenant, 'the files of a deleted document were not removed', async () => {
       const sweep = new Sweep(this.#options, { key, isUploading: (folder) => usage.isUploading(folder) })
       await sweep.run()
+      await unlistEndedFiles(store, key)
       if (sweep.failed.count > 0) throw sweep.failure
       if (sweep.files === sweep.removed || (await standingOf(files, await filesOwner(store))) === 'owned') return
       const about = { tenant: key.tenant, document: key.id }

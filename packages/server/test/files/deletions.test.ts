@@ -2,7 +2,7 @@
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
-import { expectedFiles } from '../../src/files/expected-files.ts'
+import { expectedFiles, missingFiles } from '../../src/files/expected-files.ts'
 import { folderOfFile } from '../../src/files/pieces.ts'
 import { type FileRecord, readRecord, writeRecord } from '../../src/files/record.ts'
 import { caller, fileServer, hashOf, namesIn } from './file-server.ts'
@@ -52,6 +52,22 @@ test('a search repairs an older record that has replaced that of the last upload
 
 test('a file that ended with its document is not expected', async () => {
   expect(await expectedFiles((await recreated()).store, {}).next()).toMatchObject({ done: true })
+})
+
+test('a late reference to a removed file is noticed, until the document is deleted', async () => {
+  const clock = { nowMs: 1_800_000_000_000 }
+  const [store, files] = [memoryStore(), memoryFiles(() => clock.nowMs)]
+  const server = fileServer({ store, files, clock })
+  await server.add('plan', contract)
+  await server.write('plan', [])
+  await server.pass(0)
+  await server.pass(31)
+  expect(await expectedFiles(store, {}).next()).toMatchObject({ done: true })
+  await server.write('plan', [contract])
+  const { value } = await expectedFiles(store, {}).next()
+  expect(await missingFiles(files, value ? [value] : [])).toMatchObject([{ hash: hashOf(contract) }])
+  await server.service.remove(caller, 'plan')
+  await expect.poll(() => store.values('own/file-list/')).toEqual([])
 })
 
 /** Returns a store that has lost the document to which the file in its place was added. */

@@ -28,6 +28,8 @@ export interface ImportArchiveOptions {
   readonly onHash?: HashListener
   /** Called for each value of the archive, although none is imported. */
   readonly onValue?: (name: string, value: string) => void
+  /** Called before the first piece for each document that the store has deleted, or whose id another document has. */
+  readonly onUnrelated?: (key: DocumentKey) => void
   /** Writes the files of the archive, piece by piece. They are those of all its documents. */
   readonly onPiece?: PieceListener | undefined
   readonly signal?: AbortSignal | undefined
@@ -62,7 +64,11 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
       if (!document || isCompanion(document)) return
       found += 1
       onProgress({ phase: 'reading', done: found })
-      if (await to.head(document.head.key)) there.push(document.head.key)
+      const { key, incarnation } = document.head
+      const present = await to.head(key)
+      if (present === undefined) return
+      there.push(key)
+      if (present.deleted || present.incarnation !== incarnation) options.onUnrelated?.(key)
     },
   })
   if (found === 0) throw new DataError('DATA_NOT_FOUND', 'the archive has no such document')
