@@ -15,6 +15,7 @@ import { Downloads } from './files/downloads.ts'
 import { defaultFileLimits, type FileLimits } from './files/limits.ts'
 import { missingDocument } from './files/missing-document.ts'
 import { FileOwner } from './files/owner.ts'
+import { sendAgainIfGone } from './files/send-again.ts'
 import { type FileKey, type FileStorage, memoryFileStorage, nameOfKey } from './files/storage.ts'
 import { storedIncarnation } from './files/stored-copy.ts'
 import { Transfer } from './files/transfer.ts'
@@ -185,7 +186,7 @@ class ClientFiles implements Files {
     return undefined
   }
 
-  /** Remembers that a file was used, unless that is known to the hour. */
+  /** Remembers that a file was used, unless that is known to the hour, and checks that the server still has it. */
   #note(key: FileKey): void {
     const usedMs = this.#parts.context.host.nowMs()
     const before = this.#used.get(nameOfKey(key))
@@ -194,10 +195,14 @@ class ClientFiles implements Files {
     const touch = async (): Promise<void> => {
       const name = nameOfKey(key)
       const kept = (await this.#storage.list()).find((each) => nameOfKey(each) === name)
-      if (kept !== undefined && kept.upload === undefined) await this.#storage.put({ ...kept, usedMs })
+      if (kept === undefined || kept.upload !== undefined) return
+      await this.#storage.put({ ...kept, usedMs })
+      if (!(await sendAgainIfGone(this.#storage, this.#transfer, { ...kept, usedMs }))) return
+      this.#storage.tabs?.tell({ kind: 'changed' })
+      await this.uploads.changed()
     }
     touch().catch(() => {
-      // Only the order of removal depends on it.
+      // The reader has its file, and a later read tries again.
     })
   }
 

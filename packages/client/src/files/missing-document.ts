@@ -30,8 +30,15 @@ export async function missingDocument(
   return reason
 }
 
-/** Reads the first byte of the file. Returns the refusal if it says that the document is unknown or deleted. */
-async function askServer(transfer: Transfer, { document, file }: KeptFile): Promise<ClientError | undefined> {
+/** Returns the refusal if it says that the document is unknown or deleted. */
+async function askServer(transfer: Transfer, file: KeptFile): Promise<ClientError | undefined> {
+  const refusal = await readRefusal(transfer, file)
+  const code = refusal?.problem?.code
+  return code === 'NOT_FOUND' || code === 'GONE' ? refusal : undefined
+}
+
+/** Reads the first byte of a file. Returns the refusal, if the server does not serve it. */
+export async function readRefusal(transfer: Transfer, { document, file }: KeptFile): Promise<ClientError | undefined> {
   const range = { from: 0, to: Math.min(1, file.size) }
   try {
     await transfer.request(0, ({ readPart }, options) => readPart({ ...file, document }, range, options))
@@ -39,7 +46,6 @@ async function askServer(transfer: Transfer, { document, file }: KeptFile): Prom
   } catch (error) {
     const refusal = refusalOf(error)
     if (refusal === undefined) throw error
-    const code = refusal.problem?.code
-    return code === 'NOT_FOUND' || code === 'GONE' ? refusal : undefined
+    return refusal
   }
 }

@@ -17,6 +17,8 @@ export interface KeptFile extends FileKey {
   readonly upload?: PendingUpload
   /** Of a file that was added here: the store of the server that has it. */
   readonly storeId?: string
+  /** Of a file that was added here: when the server was last asked whether it still has it. */
+  readonly checkedMs?: number
   /** Of a file that was added here: the incarnation of its document at that time, if the server had it. */
   readonly incarnation?: string | undefined
 }

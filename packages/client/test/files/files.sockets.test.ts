@@ -5,6 +5,7 @@ import { defineSchema, lww } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test } from 'vitest'
 import { identityOf, type PeopleServer, startPeople } from '../../../server/test/live/people.ts'
+import { memoryFiles } from '../../../storage/src/files/memory.ts'
 import { memoryFileStorage } from '../../src/files/storage.ts'
 import { type Files, type FilesOptions, type FileValue, openFiles } from '../../src/files.ts'
 import type { Client } from '../../src/index.ts'
@@ -43,6 +44,21 @@ test('a picture that one device adds is shown on another', async () => {
   expect(shown.type).toBe('image/png')
   expect((await bytesOf(shown)).equals(content)).toBe(true)
   expect(seen.at(-1)).toBe(3_000_000)
+})
+
+test('a device that reads a file it has added sends it again if the server has removed it', async () => {
+  const place = memoryFiles()
+  const { client } = await start({ files: place })
+  const ann = client('ann')
+  const [plan, files] = [ann.open('plan', schema), filesOf(ann)]
+  await plan.ready
+  plan.change((root) => root.cover.set({ hash: '', size: 0, type: '', name: '' }))
+  await plan.saved()
+  const photo = await files.add(plan, randomBytes(1000))
+  await files.saved()
+  for await (const { name } of place.list('')) if (name.includes(photo.hash)) await place.remove([name])
+  await files.read(plan, photo)
+  expect((await filesOf(client('bob')).read('plan', photo)).size).toBe(1000)
 })
 
 test('a file that is added offline can be shown at once, and is sent later', async () => {
