@@ -61,7 +61,7 @@ export interface HttpClientOptions {
  * Opens a client on its queue. Throws `CLIENT_ARGUMENT`, and `CLIENT_QUEUE_FOREIGN` when the queue belongs to another node or
  * tenant, besides what opening the queue throws.
  */
-export async function createHttpClient(options: HttpClientOptions): Promise<HttpClient> {
+export async function createHttpClient(options: HttpClientOptions): Promise<HttpClient & ContentRequests> {
   const queue = await (options.queue ?? memoryQueue())
   try {
     checkNames(options)
@@ -82,7 +82,7 @@ function firstMeta({ tenant, nodeId, host = systemHost }: HttpClientOptions): Me
   return { tenant, nodeId, nextUid: Math.floor(host.nowMs()), shift: 0, offsetMs: 0, lastMicros: 0 }
 }
 
-class QueueingClient implements HttpClient {
+class QueueingClient implements HttpClient, ContentRequests {
   readonly #queue: Queue
   readonly #writer: Writer
   readonly #outbox: Outbox

@@ -122,7 +122,7 @@ export interface RichTextValue<F extends RichTextFormat = RichTextFormat> extend
 
 /**
  * Requests that are sent at once instead of queued, and show in `view` after the next `get` or `pull`. They throw
- * `CLIENT_OFFLINE` and `CLIENT_REFUSED`.
+ * `CLIENT_OFFLINE` and `CLIENT_REFUSED`. They are apart from `HttpClient`, which programs may implement.
  */
 export interface ContentRequests {
   /** Reads the server's value, in which each record of a list has its id as the member `$id`. */
@@ -138,7 +138,7 @@ export interface ContentRequests {
   restore(id: string, version: number): Promise<DocumentValue>
 }
 
-export interface HttpClient extends ContentRequests {
+export interface HttpClient {
   /** Queues a whole value: creates the document or overwrites what is there when it arrives. Durable when it resolves. */
   put(id: string, type: DocumentType | LaterType, value: JsonValue): Promise<Mutation>
   /** Queues the deletion of a document. */
