@@ -115,3 +115,13 @@ describe.each(Object.entries(origins))('a value that %s wrote', (_, write) => {
     expect(result).toEqual({ tasks: [{ id: 3 }, { id: 2, done: true }] })
   })
 })
+
+test('a patch creates missing parents unless it is strict', () => {
+  const doc = document('server')
+  const op = { type: 'patch', patch: [{ op: 'add', path: '/settings/theme/name', value: 'dark' }] }
+  const apply = (operation: typeof op) => doc.change(() => applyToDocument(doc, 'ormap', operation, context))
+  expect(() => apply({ ...op, strict: true } as typeof op)).toThrow('nothing is at "/settings"')
+  expect(() => doc.change(() => patch(doc, { op: 'add', path: '/tags/-', value: 1 }))).toThrow('nothing is at "/tags"')
+  apply(op)
+  expect(dataOf(doc).toJSON()).toEqual({ settings: { theme: { name: 'dark' } } })
+})

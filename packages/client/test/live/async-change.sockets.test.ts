@@ -14,7 +14,7 @@ afterEach(() => origin.close())
 it('is kept and shared, in the tab that leads and in one that follows', async () => {
   const docs = [origin.openTab().open('doc', schema), origin.openTab().open('doc', schema)]
   for (const doc of docs) await doc.ready
-  docs[0]?.change(async ({ title }) => title.set('Soup'))
-  docs[1]?.change(async ({ done }) => done.set(true))
+  void docs[0]?.change(async ({ title }) => title.set('Soup'))
+  void docs[1]?.change(async ({ done }) => done.set(true))
   for (const doc of docs) await expect.poll(() => doc.toJSON()).toEqual({ title: 'Soup', done: true })
 })

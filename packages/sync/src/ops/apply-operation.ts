@@ -165,8 +165,8 @@ function applyMapOperation(target: OrMap, op: Operation, context: OperationConte
     onlyMembers(op, 'value')
     applyMergePatch(target, member(op, 'value'), context.seenIds)
   } else if (kind === 'patch') {
-    onlyMembers(op, 'patch')
-    applyJsonPatch(target, array(op, 'patch'), context.seenIds)
+    onlyMembers(op, 'patch', 'strict')
+    applyJsonPatch(target, array(op, 'patch'), context.seenIds, op.strict === true)
   } else invalid(`"${kind}" is not an operation of a map`)
   return op
 }

@@ -13,9 +13,12 @@ export function applyMergePatch(map: OrMap, patch: JsonValue, seenLists: SeenLis
   new Patcher(map, seenLists).merge([], patch)
 }
 
-/** Throws `PRECONDITION_FAILED` where a `test` does not hold, or others have removed what a step refers to. */
-export function applyJsonPatch(map: OrMap, patch: readonly JsonValue[], seenLists: SeenLists): void {
-  const patcher = new Patcher(map, seenLists)
+/**
+ * Throws `PRECONDITION_FAILED` where a `test` does not hold, or others have removed what a step refers to.
+ * @param isStrict whether a missing parent is an error, as in the RFC. Released programs rely on its being created.
+ */
+export function applyJsonPatch(map: OrMap, patch: readonly JsonValue[], seenLists: SeenLists, isStrict: boolean): void {
+  const patcher = new Patcher(map, seenLists, isStrict)
   for (const step of patch) {
     if (!isObject(step)) invalid('expected an object as a step of a patch')
     patcher.apply(step)
@@ -26,9 +29,9 @@ class Patcher {
   readonly #data: Json
   readonly #pointers: Pointers
 
-  constructor(map: OrMap, seenLists: SeenLists) {
+  constructor(map: OrMap, seenLists: SeenLists, isStrict = true) {
     this.#data = new Json(map)
-    this.#pointers = new Pointers(map, seenLists)
+    this.#pointers = new Pointers(map, seenLists, isStrict)
   }
 
   merge(path: Path, patch: JsonObject): void {

@@ -26,7 +26,7 @@ export type SeenLists = ((list: Rga) => SeenIds) | undefined
 export interface Target {
   /** With present indices. For an insertion or a deleted element, the last is the place where it would be. */
   readonly path: Path
-  /** What holds the value; undefined for the root. */
+  /** What holds the value; undefined for the root, and if it is still to be created. */
   readonly parent: Found
   readonly found: Found
   /** Of an element of a list that may have changed: the author's ids, and the author's index in them. */
@@ -43,13 +43,15 @@ const isOwn = new WeakMap<SeenIds, boolean>()
 export class Pointers {
   readonly #root: OrMap
   readonly #seenLists: SeenLists
+  readonly #isStrict: boolean
 
-  constructor(root: OrMap, seenLists: SeenLists) {
+  constructor(root: OrMap, seenLists: SeenLists, isStrict: boolean) {
+    this.#isStrict = isStrict
     this.#root = root
     this.#seenLists = seenLists
   }
 
-  /** Where a pointer leads. Its parent must exist. @param inserts whether the last index is a place to insert at. */
+  /** Where a pointer leads. @param inserts whether the last index is a place to insert at. */
   resolve(pointer: string, inserts = false): Target {
     if (pointer !== '' && !pointer.startsWith('/'))
       invalid(`expected a JSON pointer, which begins with "/", got "${pointer}"`)
@@ -58,7 +60,8 @@ export class Pointers {
     for (const [i, token] of tokens.entries()) {
       const above = (): string => pointer.split('/', i + 1).join('/')
       if (at.since !== undefined) conflict(`the element at "${above()}" was ${at.since}`)
-      if (at.found === undefined) this.missing(above())
+      const isCreated = inserts && !this.#isStrict && token !== '-' && typeof at.path.at(-1) === 'string'
+      if (at.found === undefined && !isCreated) this.missing(above())
       const name = token.replaceAll('~1', '/').replaceAll('~0', '~')
       const isPlain = isArray(at.found) || isObject(at.found)
       const plain = at.plain ?? (isPlain ? at.path : undefined)
@@ -77,6 +80,7 @@ export class Pointers {
 
   #step(at: Target, name: string, inserts: boolean, pointer: () => string): Target {
     const { found: parent, path } = at
+    if (parent === undefined) return { path: [...path, name], parent, found: undefined }
     if (isMap(parent) || isObject(parent)) return { path: [...path, name], parent, found: below(parent, name) }
     if (!isList(parent) && !isArray(parent)) invalid(`expected an object or array at "${pointer()}"`)
     if (name !== '-' && !/^(0|[1-9]\d*)$/.test(name)) invalid(`expected an index below "${pointer()}", got "${name}"`)

@@ -222,7 +222,14 @@ const mergePatch = z
     example: { type: 'merge', value: { title: 'milk', done: null } },
   })
 const jsonPatch = z
-  .strictObject({ type: z.literal('patch'), patch: listOf(z.looseObject({ op: z.string(), path: z.string() })) })
+  .strictObject({
+    type: z.literal('patch'),
+    patch: listOf(z.looseObject({ op: z.string(), path: z.string() })),
+    strict: z
+      .boolean()
+      .optional()
+      .openapi({ description: 'Refuses a step whose parent is missing, instead of creating it.' }),
+  })
   .openapi('JsonPatchOperation', {
     description: 'A JSON Patch (RFC 6902). Elements that are moved keep what others write in them.',
     example: { type: 'patch', patch: [{ op: 'add', path: '/tags/-', value: 'home' }] },
