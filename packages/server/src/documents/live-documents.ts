@@ -1,6 +1,7 @@
 /** Documents as sessions use them: opened after all checks, and followed until the session releases them. */
 import { type ActorId, replicaOf } from '@joinery/core'
 import {
+  type DocumentHead,
   type DocumentKey,
   documentTypes,
   type Opened,
@@ -24,7 +25,7 @@ import { labelOf, nameOf } from './document-name.ts'
 import type { LiveDocument } from './live-document.ts'
 import type { FoundDocument } from './loaded-document.ts'
 import { whenBack } from './lost-changes.ts'
-import { isLostIncarnation } from './predecessors.ts'
+import { isLostIncarnation, outlivesDeletion } from './predecessors.ts'
 import type { DocumentRegistry } from './registry.ts'
 import { actorOf, asSessionRefusal } from './session-refusal.ts'
 import type { TransferCache } from './transfer-cache.ts'
@@ -137,7 +138,7 @@ export class LiveDocuments implements SessionDocuments {
   async #follow(key: DocumentKey, found: FoundDocument | undefined, wanted: Permitted): Promise<Opened> {
     const { registry, compactor } = this.#options
     const { type, actor, from } = wanted
-    if (found?.head.deleted) throw new SessionRefusal('deleted', 'the document was deleted')
+    if (found?.head.deleted) return this.#followDeleted(found.head, from)
     const actual = found === undefined ? type : documentAttributes(found.head).type
     if (actual !== type) throw new SessionRefusal('schema_mismatch', `the document is of type "${actual}"`)
     // Documents that are only read are compacted, too.
@@ -152,8 +153,7 @@ export class LiveDocuments implements SessionDocuments {
       const isLost = found !== undefined && isLostIncarnation(from, found.head, this.#options.storeId)
       // A client with only its own changes may just have begun the document at the same time as another one.
       const isOwnOnly = from.by === 'vector' && from.entries.every(([author]) => author === actor)
-      if (isLost && !isOwnOnly)
-        this.#report(key, 'an incarnation', 'the two cannot be merged: see doc.refused on the device')
+      if (isLost && !isOwnOnly) this.#reportIncarnation(key)
       const isPositionVoid =
         found !== undefined &&
         (isBeforeRepair(wanted, found) || !(await document.catchUps.isSameLog(from, actor, found)))
@@ -162,6 +162,19 @@ export class LiveDocuments implements SessionDocuments {
       document.release()
       throw error
     }
+  }
+
+  /** A client whose incarnation was not deleted here may have the only copy. It is told to set that copy aside. */
+  #followDeleted(head: DocumentHead, from: Wanted['from']): Opened {
+    const { registry, storeId } = this.#options
+    if (!outlivesDeletion(from, head, storeId)) throw new SessionRefusal('deleted', 'the document was deleted')
+    this.#reportIncarnation(head.key)
+    const document = registry.follow(head.key, head)
+    return { document, ...UNKNOWN, isLacking: false, isLost: true, deletedIncarnation: head.incarnation }
+  }
+
+  #reportIncarnation(key: DocumentKey): void {
+    this.#report(key, 'an incarnation', 'the two cannot be merged: see doc.refused on the device')
   }
 
   /** Logs once for each document and cause. */

@@ -2,6 +2,7 @@
  * Which incarnations of a document this store has deleted. After a restore, a client may have one that the store has
  * never seen. Its copy may be the only one, so it must not take the current incarnation for a successor.
  */
+import { type ActorId, isReservedActor } from '@joinery/core'
 import type { DocumentHead, From } from '@joinery/sync'
 import { documentAttributes } from './attributes.ts'
 
@@ -31,4 +32,12 @@ export function isLostIncarnation(from: From, head: DocumentHead, storeId: strin
   if (predecessors !== undefined) return !predecessors.includes(from.incarnation)
   // A successor begins after all versions of its predecessors.
   return from.by === 'position' && from.storeId === storeId && from.version > documentAttributes(head).base
+}
+
+/** Whether a client has received an incarnation that the deletion of a document may not have ended. */
+export function outlivesDeletion(from: From, deleted: DocumentHead, storeId: string): boolean {
+  if (from.by === 'nothing' || wasDeleted(from.incarnation, deleted)) return false
+  if (from.by === 'position') return from.storeId !== storeId || isLostIncarnation(from, deleted, storeId)
+  // Seeds are made on each device.
+  return from.entries.some(([actor, counter]) => counter > 0 && !isReservedActor(actor as ActorId))
 }

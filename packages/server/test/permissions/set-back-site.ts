@@ -78,6 +78,12 @@ export async function startSite() {
       const ops = [{ path: ['items'], of: 'rga', type: 'insert', index: 0, values: [value] }]
       return (await server.call('backend', 'POST', `${PLAN}/ops`, { type: 'doc', ops })).status
     },
+    remove: async () => (await server.call('backend', 'DELETE', PLAN)).status,
+    /** Begins another document under the id. */
+    async create(value: string): Promise<number> {
+      const fields = { items: { type: 'rga', value: [value] } }
+      return (await server.call('backend', 'PUT', PLAN, { type: 'doc', value: fields })).status
+    },
     async grant(user: string, role: string): Promise<void> {
       const path = `${PLAN}/access/user:${user}`
       await (role === 'none' ? server.call('backend', 'DELETE', path) : server.call('backend', 'PUT', path, { role }))

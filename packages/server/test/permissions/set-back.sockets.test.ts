@@ -113,3 +113,49 @@ test("a writer's edits are saved once an owner has brought back what they follow
   await expect.poll(site.read, SOON).toEqual(['a', 'h1', 'lost', 'new'])
   await expect.poll(() => ben.doc.status, SOON).toMatchObject({ connection: 'live', pending: 0, lastError: undefined })
 })
+
+async function expectSetAside(site: Site, items: readonly string[]): Promise<void> {
+  const ann = await site.open('ann')
+  await expect.poll(() => ann.doc.refused.list, SOON).toMatchObject([{ value: { items } }])
+  await ann.close()
+  const { client } = site.connect('ann')
+  expect(await client.unsent()).toEqual(['plan'])
+  await expect(client.forget('plan')).rejects.toMatchObject({ code: 'CLIENT_UNSENT' })
+  expect(site.logged()).toContain('a device has an incarnation of')
+  expect((await site.call('backend', 'GET', 'docs/plan')).status).toBe(410)
+}
+
+test.each(['new id', 'same id', 'running'] as const)(
+  'a deletion in the backup does not end the document that was created after it: %s',
+  async (how) => {
+    const site = await startSite()
+    await site.create('old')
+    await site.remove()
+    await site.backUp()
+    await site.create('new')
+    await visit(site, 'ann', 'only copy')
+    await site.restore(how)
+    await expectSetAside(site, ['new', 'only copy'])
+  },
+)
+
+test('a document that is missing from the backup stays deleted if its id is created and deleted', async () => {
+  const site = await startSite()
+  await visit(site, 'ann', 'unwanted')
+  await site.remove()
+  await site.restore('new id')
+  expect([await site.remove(), await site.create(''), await site.remove()]).toEqual([404, 201, 200])
+  await expectSetAside(site, ['unwanted'])
+})
+
+test.each([1, 2])('a device is told that its document was deleted, %i deletions before the backup', async (times) => {
+  const site = await startSite()
+  await visit(site, 'ann', 'a')
+  await site.remove()
+  if (times === 2) await site.create('b').then(site.remove)
+  await site.backUp()
+  await site.restore('new id')
+  const { doc, items } = await site.open('ann')
+  await expect.poll(() => doc.status.lastError?.message, SOON).toContain('deleted')
+  expect([items(), doc.refused.list]).toEqual([['a'], []])
+})

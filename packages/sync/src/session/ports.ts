@@ -100,6 +100,8 @@ export interface Opened extends Known {
   readonly isLacking: boolean
   /** The log position that the client gave is from before a repair or a restore. It is told version 0, so it gives its version vector. */
   readonly isPositionVoid?: boolean
+  /** Set where the document is deleted and the client has a lost incarnation: the one that was deleted last. */
+  readonly deletedIncarnation?: string
   /** The client has another incarnation, which was never deleted here. It is told so, but cannot bring it back. */
   readonly isLost?: boolean
   /**

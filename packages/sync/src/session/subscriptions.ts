@@ -146,10 +146,13 @@ export class Subscriptions implements ChannelOwner {
   }
 
   #begin(opened: Opened, request: Subscribe, release: () => void): void {
-    const { document, known, knownCheck, isLacking, isLost = false, isPositionVoid } = opened
+    const { document, known, knownCheck, isLacking, isLost = false, isPositionVoid, deletedIncarnation } = opened
     const owner = this.#owner
     const { handle } = document
-    const revoked = this.#opening.get(request)
+    // Earlier clients would drop their copy if they were told of another incarnation.
+    const isDeleted = deletedIncarnation !== undefined && !owner.tellsLacking
+    const revoked =
+      this.#opening.get(request) ?? (isDeleted ? new SessionRefusal('deleted', 'the document was deleted') : undefined)
     this.#opening.delete(request)
     if (revoked !== undefined || owner.hasEnded || this.#open.has(handle)) {
       document.release()
@@ -169,7 +172,7 @@ export class Subscriptions implements ChannelOwner {
       kind: 'subscribed',
       request: request.request,
       handle,
-      incarnation: document.incarnation,
+      incarnation: deletedIncarnation ?? document.incarnation,
       version: isPositionVoid ? 0 : document.feed.version,
       known,
       knownCheck,
