@@ -1,4 +1,4 @@
-/** The options of the commands that move data: migrate, copy-files, claim-files, backup, restore, export, import, compact and verify. */
+/** The options of the commands that move, check and compact data. */
 import { defaultStoreUrl } from '@joinery/storage/url'
 import type { Command } from 'commander'
 import type { Environment } from '../environment.ts'
@@ -41,6 +41,7 @@ export function addData(program: Command, environment: Environment): void {
       const { restoreStore } = await import('./restore.ts')
       return restoreStore({ ...flags, file }, environment)
     })
+  addMarkRestored(program, environment)
   filesFlag(scopeFlags(gzipFlag(hashFlags(storeFlag(program.command('export'), SOURCE)))), FILES_SOURCE)
     .description('write documents as JSON lines, with readable values')
     .argument('[file]', `a new file, compressed if its name ends in .gz; ${STDOUT} is the standard output`, STDOUT)
@@ -69,6 +70,16 @@ export function addData(program: Command, environment: Environment): void {
       const scope = scopeOf(flags)
       const { compactStore } = await import('./compact.ts')
       return compactStore({ ...flags, scope, keepVersions }, environment)
+    })
+}
+
+function addMarkRestored(program: Command, environment: Environment): void {
+  storeFlag(program.command('mark-restored'), 'the store that was set back; stop its servers first')
+    .description('give a store a new id after its files, a dump or a snapshot of its disk were put back')
+    .option('--json', 'print JSON', false)
+    .action(async (flags: { readonly store: string; readonly json: boolean }) => {
+      const { markRestored } = await import('./mark-restored.ts')
+      return markRestored(flags, environment)
     })
 }
 

@@ -12,6 +12,9 @@ export function restoreWarning(invitations: number, areWithdrawn: boolean): stri
   return `${invitationsNote(invitations, areWithdrawn)}Permissions are now as they were at the backup. Before people connect, repeat what was done since:
   roles and rules that were removed or added, keys that were revoked or created, sign-outs, erasures
   and deletions of documents. The audit log has all of these except the deletions.
+If repeating a deletion returns 404, PUT an empty document under the id and DELETE it, or a device may bring it back.
+The server has no rights in existing bounded counters, so it cannot decrement them over HTTP. Read the value,
+then DELETE the document and PUT it again, or continue in a new field.
 When a device brings back a document in which a role may have ended, the document is closed until an owner
 confirms its roles. See joinery access closed and joinery access reopen.
 `

@@ -202,7 +202,7 @@ export class DocumentRegistry {
     loader.actors.renew()
     shared.transfers.of(key).forget(loaded?.head.incarnation ?? live?.incarnation ?? '')
     live?.setBack(head)
-    const advice = new Error('the store was set back: restart all servers; devices bring back what they have')
+    const advice = new Error('the store was set back: stop all servers, run joinery mark-restored, and start them')
     shared.onWarning?.(`${labelOf(key)} went back from version ${seen} to ${version}`, advice)
     return true
   }

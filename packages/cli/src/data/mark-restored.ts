@@ -1,0 +1,27 @@
+/** `joinery mark-restored`: gives a new id to a store whose data was set back in a way that it cannot notice. */
+import { discardIdentity } from '@joinery/storage/internal'
+import { formatStoreUrl } from '@joinery/storage/url'
+import type { Environment } from '../environment.ts'
+import { openExisting } from '../existing-store.ts'
+import { printLine } from '../output.ts'
+import { restoreWarning } from './restore-warning.ts'
+import { lastingStore } from './stores.ts'
+
+const NEXT = `Start or restart all servers of this store.
+If documents have files, run joinery claim-files: until then, no unused files are removed.
+`
+
+export async function markRestored(
+  options: { readonly store: string; readonly json: boolean },
+  { stdout, stderr }: Environment,
+): Promise<void> {
+  const url = lastingStore(options.store)
+  const before = await openExisting(url)
+  await discardIdentity(url).finally(() => before.close())
+  const after = await openExisting(url)
+  await after.close()
+  const [previousStoreId, storeId] = [before.identity.storeId, after.identity.storeId]
+  const text = `${formatStoreUrl(url)} now has the id ${storeId} instead of ${previousStoreId}`
+  printLine(stdout, options.json ? { storeId, previousStoreId } : text)
+  stderr.write(restoreWarning(0, false) + NEXT)
+}

@@ -1,0 +1,50 @@
+/** `joinery mark-restored`, and what an operator does after a restore. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { startPostgres } from '@joinery/test-servers'
+import { afterAll, expect, test } from 'vitest'
+import { withStore } from './data-helpers.ts'
+import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
+
+const postgres = await startPostgres()
+afterAll(() => postgres.remove())
+
+const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'backend', 'Content-Type': 'application/json' }
+const call = ({ url }: Serving, method: string, path: string, body?: object, more = {}) =>
+  fetch(`${url}/v1/${path}`, { method, headers: { ...headers, ...more }, body: body ? JSON.stringify(body) : null })
+
+test.each(['sqlite', 'leveldb'])('a %s store gets a new id, and keeps its data', async (kind) => {
+  const path = join(temporaryDirectory(), 'data')
+  const store = `${kind}:${path}`
+  const mark = () => joineryHere(['mark-restored', '--store', store, '--json'])
+  expect([(await mark()).code, existsSync(path)]).toEqual([2, false])
+  await withStore(store, async (opened) => {
+    await opened.setValue('kept', '1')
+    expect((await mark()).code).toBe(1)
+  })
+  const { storeId, previousStoreId } = JSON.parse((await mark()).stdout)
+  expect(storeId).not.toBe(previousStoreId)
+  const found = await withStore(store, async (opened) => [opened.identity, await opened.value('kept')])
+  expect(found).toEqual([{ storeId, continuous: true }, '1'])
+})
+
+test('on PostgreSQL, earlier versions, ETags and positions are refused, and counters can be begun again', async () => {
+  const store = `${postgres.url}?schema=marked`
+  const count = (server: Serving, type: string, more = {}) =>
+    call(server, 'POST', 'docs/stock/ops', { type: 'bcounter', ops: [{ type, by: 10 }], ...more })
+  const before = await serve(['--store', store])
+  const { version, storeId, incarnation } = (await (await count(before, 'increment')).json()) as Record<string, unknown>
+  const etag = (await call(before, 'GET', 'docs/stock')).headers.get('etag')
+  await before.stop()
+  expect((await joineryHere(['mark-restored', '--store', store])).code).toBe(0)
+  const server = await serve(['--store', store])
+  const put = (more = {}) => call(server, 'PUT', 'docs/stock', { type: 'bcounter', value: 10 }, more)
+  expect((await count(server, 'increment', { since: version, storeId, incarnation })).status).toBe(409)
+  expect((await put({ 'If-Match': etag })).status).toBe(412)
+  expect((await call(server, 'GET', `ops?since=1&storeId=${storeId}`)).status).toBe(409)
+  expect((await count(server, 'decrement')).status).toBe(409)
+  await call(server, 'DELETE', 'docs/stock')
+  await put()
+  expect((await count(server, 'decrement')).status).toBe(200)
+  await server.stop()
+})

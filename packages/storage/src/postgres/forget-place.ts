@@ -1,0 +1,20 @@
+import { loadDriver } from '../common/driver.ts'
+import { addressOf } from './address.ts'
+import { closeQuietly, connect } from './connect.ts'
+import { storeFailure } from './failure.ts'
+import { defaultPostgresLimits } from './limits.ts'
+
+/** Makes the next opening take the data for a copy: it gives the store a new id, and all owners lose their slots. */
+export async function forgetPlace(url: string, schema = 'joinery'): Promise<void> {
+  const driver = await loadDriver('pg', () => import('pg'))
+  const address = addressOf(url, { driver, schema, limits: defaultPostgresLimits })
+  try {
+    const onEnd = (): void => {
+      // The query fails if the connection ends too early.
+    }
+    const client = await connect(address, { pipeline: false, onEnd })
+    await client.query("UPDATE store SET place = ''").finally(() => closeQuietly(client))
+  } catch (error) {
+    throw storeFailure(error, 'cannot give the PostgreSQL store a new id')
+  }
+}
