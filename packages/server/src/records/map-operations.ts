@@ -21,7 +21,7 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
   } else {
     onlyMembers(op, 'key', 'value', 'ts_unix_ns')
     const [key, value] = [text(op, 'key'), member(op, 'value')]
-    if (!isObject(value) && !shape.isAlwaysRecord) return false
+    if (!isObject(value)) return false
     writeKey(map, key, { type: 'record', value, shape }, context)
   }
   return true

@@ -145,9 +145,8 @@ export interface Element {
 
 /** A value that the type does not take stays plain, unless the list can only hold records. */
 export function insertElement(list: Rga, index: number, { type, value, shape }: Element, context: WriteContext): void {
-  const isStrict = shape.isAlwaysRecord || shape.declaredType !== undefined
   if (takes(type, value)) write(list.create(index, specFor(type)), value, shape, context)
-  else if (isStrict) misfit(list, `${valuesOf(type)} as each element`)
+  else if (shape.declaredType !== undefined) misfit(list, `${valuesOf(type)} as each element`)
   else list.insertAll(index, [value])
 }
 
@@ -166,11 +165,11 @@ function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteC
   for (const key of removed) map.remove(key)
 }
 
-/** A value that the type does not take is written as a plain one, unless the map can only hold records. */
+/** A value that the type does not take is written as a plain one, unless the request has declared records. */
 export function writeKey(map: OrMap, key: string, { type, value, shape }: Element, context: WriteContext): void {
   const present = childOf(map, key)
   if (type === 'lww' || !takes(type, value)) {
-    if (type === 'record' && shape.isAlwaysRecord) misfit(map, valuesOf(type), key)
+    if (type === 'record' && shape.declaredType === 'record') misfit(map, valuesOf(type), key)
     if (present !== undefined && typeOf(present) !== 'lww') map.remove(key)
     map.setLww(key, value, { replica: context.node })
     return

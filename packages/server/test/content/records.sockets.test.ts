@@ -135,12 +135,10 @@ test('what a record cannot use is refused with its place, and changes nothing', 
   })
   const id = doc.root.cards.idAt(0)
   const refused: [object, string, string][] = [
-    [{ ...cards, type: 'insert', index: 0, values: ['Bread'] }, 'VALUE_INVALID', '["cards"]'],
     [{ ...cards, type: 'create', values: { votes: 'many' } }, 'VALUE_INVALID', '["cards",1,"votes"]'],
     [{ ...cards, type: 'create', values: { x: 1 }, types: { x: 'number' } }, 'TYPE_UNKNOWN', 'number'],
     [{ ...cards, type: 'create', index: 5 }, 'POSITION_INVALID', '5'],
     [{ ...cards, type: 'move', id: 'nobody' }, 'POSITION_INVALID', 'nobody'],
-    [{ path: ['people'], of: 'ormap', type: 'set', key: 'ann', value: 1 }, 'VALUE_INVALID', '["people","ann"]'],
     [{ path: ['cards', id, 'title'], of: 'lww', set: 'Bread' }, 'OP_INVALID', '"text", not "lww"'],
     [{ path: ['cards', id], of: 'richtext', type: 'set', markdown: 'x' }, 'OP_INVALID', 'found a record'],
     [{ path: ['cards'], of: 'record', type: 'set', values: {} }, 'OP_INVALID', '"rga", not "record"'],
@@ -150,6 +148,20 @@ test('what a record cannot use is refused with its place, and changes nothing', 
     expect(json).toMatchObject({ code, detail: expect.stringContaining(detail) })
   }
   expect((await call('GET', '')).json).toMatchObject({ version, value: { cards: [soup] } })
+})
+
+test('a collection that has only records so far may become a mixed one', async () => {
+  const { edit, call } = await openBoard()
+  await edit((root) => {
+    root.cards.create(soup)
+    root.people.set('ann', { name: 'Ann' })
+  })
+  const ops = [
+    { ...cards, type: 'insert', index: 0, values: ['Bread'] },
+    { path: ['people'], of: 'ormap', type: 'set', key: 'count', value: 1 },
+  ]
+  const { json } = await call('POST', '/ops', { type: 'doc', ops })
+  expect(json.snapshot).toEqual({ cards: ['Bread', soup], people: { ann: { name: 'Ann' }, count: 1 } })
 })
 
 test('PUT keeps records, by id or by content', async () => {
