@@ -7,6 +7,7 @@ import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.
 
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'backend', 'Content-Type': 'application/json' }
 const WARNING = 'lacks acknowledged writes'
+const NOTED = 'the store lacked acknowledged writes'
 
 async function put({ url }: Serving, id: string, value: string): Promise<void> {
   const body = JSON.stringify({ type: 'lww', value })
@@ -38,7 +39,8 @@ describe.each([
     }
     const migrated = await joineryHere(['migrate', '--from', store, '--to', `sqlite:${join(directory, 'migrated')}`])
     expect(migrated).toMatchObject(warned)
-    expect((await joineryHere(['restore', file, '--store', `sqlite:${join(directory, 'restored')}`])).code).toBe(0)
+    const restored = await joineryHere(['restore', file, '--store', `sqlite:${join(directory, 'restored')}`])
+    expect(restored).toMatchObject({ code: 3, stderr: expect.stringContaining(NOTED) })
     expect(await run('verify')).toMatchObject({ code: 3, stdout: expect.stringContaining(WARNING) })
     expect((await run('verify', '--repair')).code).toBe(0)
     expect(await run('verify')).toMatchObject({ code: 0, stdout: expect.not.stringContaining(WARNING) })
@@ -50,7 +52,9 @@ describe.each([
     const server = await serve(['--store', store])
     await expect.poll(server.stderr).toContain(WARNING)
     await put(server, 'bill', 'draft')
-    expect(await run('backup', '-')).toMatchObject({ code: 0, stderr: expect.stringContaining(WARNING) })
+    const backup = await run('backup', '-')
+    expect(backup).toMatchObject({ code: 0, stderr: expect.stringContaining(WARNING) })
+    expect(backup.stdout).toContain(NOTED)
     expect((await run('verify', '--repair', '--tenant', 'acme')).code).toBe(3)
     expect((await run('verify', '--repair')).code).toBe(0)
     expect((await run('verify')).code).toBe(0)

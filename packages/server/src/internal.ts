@@ -1,5 +1,6 @@
 /** What the command needs of the server beyond its public API. It is not published. */
 export { type LeftOut, leftOutValue, withLeftOut } from './damage/left-out.ts'
+export { missingWritesNote } from './damage/missing-writes.ts'
 export { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from './damage/verify.ts'
 export { restoredInvitations } from './documents/restored-invitations.ts'
 export { type DocumentDeletion, documentDeletions } from './files/deletions.ts'

@@ -1,6 +1,6 @@
 /** `joinery backup` and `joinery export`: write a store into an archive, directly or through the server that has it open. */
 import { documentShown } from '@joinery/server'
-import { withLeftOut } from '@joinery/server/internal'
+import { missingWritesNote, withLeftOut } from '@joinery/server/internal'
 import { archiveWithFiles, countDocuments, encodeArchive, readStore, type Scope } from '@joinery/storage/archive'
 import { type DamagedRecord, requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
@@ -102,7 +102,11 @@ async function archiveOf(opened: Opened, selection: Reading, { nowMs }: Environm
   if ('running' in opened) return { chunks: opened.running.read({ ...selection, onDamaged }), total: undefined }
   const { store } = opened
   await requireFinished(store)
-  return { chunks: encoded(store, selection, nowMs()), total: await countDocuments(store, selection.scope) }
+  const { damage, scope } = selection
+  // Missing writes are noted in the archive, but do not fail the backup.
+  const note = damage.store ?? (await missingWritesNote(store))
+  const noted = note === undefined ? damage : { records: damage.records, store: note }
+  return { chunks: encoded(store, { ...selection, damage: noted }, nowMs()), total: await countDocuments(store, scope) }
 }
 
 function encoded(store: Store, { content, scope, values, damage }: Reading, nowMs: number): AsyncIterable<Uint8Array> {

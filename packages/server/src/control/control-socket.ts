@@ -12,7 +12,7 @@ import type { Logger } from 'pino'
 import { documentShown } from '../api/document-shown.ts'
 import { DAMAGE } from '../damage/control.ts'
 import { withLeftOut } from '../damage/left-out.ts'
-import { missingWrites } from '../damage/missing-writes.ts'
+import { missingWrites, missingWritesNote } from '../damage/missing-writes.ts'
 import { verifyStore } from '../damage/verify.ts'
 import type { DocumentService } from '../document-service.ts'
 import { documentDeletions } from '../files/deletions.ts'
@@ -155,8 +155,8 @@ async function sendArchive(output: Output, request: ReadRequest, context: Contex
     limits: { aheadDocumentsMax: limits.readAheadDocumentsMax, inFlightBytesMax: limits.readAheadBytesMax },
   })
   const header = { content, scope, storeId: store.identity.storeId, madeAt: new Date(nowMs).toISOString() }
-  const noted =
-    content === 'everything' && scope.tenant === undefined ? withLeftOut(items, { records: damaged }, nowMs) : items
+  const damage = { records: damaged, store: await missingWritesNote(store) }
+  const noted = content === 'everything' && scope.tenant === undefined ? withLeftOut(items, damage, nowMs) : items
   let begun = false
   for await (const chunk of encodeArchive(header, noted, values ? { show: documentShown } : {})) {
     if (!begun) send(output, { answer: {} })

@@ -20,3 +20,8 @@ export async function missingWrites(store: Store): Promise<number | undefined> {
   const isAccepted = await unlessDamaged(store.value(missingStepsValue).then((noted) => noted === undefined))
   return isAccepted ? undefined : missingSteps
 }
+
+/** What a backup says about missing writes: like damage to the store's own files, they may hide the loss of anything. */
+export async function missingWritesNote(store: Store): Promise<string | undefined> {
+  return (await missingWrites(store)) === undefined ? undefined : 'the store lacked acknowledged writes'
+}

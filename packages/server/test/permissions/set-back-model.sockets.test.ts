@@ -136,3 +136,95 @@ test.each(SEEDS)(
     await model.end()
   },
 )
+
+/** Deletions and new documents under one id. A device may give up its copy only if this store has deleted it. */
+class DeletionModel {
+  readonly #site: Site
+  readonly #random: ReturnType<typeof seededRandom>
+  readonly #copies = new Map<string, { readonly incarnation: string; readonly items: readonly string[] }>()
+  readonly #steps: string[] = []
+  /** Incarnations that the store has deleted, now and in the backup. */
+  #deleted: readonly string[] = []
+  #deletedInBackup: readonly string[] = []
+
+  constructor(site: Site, seed: number) {
+    this.#site = site
+    this.#random = seededRandom(seed)
+  }
+
+  /** Each step of a round is left out now and then. */
+  async round(): Promise<void> {
+    const how = RESTORES[this.#random.below(RESTORES.length)] as Restore
+    const visits = PEOPLE.map((who) => [`${who} visits`, () => this.#visit(who)] as const)
+    const steps = [
+      ['deletion', () => this.#delete()],
+      ['backup', () => this.#backUp()],
+      ['creation', () => this.#create()],
+      ...visits,
+      [`restore, ${how}`, () => this.#restore(how)],
+      ...(this.#random.below(3) === 0 ? ([['creation', () => this.#create()]] as const) : []),
+      ...visits,
+    ] as const
+    for (const [name, action] of steps) {
+      if (this.#random.below(4) === 0) continue
+      this.#steps.push(name)
+      await action()
+    }
+  }
+
+  async #incarnation(): Promise<string | undefined> {
+    const { status, json } = await this.#site.call('backend', 'GET', 'docs/plan')
+    return status === 200 ? json.incarnation : undefined
+  }
+
+  async #create(): Promise<void> {
+    if ((await this.#incarnation()) === undefined) await this.#site.create(`http ${this.#steps.length}`)
+  }
+
+  async #delete(): Promise<void> {
+    const incarnation = await this.#incarnation()
+    if (incarnation === undefined) return
+    // A deleted document keeps its grants, and a device without a role learns nothing about it.
+    for (const who of PEOPLE) await this.#site.grant(who, 'owner')
+    await this.#site.remove()
+    this.#deleted = [...this.#deleted, incarnation]
+  }
+
+  async #backUp(): Promise<void> {
+    await this.#site.backUp()
+    this.#deletedInBackup = this.#deleted
+  }
+
+  async #restore(how: Restore): Promise<void> {
+    await this.#site.restore(how)
+    this.#deleted = this.#deletedInBackup
+  }
+
+  async #visit(who: string): Promise<void> {
+    const [site, soon] = [this.#site, { ...SOON, message: this.#steps.join('; ') }]
+    await site.grant(who, 'owner')
+    const { doc, add, items, close } = await site.open(who)
+    const copy = this.#copies.get(who)
+    if (copy !== undefined && !this.#deleted.includes(copy.incarnation)) {
+      const aside = () => doc.refused.list.flatMap(({ value }) => (value as { items?: string[] })?.items ?? [])
+      const kept = async () => [...(await site.read()), ...aside()]
+      await expect.poll(kept, soon).toEqual(expect.arrayContaining([...copy.items]))
+      if (aside().some((item) => copy.items.includes(item))) this.#copies.delete(who)
+    }
+    const incarnation = await this.#incarnation()
+    if (incarnation === undefined) return close()
+    await site.grant(who, 'owner')
+    await expect.poll(items, soon).toEqual(await site.read())
+    await expect.poll(() => [doc.status.connection, doc.access.role], soon).toEqual(['live', 'owner'])
+    add(`${who} ${this.#steps.length}`)
+    await expect.poll(site.read, soon).toEqual(items())
+    await expect.poll(() => doc.status.pending, soon).toBe(0)
+    this.#copies.set(who, { incarnation, items: items() })
+    await close()
+  }
+}
+
+test.each(SEEDS)('only a deletion of its own document ends a copy: seed %i', { timeout: 60_000 }, async (seed) => {
+  const model = new DeletionModel(await startSite(), seed)
+  for (let round = 0; round < 4; round += 1) await model.round()
+})
