@@ -42,6 +42,16 @@ export const differences = {
       },
     },
     {
+      reason: 'LevelDB has format 2, and a store that was set back says how many writes it lacks.',
+      tests: {
+        'storage/test/leveldb-directory': /for the owner only|a newer format is refused|put back to an earlier state/,
+      },
+    },
+    {
+      reason: 'A server watches its store twice, and the wrapper of this test keeps only the last listener.',
+      tests: { 'server/test/service/several-processes': /read it before the news came/ },
+    },
+    {
       reason: 'Undo keeps a record whole if others have written in it.',
       tests: {
         'core/test/document/undo': /under a key leaves .* that somebody else wrote/,
@@ -70,7 +80,10 @@ export const differences = {
     },
     {
       reason: 'Histories are compacted in the background, after the write is acknowledged.',
-      tests: { 'server/test/service/service': /20 further versions|carry the snapshot|older than the kept history/ },
+      tests: {
+        'cli/test/curl': /gets the documented answers/,
+        'server/test/service/service': /20 further versions|carry the snapshot|older than the kept history/,
+      },
     },
   ],
   '6d19412f': [

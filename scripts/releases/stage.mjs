@@ -49,7 +49,9 @@ function install(folder) {
 /** @param {string} folder of a package @returns {[string, string][]} */
 function replaceSources(folder) {
   const entries = entriesOf(folder)
-  for (const { built, specifier } of entries) write(built, `export * from '${specifier}'`)
+  for (const { built, specifier } of entries) {
+    for (const file of [built, built.replace(/\.js$/, '.d.ts')]) write(file, `export * from '${specifier}'`)
+  }
   return [...reexportsOf(entries)].map(([file, statements]) => {
     const code = [...statements].join('\n')
     const released = file.replace(/\.tsx?$/, '.released$&')
