@@ -26,9 +26,9 @@ export interface WrittenStretch {
  * `joinery/client/authors` also knows the person and the time. Throws `CORE_POSITION_INVALID`.
  */
 export function authors(text: Text | RichText, from = 0, to: number = text.length): readonly WrittenStretch[] {
-  const stored = $.parts in text ? text[$.parts].text : text
+  const stored = 'parts' in text ? text.parts.text : text
   const place = stored[$.place]
-  const units = stored[$.units]
+  const units = stored.units
   const { sequence } = units
   const copies = copiesIn(sequence)
   const stretches: Omit<WrittenStretch, 'text'>[] = []

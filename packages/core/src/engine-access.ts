@@ -1,4 +1,7 @@
 /** What other packages need of containers beyond their public members. Only `keepPresent` changes one. */
+import type { VersionVector } from './causality/version-vector.ts'
+import type { SchemaDoc } from './document/doc.ts'
+import type { FieldSpecs } from './document/schema.ts'
 import type { Container, Place } from './kernel/container.ts'
 import * as $ from './kernel/members.ts'
 import type { Path } from './kernel/patch.ts'
@@ -15,7 +18,7 @@ export function tagOf(container: Container): number {
 
 /** Whether nothing was ever written in a container. */
 export function isUnwritten(container: Container): boolean {
-  return container[$.isBottom]()
+  return container.isBottom()
 }
 
 /** The container that shows under a field name, key, index or node id; undefined if there is none. */
@@ -35,7 +38,7 @@ export function fieldsOf(record: Struct): [name: string, field: Container][] {
 
 /** The values of a map that are containers, without listing its keys. */
 export function* containersIn(map: OrMap): Iterable<Container> {
-  for (const { key, child } of map[$.slots].all()) if (child && map[$.find](key) === child) yield child
+  for (const { key, child } of map.slots.all()) if (child && map[$.find](key) === child) yield child
 }
 
 /** Makes the keys above a container present, as an edit in it would. */
@@ -54,5 +57,10 @@ export function idRunsOf(
 
 /** The path of the text that holds the characters of a rich text. */
 export function textPathOf(rich: RichText): Path {
-  return rich[$.parts].text.path()
+  return rich.parts.text.path()
+}
+
+/** A document at a version, as parts for `load`. Throws `CORE_PRECONDITION_FAILED` if the log does not reach it. */
+export function partsAt<S extends FieldSpecs>(doc: SchemaDoc<S>, version: VersionVector): readonly Uint8Array[] {
+  return doc[$.partsAt](version)
 }

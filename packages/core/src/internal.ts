@@ -23,6 +23,7 @@ export {
   idRunsOf,
   isUnwritten,
   keepPresent,
+  partsAt,
   placeOf,
   tagOf,
   textPathOf,

@@ -1,5 +1,6 @@
 /** Brings back what the server had stored of a document and has lost, as after it was restored from a backup. */
 import { CoreError, type FieldSpecs, type VersionVector } from '@joinery/core'
+import { partsAt } from '@joinery/core/internal'
 import { protocolVersions, type StoredThere, type SyncSession } from '@joinery/sync'
 import { baseOf, type ReplicaState, storedVersion } from '../local/replica-state.ts'
 
@@ -26,7 +27,7 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
     const { storeId, welcome } = this.#session
     if (this.refusedBy === storeId || (welcome?.version ?? 0) < protocolVersions.histories) return undefined
     try {
-      return this.#copy.state.doc.partsAt(this.version())
+      return partsAt(this.#copy.state.doc, this.version())
     } catch (error) {
       // The log does not reach back that far. The application is told when an edit is refused because of it.
       if (error instanceof CoreError) return undefined

@@ -74,11 +74,11 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     parts: Uint8Array | readonly Uint8Array[],
     options: DocOptions<S>,
   ): SchemaDoc<S> {
-    return new SchemaDoc<S>({ ...options, incarnation: '' })[$.resume](parts)
+    return new SchemaDoc<S>({ ...options, incarnation: '' }).resume(parts)
   }
 
-  /** Loads stored parts into a new document. @internal */
-  [$.resume](parts: Uint8Array | readonly Uint8Array[]): this {
+  /** Loads stored parts into a new document. @deprecated Not part of the public API. */
+  resume(parts: Uint8Array | readonly Uint8Array[]): this {
     const site = this.#site
     site.resuming = true
     for (const part of 'byteLength' in parts ? [parts] : parts) this.apply(part)
@@ -158,7 +158,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     }
     let bytes: Uint8Array | undefined
     if (written) {
-      if (effects !== undefined) this.#undo?.[$.note](effects)
+      if (effects !== undefined) this.#undo?.note(effects)
       bytes = this.#commit(writer, patches)
     } else {
       writer.drop()
@@ -259,15 +259,16 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     const schema = this.#schema
     const options = { actor, incarnation: this.incarnation, types: this.#site.types ?? typesIn(schema) }
     const past = new SchemaDoc<S, J>(schema === undefined ? options : { ...options, schema })
-    replay(past, this.partsAt(version))
+    replay(past, this[$.partsAt](version))
     return past
   }
 
   /**
    * The document at a version, as parts for `load`. Unlike a snapshot, they may contain types that this build does not know.
    * Do not modify them. Throws `CORE_PRECONDITION_FAILED` for a version that is older than the log, or unknown here.
+   * @internal
    */
-  partsAt(version: VersionVector): readonly Uint8Array[] {
+  [$.partsAt](version: VersionVector): readonly Uint8Array[] {
     const { history } = this.#replica
     return [...history.base, ...history.changesUpTo(version)]
   }

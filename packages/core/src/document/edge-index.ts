@@ -69,8 +69,8 @@ export class EdgeIndex {
       cleared,
       changed: (id, isPresence) => this.#edgeChanged(id, isPresence),
     }
-    edges[$.observer] = observer
-    nodes[$.observer] = {
+    edges.observer = observer
+    nodes.observer = {
       cleared,
       changed: (id, isPresence) => void (acyclic && isPresence && this.#changedNodes.add(id)),
       keeps: (id) => [...this.touching(id)].some((edge) => isOthersEdge(edges, edge)),
@@ -80,7 +80,7 @@ export class EdgeIndex {
 
   /** The index of two maps, which all handles share. */
   static of(nodes: OrMap, edges: OrMap, acyclic: boolean): EdgeIndex {
-    const known = (edges[$.observer] as EdgeObserver | undefined)?.index
+    const known = (edges.observer as EdgeObserver | undefined)?.index
     return known !== undefined && known.#acyclic === acyclic ? known : new EdgeIndex(nodes, edges, acyclic)
   }
 
@@ -200,7 +200,7 @@ export class EdgeIndex {
 
   /** Whether a node lacks a required value. The change in progress may still write that, of which the map does not hear again. */
   #isRest(node: string): boolean {
-    return this.#nodes[$.presence](node) !== undefined && !this.#nodes.has(node)
+    return this.#nodes.presence(node) !== undefined && !this.#nodes.has(node)
   }
 
   /** @param fresh edges that did not show before. */
@@ -221,7 +221,7 @@ export class EdgeIndex {
 
   /** The edge that was drawn or changed last is the first. Edges of one change are sorted by their ids. */
   #compareAge(a: string, b: string): number {
-    const [writeA, writeB] = [this.#edges[$.presence](a), this.#edges[$.presence](b)]
+    const [writeA, writeB] = [this.#edges.presence(a), this.#edges.presence(b)]
     const order = writeA && writeB ? compareWrites(this.#edges[$.place].site, writeB, writeA) : 0
     return order || (a < b ? -1 : 1)
   }

@@ -43,7 +43,7 @@ export function findContainer(
 /** @param tag the type that the schema has for the field. */
 function childOf(parent: Container, step: string | number, tag: number | undefined): Container | undefined {
   const named = tag === undefined ? undefined : parent[$.find]?.(step, tag)
-  return named === undefined || named[$.isBottom]() ? parent[$.find]?.(step) : named
+  return named === undefined || named.isBottom() ? parent[$.find]?.(step) : named
 }
 
 /** The dots of everything in a container that a removal could remove. */

@@ -3,7 +3,6 @@
  * add. Use it unless each kilobyte counts and the schema will not change (`SchemaDoc`).
  */
 import type { JsonValue } from '../codec/json.ts'
-import * as $ from '../kernel/members.ts'
 import { SchemaDoc } from './doc.ts'
 import type { DocOptions, NewDocOptions } from './doc-types.ts'
 import { keepCompiled } from './keep-compiled.ts'
@@ -27,6 +26,6 @@ export class Doc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf
     parts: Uint8Array | readonly Uint8Array[],
     options: DocOptions<S>,
   ): Doc<S> {
-    return new Doc<S>({ ...options, incarnation: '' })[$.resume](parts)
+    return new Doc<S>({ ...options, incarnation: '' }).resume(parts)
   }
 }

@@ -19,14 +19,14 @@ const PINS_MAX = 16
 /** Lets a node survive a concurrent deletion. */
 export function pin(nodes: OrMap, id: string): void {
   const { site } = nodes[$.place]
-  const slot = nodes[$.slots].get(id, tags.struct)
+  const slot = nodes.slots.get(id, tags.struct)
   const writes = slot?.state.live() ?? []
   if (slot === undefined || writes.length === 0) return
   if (site.inverses === undefined || writes.length > PINS_MAX) slot.child?.[$.touch]()
   else if (!writes.some(({ dot }) => isPending(site, dot))) {
     nodes[$.touch]()
     slot.state.add(site, null)
-    nodes[$.slots].enqueue(slot)
+    nodes.slots.enqueue(slot)
     noteInverse(nodes, 'unpin', id, formatElementId(site, site.last))
   }
 }
@@ -39,7 +39,7 @@ export function revertPin(nodes: OrMap, [does, id, name]: Inverse): void {
 
 function unpin(nodes: OrMap, id: string, name: string): void {
   const { site } = nodes[$.place]
-  const slot = nodes[$.slots].get(id, tags.struct)
+  const slot = nodes.slots.get(id, tags.struct)
   const pinned = findElementId(site, name)
   const writes = slot?.state.live() ?? []
   noteInverse(nodes, 'pin', id)
@@ -53,12 +53,12 @@ function unpin(nodes: OrMap, id: string, name: string): void {
   site.observes = (dot) => dot === pinned
   slot.state.remove(site)
   site.observes = undefined
-  nodes[$.slots].enqueue(slot)
+  nodes.slots.enqueue(slot)
 }
 
 /** Whether another user has drawn or edited an edge. */
 export function isOthersEdge(edges: OrMap, id: string): boolean {
   const content = edges[$.find](id) as Container
-  const author = dotActor(edges[$.presence](id)?.dot ?? 0)
+  const author = dotActor(edges.presence(id)?.dot ?? 0)
   return !edges[$.place].site.selves.has(author) || isShared(content) || isKeptByUndo(content)
 }

@@ -238,7 +238,7 @@ export function struct<S extends FieldSpecs>(fields: S, { required = [] }: Struc
     resettable: Object.values(fields).every((field) => field.resettable),
     inner: Object.values(fields),
     create: (place) => new Struct(place),
-    handle: (container) => (container as Struct)[$.view](View) as StructFields<S>,
+    handle: (container) => (container as Struct).view(View) as StructFields<S>,
     json: (container) => (container as Struct)[$.jsonOf](fields),
   }
 }

@@ -191,8 +191,8 @@ export class UndoManager {
     return isSame && micros >= 0 && micros < this.#groupMicros
   }
 
-  /** Records a change. @internal */
-  [$.note](noted: readonly Effect[]): void {
+  /** Records a change. @deprecated Not part of the public API. */
+  note(noted: readonly Effect[]): void {
     const isNew = this.#mode === 'new'
     const manner = isNew ? this.#manner?.() : 'joined'
     if (noted.length === 0 || manner === 'never') return

@@ -17,12 +17,6 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
   abstract insertAll(index: number, values: readonly V[]): void
   abstract delete(index: number, count?: number): void
 
-  /** The element at an index. A negative index counts from the end. */
-  at(index: number): E | undefined {
-    const whole = Math.trunc(index) || 0
-    return this.get(whole < 0 ? this.length + whole : whole)
-  }
-
   /** The elements from an index to before another, as an array. Negative indices count from the end. */
   slice(start = 0, end: number = this.length): E[] {
     const from = this[$.clamped](start)
@@ -56,6 +50,12 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
   reduce<R>(combine: (result: R, element: E, index: number) => R, initial: R): R
   reduce(...args: [combine: (result: never, element: E, index: number) => unknown, initial?: unknown]): unknown {
     return this.slice().reduce(...(args as [never]))
+  }
+
+  /** The element at an index. A negative index counts from the end. */
+  at(index: number): E | undefined {
+    const whole = Math.trunc(index) || 0
+    return this.get(whole < 0 ? this.length + whole : whole)
   }
 
   /** The index of the first element that passes a test, or -1. */

@@ -126,8 +126,8 @@ export abstract class Container extends Handle implements Encodable {
   abstract readonly [$.tag]: number
   /** The value as plain JSON. */
   abstract override toJSON(): JsonValue
-  /** Whether there is nothing to encode. @internal */
-  abstract [$.isBottom](): boolean
+  /** Whether there is nothing to encode. @deprecated Not part of the public API. */
+  abstract isBottom(): boolean
   /** Writes the changes since the last delta, and forgets them. @internal */
   abstract [$.writePending](out: Encoder): void
   /** Writes the whole state in canonical form. @internal */
@@ -220,6 +220,11 @@ export abstract class Container extends Handle implements Encodable {
   observedReset(): void {
     this[$.touch]()
     this[$.reset]()
+  }
+
+  /** The same as `observedReset`, for JavaScript callers, on types that do not declare `clear`. @internal */
+  clear(): void {
+    this.observedReset()
   }
 
   /** Refuses to mutate a field of a document outside `change`. @internal */

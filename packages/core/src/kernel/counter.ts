@@ -104,8 +104,8 @@ export abstract class Counter extends Container {
     }
   }
 
-  /** @internal */
-  [$.isBottom](): boolean {
+  /** @deprecated Not part of the public API. */
+  isBottom(): boolean {
     return this.#states.every((state) => state.isBottom())
   }
 

@@ -52,12 +52,12 @@ export class ElementContainers {
   }
 
   isBottom(): boolean {
-    return [...this.#live.values()].every((container) => container[$.isBottom]())
+    return [...this.#live.values()].every((container) => container.isBottom())
   }
 
   mentions(actor: number): boolean {
     for (const [dot, container] of this.#live) {
-      if (!container[$.isBottom]() && (dotActor(dot) === actor || container[$.mentions](actor))) return true
+      if (!container.isBottom() && (dotActor(dot) === actor || container[$.mentions](actor))) return true
     }
     return false
   }
@@ -101,7 +101,7 @@ export class ElementContainers {
 
   writeState(out: Encoder): void {
     const order = dotOrder(out)
-    const filled = [...this.#live.values()].filter((container) => !container[$.isBottom]())
+    const filled = [...this.#live.values()].filter((container) => !container.isBottom())
     write(
       out,
       filled.sort((a, b) => order(a[$.place].step as number, b[$.place].step as number)),

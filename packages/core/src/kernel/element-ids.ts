@@ -101,7 +101,7 @@ export abstract class ElementIds extends CausalContainer {
   }
 
   /** Deletes everything. What others insert at the same time stays. */
-  clear(): void {
+  override clear(): void {
     if (this.length > 0) this.observedReset()
   }
 

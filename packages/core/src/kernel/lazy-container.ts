@@ -68,7 +68,7 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
 
   /** @internal */
   [$.read](input: Decoder): Apply {
-    if (input.lazy && this[$.place].parent !== undefined && this[$.isBottom]()) {
+    if (input.lazy && this[$.place].parent !== undefined && this.isBottom()) {
       const unread = this.#skip(input)
       if (unread !== undefined) {
         return () => {

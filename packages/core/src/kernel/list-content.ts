@@ -33,26 +33,32 @@ type CopiedItem = readonly [value: JsonValue] | Readonly<ContainerCopy>
  * @typeParam J its plain data.
  */
 export abstract class ListContent<E, J extends JsonValue> extends Movable implements Parent {
-  /** @internal */
-  protected readonly [$.items]: ChunkedBuffer<Item, Item[]> = new ChunkedBuffer(CHUNK_ITEMS, blockOf)
-  /** @internal */
-  protected readonly [$.children]: ElementContainers = new ElementContainers()
+  readonly #items: ChunkedBuffer<Item, Item[]> = new ChunkedBuffer(CHUNK_ITEMS, blockOf)
+  readonly #children: ElementContainers = new ElementContainers()
   /** The type of the elements where they are containers. @internal */
   protected [$.elements]: Spec<E> | undefined
+
+  protected get items(): ChunkedBuffer<Item, Item[]> {
+    return this.#items
+  }
+
+  protected get children(): ElementContainers {
+    return this.#children
+  }
 
   /** The container at an index. @internal */
   override [$.find](step: string | number): Container | undefined {
     const index = Number(step)
-    const item = Number.isInteger(index) && index >= 0 && index < this.length ? this[$.items].get(index) : null
-    return item instanceof Nested ? this[$.child](this[$.dotAt](index), item) : undefined
+    const item = Number.isInteger(index) && index >= 0 && index < this.length ? this.#items.get(index) : null
+    return item instanceof Nested ? this.child(this[$.dotAt](index), item) : undefined
   }
 
-  /** The container of an element, made now if nothing was written in it yet. @internal */
-  protected [$.child](dot: number, { tag }: Nested): Container | undefined {
-    const known = this[$.children].get(dot)
+  /** The container of an element, made now if nothing was written in it yet. */
+  protected child(dot: number, { tag }: Nested): Container | undefined {
+    const known = this.#children.get(dot)
     if (known?.[$.tag] === tag) return known
     const child = this[$.place].site.types?.(tag, this[$.placeOf](dot, false))
-    if (child !== undefined) this[$.children].set(dot, child)
+    if (child !== undefined) this.#children.set(dot, child)
     return child
   }
 
@@ -60,16 +66,16 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   [$.childTouched](child: Container): void {
     const dot = child[$.place].step as number
     // If the change that made the element has failed, another element has its id now.
-    if (this[$.shownAt](dot) === undefined || this[$.children].get(dot) !== child) {
+    if (this[$.shownAt](dot) === undefined || this.#children.get(dot) !== child) {
       refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
     }
-    this[$.children].touch(child)
+    this.#children.touch(child)
   }
 
   /** @internal */
   [$.showsChild](child: Container): boolean {
     const dot = child[$.place].step as number
-    return this[$.shownAt](dot) !== undefined && this[$.children].get(dot) === child
+    return this[$.shownAt](dot) !== undefined && this.#children.get(dot) === child
   }
 
   /** @internal */
@@ -80,7 +86,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   toJSON(): J[] {
     let dots: readonly number[] | undefined
     const json: JsonValue[] = []
-    this[$.items].stretches(0, this.length, (items, from, to) => {
+    this.#items.stretches(0, this.length, (items, from, to) => {
       for (let i = from; i < to; i += 1) {
         const item = items[i] as Item
         if (item instanceof Nested) {
@@ -94,18 +100,18 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
 
   /** @internal */
   override [$.visitTags](visit: (dot: number) => void): void {
-    for (const child of this[$.children].values()) child[$.visitTags](visit)
+    for (const child of this.#children.values()) child[$.visitTags](visit)
   }
 
   /** @internal */
   override [$.visitAuthors](visit: (actor: number) => void): void {
     super[$.visitAuthors](visit)
-    for (const child of this[$.children].values()) if (this[$.showsChild](child)) child[$.visitAuthors](visit)
+    for (const child of this.#children.values()) if (this[$.showsChild](child)) child[$.visitAuthors](visit)
   }
 
   /** @internal */
   protected override get [$.holdsContainers](): boolean {
-    return this[$.children].size > 0
+    return this.#children.size > 0
   }
 
   /** @internal */
@@ -122,20 +128,20 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   override [$.mentions](actor: number): boolean {
     if (super[$.mentions](actor)) return true
     this.#dropDeleted()
-    return this[$.children].mentions(actor)
+    return this.#children.mentions(actor)
   }
 
-  /** @internal */
-  override [$.isBottom](): boolean {
-    return super[$.isBottom]() && this[$.children].isBottom()
+  /** @deprecated Not part of the public API. */
+  override isBottom(): boolean {
+    return super.isBottom() && this.#children.isBottom()
   }
 
   /** @internal */
   override [$.clear](): void {
     super[$.clear]()
-    this[$.items].clear()
+    this.#items.clear()
     // The elements of a change that is undone never existed.
-    this[$.children].clear((dot, child) => isPending(this[$.place].site, dot) || isTakenBack(child))
+    this.#children.clear((dot, child) => isPending(this[$.place].site, dot) || isTakenBack(child))
   }
 
   #json(item: Item, index: number): JsonValue {
@@ -145,18 +151,18 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
 
   /** The plain data of the element at an index. @internal */
   protected [$.jsonAt](index: number): J {
-    const item = this[$.items].get(index)
+    const item = this.#items.get(index)
     return (item instanceof Nested ? this.#childJson(this[$.dotAt](index), item) : item) as J
   }
 
   #childJson(dot: number, item: Nested): JsonValue {
-    const child = this[$.child](dot, item)
+    const child = this.child(dot, item)
     return child === undefined ? null : jsonBy(this[$.elements], child)
   }
 
   /** @internal */
   protected [$.insertContent](position: number, content: readonly Item[], offset: number, count: number): void {
-    this[$.items].insert(position, count, (items, at, from, size) => {
+    this.#items.insert(position, count, (items, at, from, size) => {
       for (let i = 0; i < size; i += 1) {
         const item = content[offset + from + i] as Item
         items[at + i] = item instanceof Moved ? null : item
@@ -169,7 +175,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
 
   /** @internal */
   protected [$.deleteContent](position: number, count: number): void {
-    this[$.items].delete(position, count, (items, from, to) => items.fill(null, from, to))
+    this.#items.delete(position, count, (items, from, to) => items.fill(null, from, to))
   }
 
   /** @internal */
@@ -187,7 +193,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   /** Per element a `CopiedItem`. @internal */
   protected [$.copyContent](position: number, count: number): JsonValue {
     return Array.from({ length: count }, (_, i) => {
-      const item = this[$.items].get(position + i)
+      const item = this.#items.get(position + i)
       if (!(item instanceof Nested)) return [item instanceof Moved ? null : item]
       const child = this[$.find](position + i)
       return child === undefined ? [item.tag, null, false] : copyOf(child)
@@ -197,7 +203,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   /** @internal */
   protected override [$.latest](first: number, copied: JsonValue): JsonValue {
     return (copied as CopiedItem[]).map((item, i) => {
-      const child = this[$.children].find(first + i)
+      const child = this.#children.find(first + i)
       return child === undefined || item.length === 1 || child[$.tag] !== item[0] ? item : copyOf(child)
     })
   }
@@ -208,7 +214,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
     const first = this[$.insertBehindSlot](behind, items, items.length)
     for (const [i, { 1: value, 2: shared }] of (copied as CopiedItem[]).entries()) {
       if (value === undefined || value === null) continue
-      const child = this[$.child](first + i, items[i] as Nested)
+      const child = this.child(first + i, items[i] as Nested)
       child?.[$.paste](value)
       if (shared && child !== undefined) markSharedEdit(child)
     }
@@ -217,7 +223,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
 
   /** @internal */
   protected [$.itemAt](position: number): Item {
-    return this[$.items].get(position)
+    return this.#items.get(position)
   }
 
   /** @internal */
@@ -248,29 +254,29 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   /** @internal */
   override [$.writePending](out: Encoder): void {
     super[$.writePending](out)
-    if (this[$.children].isTouched) this.#writeTouched(out)
+    if (this.#children.isTouched) this.#writeTouched(out)
     else out.writer.byte(0)
   }
 
   /** Apart, so that deltas without containers make no closure. */
   #writeTouched(out: Encoder): void {
-    this[$.children].writePending(out, (child) => this[$.shownAt](child[$.place].step as number) !== undefined)
+    this.#children.writePending(out, (child) => this[$.shownAt](child[$.place].step as number) !== undefined)
   }
 
   /** @internal */
   override [$.writeState](out: Encoder): void {
     super[$.writeState](out)
     this.#dropDeleted()
-    this[$.children].writeState(out)
+    this.#children.writeState(out)
   }
 
   /** Drops containers whose elements were deleted, or have another type. */
   #dropDeleted(): void {
-    if (this[$.children].size === 0) return
-    this[$.children].retain((dot, child) => {
+    if (this.#children.size === 0) return
+    this.#children.retain((dot, child) => {
       if (!this[$.sequence].has(dotActor(dot), dotCounter(dot)) || this[$.isUnderWay](dot)) return true
       const position = this[$.shownAt](dot)
-      const item = position === undefined ? null : this[$.items].get(position)
+      const item = position === undefined ? null : this.#items.get(position)
       return item instanceof Nested && item.tag === child[$.tag]
     }, this[$.place].site.joint !== undefined)
   }
@@ -303,21 +309,21 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
     const isDelta = input.context === undefined
     if (count === 0 && isDelta) return applyRuns
     const { site } = this[$.place]
-    const { containers, steps } = this[$.children].read(input, count, (tag, dot) =>
+    const { containers, steps } = this.#children.read(input, count, (tag, dot) =>
       site.types?.(tag, this[$.placeOf](dot, false)),
     )
     return () => {
       applyRuns()
       for (const [dot, child] of containers) {
         site.mentioned.add(dotActor(dot))
-        const isNew = this[$.children].find(dot) !== child
-        if (isNew && !(isDelta && this.#isTooLate(dot))) this[$.children].set(dot, child)
+        const isNew = this.#children.find(dot) !== child
+        if (isNew && !(isDelta && this.#isTooLate(dot))) this.#children.set(dot, child)
       }
       for (const step of steps) step()
       if (isDelta) return
       // A whole state does not tell what was in deleted elements.
-      if (this[$.children].size > containers.size) this.#dropDeleted()
-      this[$.children].forgetDeleted()
+      if (this.#children.size > containers.size) this.#dropDeleted()
+      this.#children.forgetDeleted()
     }
   }
 }

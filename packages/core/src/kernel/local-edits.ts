@@ -20,11 +20,19 @@ export type IdRun = readonly [first: string, size: number]
 export abstract class LocalEdits<C> extends ElementIds {
   /** Deleted ids that the next delta must list. @internal */
   protected [$.gone]: Ids[] = NOTHING_YET
-  /** Whether the change in progress has inserted ids. @internal */
-  protected [$.inserted] = false
+  #inserted = false
   /** Callbacks of every deletion, made once, for the first. */
   #forgets: ((actor: number, counter: number, count: number) => void) | undefined
   #cuts: ((position: number, count: number) => void) | undefined
+
+  /** Whether the change in progress has inserted ids. */
+  protected get inserted(): boolean {
+    return this.#inserted
+  }
+
+  protected set inserted(inserted: boolean) {
+    this.#inserted = inserted
+  }
 
   /** Inserts `count` items of some content, from `offset` on, at a visible position. @internal */
   protected abstract [$.insertContent](position: number, content: C, offset: number, count: number): void
@@ -42,7 +50,7 @@ export abstract class LocalEdits<C> extends ElementIds {
 
   /** The same, not recorded for undo. Answers the first of the new ids. @internal */
   protected [$.insertSlots](position: number, count: number): number {
-    this[$.inserted] = true
+    this.#inserted = true
     const first = this[$.place].site.dots(count)
     this[$.sequence].insert(position, SELF, first, count)
     return first
@@ -128,7 +136,7 @@ export abstract class LocalEdits<C> extends ElementIds {
 
   /** Inserts new ids after a slot, or at the start, not recorded for undo. Answers their visible position. @internal */
   protected [$.insertSlotsBehind](slot: number | undefined, first: number, count: number): number {
-    this[$.inserted] = true
+    this.#inserted = true
     const actor = slot === undefined ? -1 : dotActor(slot)
     const counter = slot === undefined ? 0 : dotCounter(slot)
     return this[$.sequence].insertAfter(actor, counter, SELF, first, count).position
@@ -139,13 +147,13 @@ export abstract class LocalEdits<C> extends ElementIds {
     const { site } = this[$.place]
     site.mark()
     this.#noteDeleted(position, count)
-    this.#forgets ??= (actor, counter, size) => this[$.forget](actor, counter, size)
+    this.#forgets ??= (actor, counter, size) => this.forget(actor, counter, size)
     this[$.sequence].delete(position, count, this.#forgets)
-    this.#cut(position, count)
+    this.cut(position, count)
   }
 
-  /** Deletes an element if it shows. Answers whether it did. */
-  #deleteElement(element: number): boolean {
+  /** Deletes an element if it shows. Answers whether it did. @internal */
+  protected [$.deleteElement](element: number): boolean {
     if (this[$.shownAt](element) === undefined) return false
     this[$.touch]()
     this[$.removeElement](element)
@@ -161,10 +169,10 @@ export abstract class LocalEdits<C> extends ElementIds {
     this[$.place].site.mark()
     this.#noteDeleted(this[$.sequence].positionOf(dotActor(slot), dotCounter(slot)), 1)
     this[$.hide](dotActor(slot), dotCounter(slot), 1)
-    this[$.forget](dotActor(slot), dotCounter(slot), 1)
+    this.forget(dotActor(slot), dotCounter(slot), 1)
   }
 
-  #cut(position: number, count: number): void {
+  protected cut(position: number, count: number): void {
     this[$.deleteContent](position, count)
     if (this[$.place].site.patches !== undefined) this.#tellDelete(position, count)
   }
@@ -173,26 +181,26 @@ export abstract class LocalEdits<C> extends ElementIds {
     emit(this, (path) => ({ type: 'delete', path, index, count }))
   }
 
-  /** Records deleted ids that the next delta must list. @internal */
-  protected [$.forget](actor: number, counter: number, count: number): void {
+  /** Records deleted ids that the next delta must list. */
+  protected forget(actor: number, counter: number, count: number): void {
     if (actor !== SELF || !isPrivate(this[$.place].site, counter))
       this[$.gone] = added(this[$.gone], { actor, counter, count })
   }
 
   /** Hides ids and deletes their content. @internal */
   protected [$.hide](actor: number, counter: number, count: number): void {
-    this.#cuts ??= (position, size) => this.#cut(position, size)
+    this.#cuts ??= (position, size) => this.cut(position, size)
     this[$.sequence].remove(actor, counter, count, this.#cuts)
   }
 
   /** Hides the id at a position, whose element gets another slot. @internal */
   protected [$.takeOut](position: number): void {
     this[$.sequence].delete(position, 1, () => {})
-    this.#cut(position, 1)
+    this.cut(position, 1)
   }
 
   /** Deletes the element with an id. Answers whether it was there. Throws `CORE_POSITION_INVALID` for an unknown id. */
   deleteById(id: string): boolean {
-    return this.#deleteElement(this[$.known](id))
+    return this[$.deleteElement](this[$.known](id))
   }
 }

@@ -30,9 +30,9 @@ export abstract class PendingRuns<C> extends Undoable<C> {
   /** @internal */
   [$.writePending](out: Encoder): void {
     const { first, last } = out.site
-    if (!this[$.inserted]) out.writer.byte(0)
+    if (!this.inserted) out.writer.byte(0)
     else this.#writeInserted(out, first, last)
-    this[$.inserted] = false
+    this.inserted = false
     writeIds(out, this[$.gone])
     out.writer.byte(0)
     if (this[$.gone].length > 0) this[$.gone] = NOTHING_YET

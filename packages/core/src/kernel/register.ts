@@ -33,31 +33,34 @@ export function isUnwritten({ dot, by, value }: Write): boolean {
 }
 
 export abstract class Register extends CausalContainer {
-  /** @internal */
-  readonly [$.state]: RegisterState
+  readonly #state: RegisterState
   readonly #keep: Keep
 
   /** @param all whether the register reads all concurrent writes, or only the one with the largest timestamp. */
   constructor(at: Actor | Place, all: boolean, state: RegisterState = new DotWrites()) {
     super(at)
     this.#keep = all ? 'unseen' : this[$.place].removable ? 'younger' : 'winner'
-    this[$.state] = state
+    this.#state = state
+  }
+
+  /** @deprecated Not part of the public API. */
+  get state(): RegisterState {
+    return this.#state
   }
 
   /** @deprecated A copy of the register's writes. Use its value instead. */
   get cell(): RegisterState {
-    const [winner, ...rest] = this[$.state].live().map(copyWrite)
+    const [winner, ...rest] = this.#state.live().map(copyWrite)
     return Object.assign(new DotWrites(), winner, { rest })
   }
 
-  /** @internal */
-  protected [$.write](value: JsonValue, stamp?: Stamp): void {
+  protected write(value: JsonValue, stamp?: Stamp): void {
     const normal = normalizeJson(value)
     if (stamp !== undefined) checkStamp(stamp)
     this[$.touch]()
     const { site } = this[$.place]
     if (site.inverses !== undefined) this[$.noteWrite](normal)
-    this[$.state].set(site, normal, stamp, this.#keep)
+    this.#state.set(site, normal, stamp, this.#keep)
     if (site.patches !== undefined) emitValue(this)
   }
 
@@ -68,7 +71,7 @@ export abstract class Register extends CausalContainer {
   [$.noteWrite](written: JsonValue): void {
     const former = this[$.copy]()
     if (former.length === 0) unmarkSharedEdit(this)
-    const shared = isSharedEdit(this) || this[$.state].live().some(({ dot }) => !this.#isOwn(dot))
+    const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !this.#isOwn(dot))
     noteInverse(this, 'write', written, former, shared)
   }
 
@@ -80,7 +83,7 @@ export abstract class Register extends CausalContainer {
   override [$.revert]([does, value, ...needs]: Inverse): void {
     if (does === 'write') this.#takeBack(value as JsonValue, ...(needs as [JsonValue[], boolean]))
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
-    else this.#seeing(0, () => this[$.write](value as JsonValue))
+    else this.#seeing(0, () => this.write(value as JsonValue))
   }
 
   /**
@@ -88,7 +91,7 @@ export abstract class Register extends CausalContainer {
    * user wrote. Concurrent writes of others stay; they had replaced the former values as well.
    */
   #takeBack(written: JsonValue, former: readonly JsonValue[], shared: boolean): void {
-    const live = this[$.state].live()
+    const live = this.#state.live()
     const own = live.find(({ dot, value }) => this.#isOwn(dot) && valueKey(value) === valueKey(written))
     if (own === undefined) return
     // Concurrent writes that undo has restored have own dots, too.
@@ -96,7 +99,7 @@ export abstract class Register extends CausalContainer {
       this[$.touch]()
       noteInverse(this, 'write beside', written)
       const { site, parent, step } = this[$.place]
-      this.#seeing(own.dot, () => this[$.state].remove(site))
+      this.#seeing(own.dot, () => this.#state.remove(site))
       // Under a key, a value of another type may show now.
       emitValue(parent?.[$.showsChild](this) === false ? (parent[$.find]?.(step) ?? this) : this)
     } else if (former.length > 0) {
@@ -119,7 +122,7 @@ export abstract class Register extends CausalContainer {
     const { parent } = this[$.place]
     if (this.#keep === 'winner') {
       noteInverse(this, 'rewrite', this[$.copy]())
-      unrecorded(this, () => this[$.write](null, { replica: UNWRITTEN }))
+      unrecorded(this, () => this.write(null, { replica: UNWRITTEN }))
     } else if (parent?.[$.removeChild] === undefined) this.observedReset()
     else parent[$.removeChild](this)
   }
@@ -127,52 +130,52 @@ export abstract class Register extends CausalContainer {
   /** Writes values that were concurrent, the winner first. */
   #writeAll([winner, ...others]: readonly JsonValue[]): void {
     if (winner === undefined) return
-    this[$.write](winner)
-    for (const value of others) this[$.state].add(this[$.place].site, value)
+    this.write(winner)
+    for (const value of others) this.#state.add(this[$.place].site, value)
     if (others.length > 0) emitValue(this)
   }
 
   /** The values of all concurrent writes, the winner first. @internal */
   [$.copy](): JsonValue[] {
-    return isUnwritten(this[$.state]) ? [] : this[$.state].live().map(({ value }) => value)
+    return isUnwritten(this.#state) ? [] : this.#state.live().map(({ value }) => value)
   }
 
   /** @internal */
   [$.paste](copied: JsonValue): void {
-    if (isUnwritten(this[$.state])) this.#writeAll(copied as JsonValue[])
+    if (isUnwritten(this.#state)) this.#writeAll(copied as JsonValue[])
   }
 
-  /** @internal */
-  [$.isBottom](): boolean {
-    return this[$.state].isBottom(this[$.place].site)
+  /** @deprecated Not part of the public API. */
+  isBottom(): boolean {
+    return this.#state.isBottom(this[$.place].site)
   }
 
   /** @internal */
   [$.mentions](actor: number): boolean {
-    return this[$.state].mentions(this[$.place].site, actor)
+    return this.#state.mentions(this[$.place].site, actor)
   }
 
   /** @internal */
   [$.writePending](out: Encoder): void {
-    this[$.state].writePending(out)
+    this.#state.writePending(out)
   }
 
   /** @internal */
   [$.writeState](out: Encoder): void {
-    this[$.state].writeState(out)
+    this.#state.writeState(out)
   }
 
   /** @internal */
   [$.read](input: Decoder): Apply {
     const delta = readRegister(input)
     return () => {
-      if (this[$.state].join(input, delta, this.#keep)) emitValue(this)
+      if (this.#state.join(input, delta, this.#keep)) emitValue(this)
     }
   }
 
   /** @internal */
   override [$.joinPlain](input: Decoder): boolean {
-    if (!this[$.state].joinPlain(input, this.#keep)) return false
+    if (!this.#state.joinPlain(input, this.#keep)) return false
     emitValue(this)
     return true
   }
@@ -181,17 +184,17 @@ export abstract class Register extends CausalContainer {
   [$.reset](): void {
     if (this.#keep === 'winner') refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
     if (this[$.place].site.inverses !== undefined) noteInverse(this, 'rewrite', this[$.copy]())
-    this[$.state].remove(this[$.place].site)
+    this.#state.remove(this[$.place].site)
     emitValue(this)
   }
 
   /** @internal */
   override [$.visitTags](visit: (dot: number) => void): void {
-    for (const { dot } of this[$.state].live()) visit(dot)
+    for (const { dot } of this.#state.live()) visit(dot)
   }
 
   /** @internal */
   [$.clear](): void {
-    this[$.state].clear()
+    this.#state.clear()
   }
 }

@@ -44,7 +44,7 @@ export function anchoringIn(spec: Spec | undefined): Anchoring | undefined {
 export function isRest(record: Container | undefined, spec: Spec): boolean {
   const { required } = spec as Partial<RequiringSpec>
   if (required === undefined || record?.[$.tag] !== spec.tag) return false
-  return required.some((name) => record[$.find]?.(name, spec.fields?.[name]?.tag)?.[$.isBottom]() !== false)
+  return required.some((name) => record[$.find]?.(name, spec.fields?.[name]?.tag)?.isBottom() !== false)
 }
 
 /** The value of a container as plain JSON, by the specification that a schema has for its place. */

@@ -251,7 +251,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
       this[$.touch]()
       const last = element + count - 1
       const copy = announceCopy(this[$.place].site, this[$.sequence], last, count)
-      this[$.inserted] = true
+      this.inserted = true
       this[$.pasteContent](this[$.latest](element, content.slice(offset, offset + count)), this[$.slotOf](last))
       this[$.restored].link(element, copy, count)
       this[$.isCopy](first + offset, copy, count)

@@ -27,27 +27,27 @@ export abstract class KeyedEdits extends KeyedValues {
     this[$.noteOrder](child[$.place].step as string)
     // `KeyedWrites` records the writes of plain values.
     if (child[$.tag] === tags.lww) {
-      this[$.observer]?.changed(child[$.place].step as string, true)
+      this.observer?.changed(child[$.place].step as string, true)
       return
     }
-    const slot = this[$.slots].get(child[$.place].step as string, child[$.tag]) as Slot
+    const slot = this.slots.get(child[$.place].step as string, child[$.tag]) as Slot
     const { site } = this[$.place]
     // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
     const refreshed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
     const was = this[$.heard](slot.key)
-    this[$.observer]?.changed(slot.key, this[$.hidesRests] || slot.state.dot === 0)
+    this.observer?.changed(slot.key, this[$.hidesRests] || slot.state.dot === 0)
     if (slot.child !== undefined && slot.state.dot === 0) {
       unmarkSharedEdit(slot.child)
       noteInverse(this, 'disappear', slot.key, slot.tag)
     } else if (site.inverses !== undefined && this.#isOthersEmpty(slot)) markSharedEdit(child)
     if (slot.child !== undefined && !refreshed) slot.state.set(site, null, undefined, 'unseen')
-    this[$.slots].enqueue(slot)
+    this.slots.enqueue(slot)
     this[$.tell](slot.key, was, false)
   }
 
   /** Whether a value has no content, and another user made its key present: that is all that they wrote. */
   #isOthersEmpty(slot: Slot | undefined): boolean {
-    return slot?.child !== undefined && !this.#isOwn(slot.state) && slot.child[$.isBottom]()
+    return slot?.child !== undefined && !this.#isOwn(slot.state) && slot.child.isBottom()
   }
 
   #isOwn({ dot }: Pick<Write, 'dot'>): boolean {
@@ -80,17 +80,17 @@ export abstract class KeyedEdits extends KeyedValues {
     // Subscribers get one patch for the whole value.
     site.patches = undefined
     if (tag === undefined || tag === tags.lww) {
-      this[$.plain].remove(site, key)
-      this[$.observer]?.changed(key, true)
+      this.plain.remove(site, key)
+      this.observer?.changed(key, true)
     }
-    for (const slot of this[$.slots].of(key)) {
+    for (const slot of this.slots.of(key)) {
       if (tag !== undefined && tag !== slot.tag) continue
       slot.state.remove(site)
       slot.child?.[$.reset]()
       // The next mutation below must make the key present again.
       if (slot.child !== undefined) slot.child[$.place].stamp = 0
-      this[$.slots].enqueue(slot)
-      this[$.observer]?.changed(key, true)
+      this.slots.enqueue(slot)
+      this.observer?.changed(key, true)
     }
     site.patches = patches
     this[$.tell](key, was, true)
@@ -103,7 +103,7 @@ export abstract class KeyedEdits extends KeyedValues {
 
   #copyOf(key: string, tag: number): ContainerCopy {
     const [, copied, shared] = copyOf(this[$.findTyped](key, tag) as Container)
-    return [tag, copied, shared || this.#isOthersEmpty(this[$.slots].get(key, tag))]
+    return [tag, copied, shared || this.#isOthersEmpty(this.slots.get(key, tag))]
   }
 
   /** @internal */
@@ -141,7 +141,7 @@ export abstract class KeyedEdits extends KeyedValues {
 
   /** Records which of several types under a key shows, before a write changes that. @internal */
   protected [$.noteOrder](key: string): void {
-    if (this[$.place].site.inverses === undefined || this[$.slots].isEmpty) return
+    if (this[$.place].site.inverses === undefined || this.slots.isEmpty) return
     const order = this[$.presences].of(key).map(({ tag }) => tag)
     if (order.length > 1) noteInverse(this, 'order', key, order)
   }
@@ -164,16 +164,15 @@ export abstract class KeyedEdits extends KeyedValues {
   /** Writes the presence of a value, or the values of a register, again at a later time. */
   #renew(key: string, tag: number, timeMicros: number): void {
     const { site } = this[$.place]
-    const slot = this[$.slots].get(key, tag)
+    const slot = this.slots.get(key, tag)
     this[$.touch]()
     const was = this[$.heard](key)
-    if (slot === undefined)
-      this[$.plainRegister](key)[$.state].set(site, this[$.json](key, tag), { timeMicros }, 'unseen')
+    if (slot === undefined) this[$.plainRegister](key).state.set(site, this[$.json](key, tag), { timeMicros }, 'unseen')
     else {
       const [value = null, ...others] = slot.child === undefined ? slot.state.live().map((write) => write.value) : []
       slot.state.set(site, value, { timeMicros }, 'unseen')
       for (const other of others) slot.state.add(site, other)
-      this[$.slots].enqueue(slot)
+      this.slots.enqueue(slot)
     }
     this[$.tell](key, was, false)
   }
@@ -185,7 +184,7 @@ export abstract class KeyedEdits extends KeyedValues {
     else if (does === 'reappear') this[$.pasteKey](key, needs as ContainerCopy)
     else if (does === 'order') this.#reorder(key, needs[0] as number[])
     else if (does === 'disappear') this.#disappear(key, needs[0] as number)
-    else this[$.observer]?.revert?.(inverse)
+    else this.observer?.revert?.(inverse)
   }
 
   /** @internal */
@@ -193,10 +192,10 @@ export abstract class KeyedEdits extends KeyedValues {
     const key = name as string
     const container = does === 'disappear' ? this[$.findTyped](key, tag as number) : undefined
     if (container === undefined) return []
-    if (this[$.observer]?.keeps?.(key)) return [key]
+    if (this.observer?.keeps?.(key)) return [key]
     if (!isShared(container) && !isKeptByUndo(container)) return []
     // If two users have made the value concurrently, each can undo their own part.
-    const made = this[$.slots].get(key, container[$.tag])?.state.live() ?? []
+    const made = this.slots.get(key, container[$.tag])?.state.live() ?? []
     return new Set(made.map((write) => this.#isOwn(write))).size > 1 ? [] : [key]
   }
 
@@ -204,6 +203,6 @@ export abstract class KeyedEdits extends KeyedValues {
   #disappear(key: string, tag: number): void {
     const container = this[$.findTyped](key, tag)
     if (container === undefined || isShared(container) || isKeptByUndo(container)) return
-    if (!this[$.observer]?.keeps?.(key)) this[$.removeChild](container)
+    if (!this.observer?.keeps?.(key)) this[$.removeChild](container)
   }
 }

@@ -1,6 +1,5 @@
 /** Lists, quotes and other containers by their ids: type and attributes under the id, and under `id/in` the container around it. */
 import type { JsonValue } from '../codec/json.ts'
-import * as $ from '../kernel/members.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { isSameHead, type NodeHead, readHead, type Wrapper } from './blocks.ts'
 
@@ -29,7 +28,7 @@ export class Containers {
       this.#read.clear()
       this.version = {}
     }
-    map[$.observer] = {
+    map.observer = {
       changed: (key) => {
         if (this.#read.has(key.split('/')[0] as string)) cleared()
       },

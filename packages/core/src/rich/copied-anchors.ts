@@ -56,7 +56,7 @@ function anchorOfCopy(text: Text, key: string, written: JsonValue): string | und
   const anchors = anchorsByText.get(text) ?? new Anchors(text)
   anchorsByText.set(text, anchors)
   const anchor = anchors.read(written, key)
-  const { sequence } = text[$.units]
+  const { sequence } = text.units
   let unit = anchor?.unit
   while (unit !== undefined && !sequence.has(dotActor(unit), dotCounter(unit))) {
     unit = text[$.place].site.copies?.get(unit)

@@ -1,6 +1,5 @@
 /** The lines and formats of a rich text at their present places. Edits move them, at the cost of a step per format. */
 
-import * as $ from '../kernel/members.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Text } from '../types/text.ts'
 import { type Edit, FormatTable } from './format-table.ts'
@@ -41,7 +40,7 @@ export class FormatIndex {
     const cleared = (): void => {
       this.#isOld = true
     }
-    text[$.observer] = {
+    text.observer = {
       inserted: (at, units) => this.#edit(at, units.length, () => this.#lines.insert(at, units)),
       deleted: (at, count) => this.#edit(at, -count, () => this.#lines.delete(at, count)),
       copied: () => {
@@ -49,7 +48,7 @@ export class FormatIndex {
       },
       cleared,
     }
-    map[$.observer] = {
+    map.observer = {
       changed: (key) => {
         this.#changed.add(key)
       },

@@ -10,7 +10,6 @@ import { isSameJson } from '../codec/difference.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import { Handle } from '../kernel/handle.ts'
-import * as $ from '../kernel/members.ts'
 import { BlockWriter, type WriteOptions } from './block-writer.ts'
 import { type Block, EMBED, type Marks, type NodeHead, type Wrapper } from './blocks.ts'
 import { FormatWriter } from './format-writer.ts'
@@ -71,8 +70,8 @@ export class RichText extends Handle {
     })
   }
 
-  /** What it is stored as. @internal */
-  get [$.parts](): RichParts {
+  /** What it is stored as. @deprecated Not part of the public API. */
+  get parts(): RichParts {
     return this.#parts
   }
 

@@ -1,18 +1,17 @@
 /** Units of a text by their dots, deleted ones included. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
-import * as $ from '../kernel/members.ts'
 import { pushTo } from '../lists.ts'
 import type { Text } from '../types/text.ts'
 
 /** The unit at a position. */
 export function unitAt(text: Text, position: number): number {
-  const { actor, counter } = text[$.units].sequence.idAt(position)
+  const { actor, counter } = text.units.sequence.idAt(position)
   return packDot(actor, counter)
 }
 
 /** Where a unit or its copy begins or ends, or where it was; undefined for an unknown one. */
 export function sideOf(text: Text, unit: number, isEnd: boolean): number | undefined {
-  const { sequence, copies } = text[$.units]
+  const { sequence, copies } = text.units
   // Only copies that all replicas know.
   let now = unit
   for (let copy = copies.get(now); copy !== undefined; copy = copies.get(now)) now = copy
@@ -27,7 +26,7 @@ export function inOrder(text: Text, units: readonly number[]): number[] {
   const byActor = new Map<number, number[]>()
   for (const unit of [...units].sort((a, b) => a - b)) pushTo(byActor, dotActor(unit), unit)
   const found: number[] = []
-  text[$.units].sequence.forEachRun((actor, counter, count) => {
+  text.units.sequence.forEachRun((actor, counter, count) => {
     const first = packDot(actor, counter)
     for (const unit of byActor.get(actor) ?? []) if (unit >= first && unit < first + count) found.push(unit)
   })
@@ -42,7 +41,7 @@ interface Step {
 
 /** Whether two units were inserted at one place at the same time, so that only the ids of their authors say which one is first. */
 export function areConcurrent(text: Text, a: number, b: number): boolean {
-  const { sequence } = text[$.units]
+  const { sequence } = text.units
   const ways = [a, b].map((unit) => ({ step: { unit, side: undefined } as Step, passed: new Map<number, Step>() }))
   // In turns, as one of the ways to the root may be long.
   for (let i = 0; ; i = 1 - i) {

@@ -38,18 +38,20 @@ export class TreeJson implements ShapeListener {
     return Math.max(1, limits.treeLevelsMax - this.#source.levelsAbove())
   }
 
-  /** The nodes at the top, with everything below them. */
-  all(): JsonValue[] {
-    return this.#json(this.#source.shape().root.children, this.#levels)
+  /** A node with what JSON has below it. */
+  of(node: TreeNode): JsonValue {
+    return this.#node(node, this.#levels - depthOf(node) + 1)
   }
 
   /** @param levels how many levels are left, including that of these nodes. */
   #json(nodes: readonly TreeNode[], levels: number): JsonValue[] {
     const json: JsonValue[] = []
-    for (const { id, children } of listed(nodes, levels)) {
-      json.push({ id, ...this.#source.fields(id), [CHILDREN]: levels > 1 ? this.#json(children, levels - 1) : [] })
-    }
+    for (const node of listed(nodes, levels)) json.push(this.#node(node, levels))
     return json
+  }
+
+  #node({ id, children }: TreeNode, levels: number): JsonValue {
+    return { id, ...this.#source.fields(id), [CHILDREN]: levels > 1 ? this.#json(children, levels - 1) : [] }
   }
 
   /** The nodes that JSON has as the children of a node. */

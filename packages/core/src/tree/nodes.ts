@@ -45,8 +45,12 @@ export class TreeNodes implements TreeParts {
     const known = this.slotOf(id)?.child
     if (known !== undefined) return known
     const record = new Struct(this.#tree[$.placeOf](id, true))
-    this.records.add(new Slot(id, tags.struct, this.#tree[$.place].site.made++, record))
+    this.addRecord(id, record)
     return record
+  }
+
+  addRecord(id: string, record: Container): void {
+    this.records.add(new Slot(id, tags.struct, this.#tree[$.place].site.made++, record))
   }
 
   /** Writes the place of a node. The caller updates the shape. */
@@ -58,7 +62,7 @@ export class TreeNodes implements TreeParts {
   /** Makes a node below a parent, as its last child or before one. `write` writes the content. */
   make(id: string, parent: TreeNode, before: TreeNode | undefined, write: () => void): void {
     this.layout.add(id, parent, before === undefined && this.#isOrdered(parent), () => {
-      const slot = this.#newSlot(parent, before)
+      const slot = this.newSlot(parent, before)
       this.put(id, parent.id, slot)
       write()
       return slot
@@ -71,7 +75,7 @@ export class TreeNodes implements TreeParts {
    */
   move(node: TreeNode, parent: TreeNode, before?: TreeNode, former?: number): void {
     const { shape } = this
-    const slot = former === undefined ? this.#newSlot(parent, before) : this.order.replace(former)
+    const slot = former === undefined ? this.newSlot(parent, before) : this.order.replace(former)
     this.put(node.id, parent.id, slot)
     shape.cut(node)
     shape.link(node, parent, slot, before === undefined && former === undefined && this.#isOrdered(parent))
@@ -83,7 +87,7 @@ export class TreeNodes implements TreeParts {
     return last === undefined || this.order.has(last.slot)
   }
 
-  #newSlot({ children }: TreeNode, before: TreeNode | undefined): number {
+  newSlot({ children }: TreeNode, before: TreeNode | undefined): number {
     return before === undefined ? this.order.addBehind(children.at(-1)?.slot) : this.order.addBefore(before.slot)
   }
 

@@ -94,9 +94,9 @@ export class BoundedCounter extends Counter {
     return held > Number.MAX_SAFE_INTEGER ? Number.MAX_SAFE_INTEGER : Number(held)
   }
 
-  /** @internal */
-  override [$.isBottom](): boolean {
-    return super[$.isBottom]() && this.#transfers.size === 0
+  /** @deprecated Not part of the public API. */
+  override isBottom(): boolean {
+    return super.isBottom() && this.#transfers.size === 0
   }
 
   /** @internal */

@@ -21,7 +21,7 @@ export class DisableWinsFlag extends Flag {
 
   /** True if no concurrent write disabled it. False while it was never set. */
   get value(): boolean {
-    const writes = this[$.state].live()
+    const writes = this.state.live()
     return writes.length > 0 && writes.every((write) => write.value === true)
   }
 }

@@ -21,7 +21,7 @@ export class EnableWinsFlag extends Flag {
 
   /** True if any concurrent write enabled it. False while it was never set. */
   get value(): boolean {
-    const writes = this[$.state].live()
+    const writes = this.state.live()
     return writes.some((write) => write.value === true)
   }
 }

@@ -43,18 +43,34 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   /** @internal */
   readonly [$.tag]: number = tags.ormap
   #presences: Presences | undefined = undefined
-  /** The type of the values, where there is one. @internal */
-  protected [$.values]: Spec | undefined;
-  /** @internal */
-  [$.observer]: KeyObserver | undefined = undefined
+  #values: Spec | undefined
+  #observer: KeyObserver | undefined = undefined
 
   constructor(at: Actor | Place, values: Spec | undefined, types: TypeTable | undefined) {
     super(at)
-    this[$.values] = values
+    this.#values = values
     if (values !== undefined) requireResettable(values)
     const { site } = this[$.place]
     site.cutTally ??= (place) => new RemovableCounterState(place)
     if (site.standalone) site.types ??= types ?? typesOf(values)
+  }
+
+  /** The type of the values, where there is one. */
+  protected get values(): Spec | undefined {
+    return this.#values
+  }
+
+  protected set values(values: Spec | undefined) {
+    this.#values = values
+  }
+
+  /** @deprecated Not part of the public API. */
+  get observer(): KeyObserver | undefined {
+    return this.#observer
+  }
+
+  set observer(observer: KeyObserver | undefined) {
+    this.#observer = observer
   }
 
   /** @internal */
@@ -64,25 +80,25 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return this.#presences
   }
 
-  /** Plain values. @internal */
-  protected get [$.plain](): KeyedWrites {
+  /** Plain values. */
+  protected get plain(): KeyedWrites {
     return this[$.presences].plain
   }
 
-  /** Other values. @internal */
-  get [$.slots](): Slots {
+  /** Other values. @deprecated Not part of the public API. */
+  get slots(): Slots {
     return this[$.presences].slots
   }
 
   /** The container of a type under a key, made now if it is not there. @internal */
   protected [$.container](key: string, spec: Spec): Container {
     const { tag } = spec
-    const known = this[$.slots].get(key, tag)
+    const known = this.slots.get(key, tag)
     if (known !== undefined) return this.#containerOf(known)
     checkKey(key)
     if (tag === tags.lww) return this[$.plainRegister](key)
     const child = isRegister(tag) ? undefined : spec.create(this[$.placeOf](key, true))
-    return this.#containerOf(this[$.slots].add(this.#newSlot(key, tag, child)))
+    return this.#containerOf(this.slots.add(this.#newSlot(key, tag, child)))
   }
 
   #newSlot(key: string, tag: number, child?: Container): Slot {
@@ -90,21 +106,26 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   }
 
   /** The container under a key: the one shown, or the one of a type number. @internal */
-  override [$.find](step: string | number, tag?: number): Container | undefined {
+  protected [$.findChild](step: string | number, tag?: number): Container | undefined {
     const key = `${step}`
     return this[$.findTyped](key, tag ?? this[$.presences].shown(key))
   }
 
   /** @internal */
+  override [$.find](step: string | number, tag?: number): Container | undefined {
+    return this[$.findChild](step, tag)
+  }
+
+  /** @internal */
   protected [$.findTyped](key: string, tag: number): Container | undefined {
-    if (tag === tags.lww) return this[$.plain].has(key) ? this[$.plainRegister](key) : undefined
-    const slot = this[$.slots].get(key, tag)
+    if (tag === tags.lww) return this.plain.has(key) ? this[$.plainRegister](key) : undefined
+    const slot = this.slots.get(key, tag)
     return slot === undefined || slot.state.dot === 0 ? undefined : this.#containerOf(slot)
   }
 
   /** @internal */
   protected [$.plainRegister](key: string): Register {
-    return openRegister(tags.lww, this[$.placeOf](key, true), new KeyedRegisterState(this[$.plain], key))
+    return openRegister(tags.lww, this[$.placeOf](key, true), new KeyedRegisterState(this.plain, key))
   }
 
   #containerOf({ key, tag, state, child }: Slot): Container {
@@ -116,16 +137,16 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
    * @internal
    */
   protected [$.isRest](key: string): boolean {
-    return this[$.hidesRests] && isRest(this[$.find](key), this[$.values] as Spec)
+    return this[$.hidesRests] && isRest(this[$.find](key), this.#values as Spec)
   }
 
   /** Whether the type of the values requires fields, so that an edit of one can show or hide a key. @internal */
   protected get [$.hidesRests](): boolean {
-    return this[$.values] !== undefined && 'required' in this[$.values]
+    return this.#values !== undefined && 'required' in this.#values
   }
 
-  /** The write that makes a key present. @internal */
-  [$.presence](key: string): Omit<Write, 'value'> | undefined {
+  /** The write that makes a key present. @deprecated Not part of the public API. */
+  presence(key: string): Omit<Write, 'value'> | undefined {
     return this[$.presences].of(key)[0]?.write
   }
 
@@ -161,14 +182,14 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
 
   /** @internal */
   protected [$.json](key: string, tag: number): JsonValue {
-    if (tag === tags.lww) return this[$.plain].value(key) as JsonValue
-    return jsonBy(this[$.values], this.#containerOf(this[$.slots].get(key, tag) as Slot))
+    if (tag === tags.lww) return this.plain.value(key) as JsonValue
+    return jsonBy(this.#values, this.#containerOf(this.slots.get(key, tag) as Slot))
   }
 
   /** @internal */
   override [$.visitTags](visit: (dot: number) => void): void {
-    this[$.plain].visitTags(visit)
-    this[$.slots].visitTags(visit)
+    this.plain.visitTags(visit)
+    this.slots.visitTags(visit)
   }
 
   /** @internal */
@@ -177,7 +198,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
       for (const { tag, write } of this[$.presences].of(key)) {
         const value = this[$.findTyped](key, tag) as Container
         // An empty value is by whoever made its key present.
-        if (value[$.isBottom]()) visit(dotActor(write.dot))
+        if (value.isBottom()) visit(dotActor(write.dot))
         else value[$.visitAuthors](visit)
       }
     }
@@ -186,40 +207,40 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   /** @internal */
   [$.mentions](actor: number): boolean {
     const { site } = this[$.place]
-    return this[$.plain].mentions(site, actor) || this[$.slots].mentions(site, actor)
+    return this.plain.mentions(site, actor) || this.slots.mentions(site, actor)
   }
 
-  /** @internal */
-  [$.isBottom](): boolean {
+  /** @deprecated Not part of the public API. */
+  isBottom(): boolean {
     if (this[$.isUnread]) return false
     if (this.#presences === undefined) return true
     const { site } = this[$.place]
-    return this[$.plain].isBottom(site) && this[$.slots].isBottom(site)
+    return this.plain.isBottom(site) && this.slots.isBottom(site)
   }
 
   /** @internal */
   override [$.tidy](): void {
-    this[$.slots].tidy(this[$.place].site)
+    this.slots.tidy(this[$.place].site)
   }
 
   /** @internal */
   override [$.clear](): void {
     super[$.clear]()
-    this[$.observer]?.cleared()
+    this.#observer?.cleared()
     this.#presences?.plain.clear()
     this.#presences?.slots.clear(this[$.place].site.madeMax)
   }
 
   /** @internal */
   [$.writePending](out: Encoder): void {
-    this[$.plain].writePending(out)
-    this[$.slots].writePending(out)
+    this.plain.writePending(out)
+    this.slots.writePending(out)
   }
 
   /** @internal */
   protected [$.writeContent](out: Encoder): void {
-    this[$.plain].writeState(out)
-    this[$.slots].writeState(out)
+    this.plain.writeState(out)
+    this.slots.writeState(out)
   }
 
   /** @internal */
@@ -236,9 +257,8 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
   protected [$.readContent](input: Decoder): Apply {
     const plain = readWrites(input)
     const count = input.reader.count(4)
-    if (count === 0 && (input.context === undefined || this[$.slots].isEmpty))
-      return () => this.#joinPlain(input, plain)
-    const { fresh, steps } = this[$.slots].read(
+    if (count === 0 && (input.context === undefined || this.slots.isEmpty)) return () => this.#joinPlain(input, plain)
+    const { fresh, steps } = this.slots.read(
       input,
       count,
       (key, tag) => this.#arriving(key, tag),
@@ -246,7 +266,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     )
     return () => {
       this.#joinPlain(input, plain)
-      for (const slot of fresh) this[$.slots].add(slot)
+      for (const slot of fresh) this.slots.add(slot)
       for (const step of steps) step()
     }
   }
@@ -256,22 +276,22 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     if (input.reader.byte() !== 1) return false
     const write = readSingle(input)
     const was = this[$.heard](write.key)
-    if (!this[$.plain].joinPlain(input, write)) return false
-    this[$.observer]?.changed(write.key, true)
+    if (!this.plain.joinPlain(input, write)) return false
+    this.#observer?.changed(write.key, true)
     this[$.tell](write.key, was, true)
     return true
   }
 
   #joinPlain(input: Decoder, plain: WritesDelta): void {
-    if (this[$.place].site.patches === undefined && this[$.observer] === undefined) {
-      this[$.plain].join(input, plain, undefined)
+    if (this[$.place].site.patches === undefined && this.#observer === undefined) {
+      this.plain.join(input, plain, undefined)
       return
     }
     const shown = new Map<string, number>()
-    this[$.plain].join(input, plain, (key) => {
+    this.plain.join(input, plain, (key) => {
       if (!shown.has(key)) shown.set(key, this[$.presences].shown(key))
     })
-    for (const key of shown.keys()) this[$.observer]?.changed(key, true)
+    for (const key of shown.keys()) this.#observer?.changed(key, true)
     for (const [key, was] of shown) this[$.tell](key, was, true)
   }
 
@@ -289,7 +309,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
       const was = this[$.heard](slot.key)
       const wasThere = slot.state.dot !== 0
       const changed = slot.state.join(input, delta, 'unseen')
-      this[$.observer]?.changed(slot.key, this[$.hidesRests] || wasThere !== (slot.state.dot !== 0))
+      this.#observer?.changed(slot.key, this[$.hidesRests] || wasThere !== (slot.state.dot !== 0))
       const { patches } = site
       // If another value shows now, subscribers get one patch with all of it.
       if (this[$.heard](slot.key) !== was) site.patches = undefined

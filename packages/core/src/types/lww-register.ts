@@ -35,21 +35,21 @@ export class LwwRegister<T extends JsonValue = JsonValue> extends Register {
    * Throws `CORE_VALUE_INVALID` for what is not JSON.
    */
   set(value: T, stamp?: Stamp): void {
-    this[$.write](value, stamp)
+    this.write(value, stamp)
   }
 
   /** The winning value; undefined while nothing was ever written, and after undo of the first write. */
   get value(): T | undefined {
-    return isUnwritten(this[$.state]) ? undefined : (this[$.state].value as T)
+    return isUnwritten(this.state) ? undefined : (this.state.value as T)
   }
 
   /** Time of the winning write in microseconds since 1970; 0 while there is none. */
   get timeMicros(): number {
-    return this[$.state].time
+    return this.state.time
   }
 
   /** The value, null while nothing was ever written. */
   toJSON(): NoInfer<T> | null {
-    return this[$.state].value as T | null
+    return this.state.value as T | null
   }
 }

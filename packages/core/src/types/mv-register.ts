@@ -31,12 +31,12 @@ export class MvRegister<T extends JsonValue = JsonValue> extends Register {
 
   /** Replaces all values that are known here. O(concurrent values). Throws `CORE_VALUE_INVALID`. */
   set(value: T, stamp?: Stamp): void {
-    this[$.write](value, stamp)
+    this.write(value, stamp)
   }
 
   /** All values that no write has replaced, the one with the largest timestamp first; empty while nothing was ever written. */
   get values(): readonly T[] {
-    return this[$.state].live().map((write) => write.value as T)
+    return this.state.live().map((write) => write.value as T)
   }
 
   toJSON(): NoInfer<T>[] {

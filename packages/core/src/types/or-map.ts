@@ -65,7 +65,7 @@ export class OrMap<
 
   /** Sets the type of the values of a map that was received without it. @internal */
   [$.bind](values: Spec<H> | undefined): this {
-    this[$.values] ??= values
+    this.values ??= values
     return this
   }
 
@@ -73,7 +73,7 @@ export class OrMap<
   get(key: string): G | undefined {
     if (!this.has(key)) return undefined
     const tag = this[$.presences].shown(key)
-    const isHandle = tag !== tags.lww && tag === this[$.values]?.tag
+    const isHandle = tag !== tags.lww && tag === this.values?.tag
     return (isHandle ? this.open(key) : this[$.json](key, tag)) as G
   }
 
@@ -82,11 +82,11 @@ export class OrMap<
    * what others write under the key at the same time is merged with it. Throws `CORE_VALUE_INVALID`.
    */
   set(key: string, value: S): this {
-    const spec = this[$.values]
+    const spec = this.values
     if (spec !== undefined && spec.tag !== tags.lww) this.#replace(key, spec, value as JsonValue)
     else {
       this.setLww(key, value as unknown as V)
-      for (const { tag, state } of this[$.slots].of(key)) if (state.dot !== 0) this[$.removeKey](key, tag)
+      for (const { tag, state } of this.slots.of(key)) if (state.dot !== 0) this[$.removeKey](key, tag)
     }
     return this
   }
@@ -114,7 +114,7 @@ export class OrMap<
     const normal = normalizeJson(value)
     if (stamp !== undefined) checkStamp(stamp)
     this[$.requireOpen]()
-    const row = this[$.plain].head(key)
+    const row = this.plain.head(key)
     if (row === NONE) checkKey(key)
     this[$.touch]()
     const was = this[$.heard](key)
@@ -122,14 +122,14 @@ export class OrMap<
       this[$.noteOrder](key)
       this[$.plainRegister](key)[$.noteWrite](normal)
     }
-    this[$.plain].set(this[$.place].site, key, row, normal, stamp)
-    this[$.observer]?.changed(key, true)
+    this.plain.set(this[$.place].site, key, row, normal, stamp)
+    this.observer?.changed(key, true)
     if (this[$.place].site.patches !== undefined) this[$.tell](key, was, true)
   }
 
   /** The plain value under a key; undefined when there is none. O(1). */
   getLww(key: string): PlainJson<H> | undefined {
-    return this[$.plain].value(key) as PlainJson<H> | undefined
+    return this.plain.value(key) as PlainJson<H> | undefined
   }
 
   /**
@@ -138,7 +138,7 @@ export class OrMap<
    */
   writes(key: string): KeyWrite[] {
     const { actors } = this[$.place].site
-    return this[$.plain].live(key).map(({ dot, time, by, value }) => {
+    return this.plain.live(key).map(({ dot, time, by, value }) => {
       const actor = actors.id(dotActor(dot))
       return { value, timeMicros: time, replica: by ?? replicaOf(actor), dot: { actor, counter: dotCounter(dot) } }
     })
@@ -146,7 +146,7 @@ export class OrMap<
 
   /** The keys with several concurrent plain values: see `writes`. O(keys) where there are any, else O(1). */
   contested(): string[] {
-    return this[$.plain].contested()
+    return this.plain.contested()
   }
 
   /**
@@ -156,7 +156,7 @@ export class OrMap<
   open(key: string): H
   open<O>(key: string, spec: Spec<O>): O
   open(key: string, spec?: Spec): unknown {
-    const type = spec ?? this[$.values]
+    const type = spec ?? this.values
     if (type === undefined) throw new TypeError('name the type of the value: this map was declared without one')
     requireResettable(type)
     return type.handle(this[$.container](key, type))
@@ -173,18 +173,9 @@ export class OrMap<
     return this[$.hidesRests] ? keys.filter((key) => !this[$.isRest](key)) : keys
   }
 
-  /** The values, in the order of `keys`. */
-  values(): IterableIterator<G> {
-    return this.#asMap().values()
-  }
-
   /** Pairs of a key and its value, in the order of `keys`. */
   entries(): IterableIterator<[string, G]> {
     return this.#asMap().entries()
-  }
-
-  [Symbol.iterator](): IterableIterator<[string, G]> {
-    return this.entries()
   }
 
   /** Calls a function for each key that the map has when the call begins. */
@@ -192,12 +183,16 @@ export class OrMap<
     this.#asMap().forEach(visit)
   }
 
+  [Symbol.iterator](): IterableIterator<[string, G]> {
+    return this.entries()
+  }
+
   #asMap(): Map<string, G> {
     return new Map(this.keys().map((key) => [key, this.get(key) as G]))
   }
 
   get size(): number {
-    return this[$.slots].isEmpty ? this[$.plain].size : this.keys().length
+    return this.slots.isEmpty ? this.plain.size : this.keys().length
   }
 
   /** Values of other types than the one shown, where replicas gave one key several. */
@@ -222,13 +217,13 @@ export class OrMap<
   }
 
   /** Removes all keys. What others write at the same time stays. */
-  clear(): void {
+  override clear(): void {
     for (const key of this[$.presences].keys()) this.remove(key)
   }
 
   /** Present keys in code-unit order, each with the value that shows. */
   toJSON(): Record<string, MemberJson<H>> {
-    const unread = this[$.values]?.json === undefined ? this[$.unreadJson]() : undefined
+    const unread = this.values?.json === undefined ? this[$.unreadJson]() : undefined
     if (unread !== undefined) return unread as Record<string, MemberJson<H>>
     return Object.fromEntries(
       this.keys()

@@ -86,7 +86,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 
   /** Removes all elements. What others add at the same time stays. */
-  clear(): void {
+  override clear(): void {
     if (this.size > 0) this.observedReset()
   }
 
@@ -209,8 +209,8 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     for (const dot of this.#table.dots()) visit(dot)
   }
 
-  /** @internal */
-  [$.isBottom](): boolean {
+  /** @deprecated Not part of the public API. */
+  isBottom(): boolean {
     this.#settleEarly()
     return this.#table.size === 0 && this.#early.size === 0
   }

@@ -166,7 +166,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     this[$.insertIds](index, 1)
     const dot = this[$.dotAt](index)
     const child = type.create(this[$.placeOf](dot, false))
-    this[$.children].set(dot, child)
+    this.children.set(dot, child)
     this[$.insertContent](index, [new Nested(type.tag)], 0, 1)
     return type.handle(child)
   }
@@ -190,9 +190,9 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   /** The element at an index; undefined outside the list. O(1) for values, O(log n) for containers. */
   get(index: number): E | undefined {
     if (!Number.isInteger(index) || index < 0 || index >= this.length) return undefined
-    const item = this[$.items].get(index)
+    const item = this.items.get(index)
     if (!(item instanceof Nested)) return item as E
-    const child = this[$.child](this[$.dotAt](index), item)
+    const child = this.child(this[$.dotAt](index), item)
     if (child === undefined) return undefined
     return this[$.elements]?.tag === item.tag ? this[$.elements].handle(child) : (child as E)
   }
@@ -203,7 +203,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     let index = 0
     const next = (): IteratorResult<E> => {
       if (index >= this.length) return { done: true, value: undefined }
-      const item = this[$.items].get(index)
+      const item = this.items.get(index)
       const value = (item instanceof Nested ? this.get(index) : item) as E
       index += 1
       return { done: false, value }

@@ -84,7 +84,7 @@ export class SiblingOrder extends Ordered<undefined> {
     const head = reader.byte()
     if (head > 1) reader.invalid('unknown kind')
     if (head === 1) return readPart(input, this)
-    return context === undefined || this[$.isBottom]() ? undefined : this[$.read](emptyPart(input))
+    return context === undefined || this.isBottom() ? undefined : this[$.read](emptyPart(input))
   }
 
   toJSON(): JsonValue {

@@ -215,7 +215,7 @@ export class Slots {
 const nameOf = (key: string, tag: number): string => `${tag} ${key}`
 
 function isEmpty(site: Site, { state, child }: Slot): boolean {
-  return state.isBottom(site) && (child === undefined || child[$.isBottom]())
+  return state.isBottom(site) && (child === undefined || child.isBottom())
 }
 
 /** `key  tag  part: state, [container]` */

@@ -58,8 +58,8 @@ export class Struct extends LazyContainer implements Parent {
     return parent?.[$.stepName]?.(step) ?? `${step}`
   }
 
-  /** The handle that a schema shows. @internal */
-  [$.view](View: ViewClass): object {
+  /** The handle that a schema shows. @deprecated Not part of the public API. */
+  view(View: ViewClass): object {
     if (!(this.#view instanceof View)) this.#view = new View(this)
     return this.#view
   }
@@ -85,9 +85,14 @@ export class Struct extends LazyContainer implements Parent {
   }
 
   /** The field of a name and type number, if it is there. @internal */
-  override [$.find](name: string | number, tag?: number): Container | undefined {
+  protected [$.findChild](name: string | number, tag?: number): Container | undefined {
     if (tag !== undefined) return this.#field(`${name}`, tag)?.container
     return shownOf(this.#fields.get(`${name}`) ?? [], undefined)?.container
+  }
+
+  /** @internal */
+  override [$.find](name: string | number, tag?: number): Container | undefined {
+    return this[$.findChild](name, tag)
   }
 
   /** The field, made now if nothing was written in it yet. @internal */
@@ -103,7 +108,7 @@ export class Struct extends LazyContainer implements Parent {
   [$.parts](): Field[] {
     return [...this.#fields.values()]
       .flat()
-      .filter(({ container }) => !container[$.isBottom]())
+      .filter(({ container }) => !container.isBottom())
       .sort((a, b) => byName(a, b) || a.tag - b.tag)
   }
 
@@ -173,11 +178,11 @@ export class Struct extends LazyContainer implements Parent {
     return false
   }
 
-  /** @internal */
-  [$.isBottom](): boolean {
+  /** @deprecated Not part of the public API. */
+  isBottom(): boolean {
     if (this[$.isUnread]) return false
     if (this.#read === undefined) return true
-    for (const container of this.#containers()) if (!container[$.isBottom]()) return false
+    for (const container of this.#containers()) if (!container.isBottom()) return false
     return true
   }
 
@@ -200,7 +205,7 @@ export class Struct extends LazyContainer implements Parent {
   [$.reset](): void {
     for (const container of this.#containers()) {
       container[$.place].stamp = 0
-      if (container[$.isBottom]()) continue
+      if (container.isBottom()) continue
       container[$.reset]()
       this[$.childTouched](container)
     }
@@ -236,7 +241,7 @@ export class Struct extends LazyContainer implements Parent {
 
   /** Other containers tidy themselves when they are written, which empty ones are not. */
   #tidy(): void {
-    for (const container of this.#containers()) if (container[$.isBottom]()) container[$.tidy]?.()
+    for (const container of this.#containers()) if (container.isBottom()) container[$.tidy]?.()
   }
 
   /** @internal */
@@ -306,7 +311,7 @@ const byName = (a: Field, b: Field): number => (a.name === b.name ? 0 : a.name <
 function shownOf(fields: readonly Field[], tag: number | undefined): Field | undefined {
   let shown: Field | undefined
   for (const field of fields) {
-    if (field.container[$.isBottom]()) continue
+    if (field.container.isBottom()) continue
     if (field.tag === tag) return field
     if (field.container[$.place].site.isRetired?.(field.container)) continue
     if (shown === undefined || field.tag > shown.tag) shown = field

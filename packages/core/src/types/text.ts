@@ -46,9 +46,8 @@ export interface TextObserver {
 
 export class Text extends Ordered<string> {
   /** @internal */
-  readonly [$.tag]: number = tags.text;
-  /** @internal */
-  [$.observer]: TextObserver | undefined = undefined
+  readonly [$.tag]: number = tags.text
+  #observer: TextObserver | undefined = undefined
   /** The text as a string: until it was edited a few times, and after it was read as a whole. */
   #whole: string | undefined
   #stringEdits = 0
@@ -56,6 +55,15 @@ export class Text extends Ordered<string> {
   #unread: Reader | undefined
   /** The units, after some edits. */
   #edited: UnitBuffer | undefined
+
+  /** @deprecated Not part of the public API. */
+  get observer(): TextObserver | undefined {
+    return this.#observer
+  }
+
+  set observer(observer: TextObserver | undefined) {
+    this.#observer = observer
+  }
 
   /** Loads what `encode` wrote; the actor continues it. */
   static decode(bytes: Uint8Array, actor: Actor): Text {
@@ -117,14 +125,14 @@ export class Text extends Ordered<string> {
     return this[$.placeOfId](id)
   }
 
-  /** The ids of the units, and the copies that replace deleted ones. @internal */
-  get [$.units](): { readonly sequence: Sequence; readonly copies: Restored } {
+  /** The ids of the units, and the copies that replace deleted ones. @deprecated Not part of the public API. */
+  get units(): { readonly sequence: Sequence; readonly copies: Restored } {
     return { sequence: this[$.sequence], copies: this[$.restored] }
   }
 
   /** @internal */
   protected override [$.copiesChanged](): void {
-    this[$.observer]?.copied()
+    this.#observer?.copied()
   }
 
   /** The units, to be edited. */
@@ -196,7 +204,7 @@ export class Text extends Ordered<string> {
 
   /** @internal */
   override [$.clear](): void {
-    this[$.observer]?.cleared()
+    this.#observer?.cleared()
     super[$.clear]()
     this.#edited = undefined
     this.#stringEdits = 0
@@ -214,7 +222,7 @@ export class Text extends Ordered<string> {
       this.#units.insert(position, content, offset, count)
       this.#whole = undefined
     }
-    this[$.observer]?.inserted(position, content.slice(offset, offset + count))
+    this.#observer?.inserted(position, content.slice(offset, offset + count))
     if (this[$.place].site.patches !== undefined) this.#tellInsert(position, content, offset, count)
   }
 
@@ -224,7 +232,7 @@ export class Text extends Ordered<string> {
     this.#edited = undefined
     this.#stringEdits = 0
     this.#whole = content
-    this[$.observer]?.cleared()
+    this.#observer?.cleared()
     if (this[$.place].site.patches !== undefined) this.#tellInsert(0, content, 0, count)
   }
 
@@ -235,7 +243,7 @@ export class Text extends Ordered<string> {
 
   /** @internal */
   protected [$.deleteContent](position: number, count: number): void {
-    this[$.observer]?.deleted(position, count)
+    this.#observer?.deleted(position, count)
     const whole = this.#editedString()
     if (whole !== undefined) this.#whole = whole.slice(0, position) + whole.slice(position + count)
     else {
@@ -273,7 +281,7 @@ export class Text extends Ordered<string> {
 
   /** @internal */
   protected override [$.passContent]({ reader }: Decoder): void {
-    this[$.observer]?.cleared()
+    this.#observer?.cleared()
     const from = reader.at
     reader.skip(reader.varint())
     this.#unread = new Reader(reader.bytes, from, reader.at)

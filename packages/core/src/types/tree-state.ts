@@ -5,7 +5,6 @@
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { CausalContainer } from '../kernel/causal-container.ts'
 import {
   type Container,
   type Decoder,
@@ -27,15 +26,17 @@ import { copyNodes, eraseNodes, pasteNodes } from '../tree/copy.ts'
 import { TreeEdits } from '../tree/edits.ts'
 import { TreeJson } from '../tree/json.ts'
 import { TreeNodes } from '../tree/nodes.ts'
+import { TreeOperations } from '../tree/operations.ts'
 import { isNodeId, type NodePlaces } from './node-places.ts'
 import type { SiblingOrder } from './sibling-order.ts'
 import { Slot, type Slots } from './slots.ts'
 import * as tags from './tag-numbers.ts'
 import { depthOf } from './tree-shape.ts'
 
+// biome-ignore lint/performance/noBarrelFile: this module is published, and a release exported the constant from it.
 export { CHILDREN } from '../tree/json.ts'
 
-export abstract class TreeState extends CausalContainer implements Parent {
+export abstract class TreeState extends TreeOperations implements Parent {
   /** @internal */
   readonly [$.tag]: number = tags.tree
   /** @internal */
@@ -43,7 +44,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
   /** @internal */
   protected readonly [$.edits]: TreeEdits
   /** @internal */
-  protected readonly [$.json]: TreeJson
+  protected readonly [$.treeJson]: TreeJson
   readonly #places: NodePlaces
   readonly #records: Slots
   readonly #order: SiblingOrder
@@ -54,7 +55,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
     const { site } = this[$.place]
     site.cutTally ??= (place) => new RemovableCounterState(place)
     if (site.standalone) site.types ??= types
-    this[$.json] = new TreeJson(this, {
+    this[$.treeJson] = new TreeJson(this, {
       shape: () => nodes.shape,
       fields: (id) => {
         const record = nodes.slotOf(id)?.child
@@ -62,7 +63,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
       },
       levelsAbove: () => this.#levelsAbove(),
     })
-    const nodes: TreeNodes = new TreeNodes(this, this[$.json])
+    const nodes: TreeNodes = new TreeNodes(this, this[$.treeJson])
     this[$.nodes] = nodes
     this[$.edits] = new TreeEdits(this, nodes)
     this.#places = nodes.places
@@ -92,22 +93,27 @@ export abstract class TreeState extends CausalContainer implements Parent {
   }
 
   /** The content of a node by its id, or by its index at the top. @internal */
-  override [$.find](step: string | number): Container | undefined {
+  protected [$.findChild](step: string | number): Container | undefined {
     const nodes = this[$.nodes]
-    const node = typeof step === 'number' ? this[$.json].childrenOf(nodes.shape.root)[step] : nodes.shown(step)
+    const node = typeof step === 'number' ? this[$.treeJson].childrenOf(nodes.shape.root)[step] : nodes.shown(step)
     return node && this[$.childAt](node.id)
+  }
+
+  /** @internal */
+  override [$.find](step: string | number): Container | undefined {
+    return this[$.findChild](step)
   }
 
   /** The container at an index below a node. @internal */
   [$.childBelow](record: Container, index: string | number | undefined): Container | undefined {
     const node = this[$.nodes].shown(record[$.place].step as string)
-    const child = node && this[$.json].childrenOf(node)[index as number]
+    const child = node && this[$.treeJson].childrenOf(node)[index as number]
     return child && this[$.childAt](child.id)
   }
 
   /** The content of a node, deleted or not. @internal */
   override [$.childAt](step: string): Container | undefined {
-    return this[$.nodes].slotOf(step)?.child
+    return this[$.recordOf](step)
   }
 
   /** @internal */
@@ -128,7 +134,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
   #makePresent({ key, state }: Slot, record: Container): void {
     const { layout } = this[$.nodes]
     this[$.edits].noteRevived(record)
-    layout.settling(() => {
+    this[$.settling](() => {
       state.set(this[$.place].site, null, undefined, 'unseen')
       layout.noteChanged(key)
     })
@@ -142,7 +148,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
   /** Of a deleted node the path leads nowhere. @internal */
   [$.childPath](step: string | number): Path {
     const node = this[$.nodes].shape.get(`${step}`)
-    return [...this.path(), ...((node && this[$.json].stepsTo(node)) ?? [-1])]
+    return [...this.path(), ...((node && this[$.treeJson].stepsTo(node)) ?? [-1])]
   }
 
   /** @internal */
@@ -195,10 +201,10 @@ export abstract class TreeState extends CausalContainer implements Parent {
     )
   }
 
-  /** @internal */
-  [$.isBottom](): boolean {
+  /** @deprecated Not part of the public API. */
+  isBottom(): boolean {
     const { site } = this[$.place]
-    return this.#places.writes.isBottom(site) && this.#records.isBottom(site) && this.#order[$.isBottom]()
+    return this.#places.writes.isBottom(site) && this.#records.isBottom(site) && this.#order.isBottom()
   }
 
   /** @internal */
@@ -233,7 +239,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
   [$.writeState](out: Encoder): void {
     this.#places.writes.writeState(out)
     this.#records.writeState(out)
-    this.#order.writePart(out, !this.#order[$.isBottom](), 'writeState')
+    this.#order.writePart(out, !this.#order.isBottom(), 'writeState')
   }
 
   /** Records may have fields of types that are not known here. @internal */
@@ -253,7 +259,7 @@ export abstract class TreeState extends CausalContainer implements Parent {
     const order = this.#order.readPart(input)
     return () => {
       const { layout } = this[$.nodes]
-      layout.settling(() => {
+      this[$.settling](() => {
         this.#places.writes.join(input, places, layout.isBuilt ? (key) => this.#placeChanges(key) : undefined)
         for (const slot of fresh) this.#records.add(slot)
         for (const step of steps) step()

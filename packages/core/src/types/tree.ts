@@ -21,7 +21,7 @@ import { newIds } from './new-ids.ts'
 import { isNodeId } from './node-places.ts'
 import { checkKey, Struct } from './struct.ts'
 import * as tags from './tag-numbers.ts'
-import { depthOf, ROOT, type TreeNode, type TreeShape } from './tree-shape.ts'
+import { depthOf, ROOT, type TreeNode } from './tree-shape.ts'
 import { TreeState } from './tree-state.ts'
 
 /** Where a node stands, or shall stand. */
@@ -85,7 +85,7 @@ export class Tree<N = Struct> extends TreeState {
     const { parent, before } = this.#target(place)
     if (name !== undefined) this.#checkNew(name)
     const id = name ?? this.#newId()
-    const made = this[$.edits].create(id, parent, before, (record) => {
+    const made = this[$.makeNode](id, parent, before, (record) => {
       if (values === undefined) return
       if (this.#fill === undefined) throw new TypeError('initial values need a schema')
       this.#fill(record, this.#nodes, values as JsonValue, 'node')
@@ -105,7 +105,7 @@ export class Tree<N = Struct> extends TreeState {
     moved?: TreeNode,
   ): { readonly parent: TreeNode; readonly before: TreeNode | undefined } {
     const sibling = before === undefined ? undefined : this.#node(before)
-    const parent = id === undefined ? (sibling?.parent ?? this.#shape.root) : this.#node(id)
+    const parent = id === undefined ? (sibling?.parent ?? this[$.shape].root) : this.#node(id)
     if (sibling !== undefined && sibling.parent !== parent) {
       refuse('CORE_POSITION_INVALID', `"${before}" has another parent`)
     }
@@ -120,17 +120,12 @@ export class Tree<N = Struct> extends TreeState {
       if (at === moved) refuse('CORE_POSITION_INVALID', 'a node cannot stand below itself')
       depth += 1
     }
-    // The root is one of them.
-    if (depth > limits.treeDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.treeDepthMax')
+    this[$.checkDepth](parent)
     // A tree that merged moves have made too deep can still be made flatter.
-    const mayExceed = moved !== undefined && depth > depthOf(moved) && this.#shape.size > limits.treeLevelsMax
+    const mayExceed = moved !== undefined && depth > depthOf(moved) && this[$.shape].size > limits.treeLevelsMax
     if (mayExceed && depth - 1 + heightOf(moved) > limits.treeLevelsMax) {
       refuse('CORE_LIMIT_EXCEEDED', 'above limits.treeLevelsMax')
     }
-  }
-
-  get #shape(): TreeShape {
-    return this[$.nodes].shape
   }
 
   #node(id: string): TreeNode {
@@ -139,7 +134,7 @@ export class Tree<N = Struct> extends TreeState {
 
   /** A node that shows, or that others have deleted since the author of the change in progress saw it. */
   #known(id: string): TreeNode | undefined {
-    const node = this[$.place].site.observes === undefined ? undefined : this.#shape.get(id)
+    const node = this[$.place].site.observes === undefined ? undefined : this[$.shape].get(id)
     return this[$.nodes].shown(id) ?? (node?.parent === undefined ? undefined : node)
   }
 
@@ -151,7 +146,7 @@ export class Tree<N = Struct> extends TreeState {
     const node = this.#node(id)
     if (place.before === id) return
     const { parent, before } = this.#target(place, node)
-    this[$.edits].move(node, parent, before)
+    this[$.moveNode](node, parent, before)
     this[$.nodes].recordFor(id)[$.touch]()
   }
 
@@ -165,20 +160,20 @@ export class Tree<N = Struct> extends TreeState {
   }
 
   /** Deletes all nodes. Nodes that others create, edit or move at the same time stay. */
-  clear(): void {
-    for (const { id } of this.#shape.root.children.toReversed()) this.delete(id)
+  override clear(): void {
+    for (const { id } of this[$.shape].root.children.toReversed()) this.delete(id)
   }
 
   /** Deleted nodes, without those that were deleted with one above them. `restore` brings them back. O(n). */
   deleted(): N[] {
-    return Array.from(this.#shape.all())
-      .filter((node) => !node.shows && this[$.nodes].places.isDeleted(node.id))
+    return Array.from(this[$.shape].all())
+      .filter((node) => !node.shows && this[$.isDeletedItself](node.id))
       .map((node) => this.#handle(node))
   }
 
   /** Brings a deleted node back, with everything that was deleted with it. @returns whether it was deleted. */
   restore(id: string): boolean {
-    const ids = this.#deletedFrom(id, (other) => !this[$.nodes].places.isDeleted(other))
+    const ids = this.#deletedFrom(id, (other) => !this[$.isDeletedItself](other))
     this[$.edits].show(ids.map((each) => [each, true, false]))
     return ids.length > 0
   }
@@ -191,14 +186,14 @@ export class Tree<N = Struct> extends TreeState {
     const ids = this.#deletedFrom(id, () => true)
     if (ids.length === 0) return false
     this[$.touch]()
-    this[$.nodes].confirmPlaces()
-    unrecorded(this, () => this[$.nodes].erase(ids))
+    this[$.confirmPlaces]()
+    unrecorded(this, () => this[$.erase](ids))
     return true
   }
 
   /** A deleted node and those below it, as far as they pass a test, each after its parent. Empty for any other id. */
   #deletedFrom(id: string, passes: (id: string) => boolean): string[] {
-    const shape = this.#shape
+    const shape = this[$.shape]
     const top = shape.get(id)
     const found = top === undefined || top.shows || id === ROOT ? [] : [top]
     for (const node of found) for (const child of shape.allChildren(node)) if (passes(child.id)) found.push(child)
@@ -226,7 +221,7 @@ export class Tree<N = Struct> extends TreeState {
 
   /** The nodes below another one, or those at the top. Throws `CORE_POSITION_INVALID` for a node that is not in the tree. */
   children(id?: string): N[] {
-    return (id === undefined ? this.#shape.root : this.#node(id)).children.map((child) => this.#handle(child))
+    return (id === undefined ? this[$.shape].root : this.#node(id)).children.map((child) => this.#handle(child))
   }
 
   /** The node above another one; undefined at the top. Throws `CORE_POSITION_INVALID` for a node that is not in the tree. */
@@ -245,17 +240,18 @@ export class Tree<N = Struct> extends TreeState {
   /** Number of nodes. O(n). */
   get size(): number {
     let size = -1
-    for (const _ of subtree(this.#shape.root)) size += 1
+    for (const _ of subtree(this[$.shape].root)) size += 1
     return size
   }
 
   /** All nodes, each before those below it. */
   *[Symbol.iterator](): IterableIterator<N> {
-    for (const node of subtree(this.#shape.root)) if (node.id !== ROOT) yield this.#handle(node)
+    for (const node of subtree(this[$.shape].root)) if (node.id !== ROOT) yield this.#handle(node)
   }
 
   toJSON(): NodeJson<N>[] {
-    return this[$.json].all() as unknown as NodeJson<N>[]
+    const top = this[$.treeJson].childrenOf(this[$.shape].root)
+    return top.map((node) => this[$.nodeJson](node)) as unknown as NodeJson<N>[]
   }
 
   /** @internal */

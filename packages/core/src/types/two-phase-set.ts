@@ -55,9 +55,8 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     if (this[$.elems].delete(key)) emit(this, (path) => ({ type: 'remove', path, elem }))
   }
 
-  /** @internal */
-  protected override [$.insert](elem: T, local: boolean): void {
-    if (!this.wasRemoved(elem)) super[$.insert](elem, local)
+  protected override insert(elem: T, local: boolean): void {
+    if (!this.wasRemoved(elem)) super.insert(elem, local)
   }
 
   /** True for an element that was in the set and never can be again. */
@@ -65,9 +64,9 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     return this.#removed.has(valueKey(elem))
   }
 
-  /** @internal */
-  override [$.isBottom](): boolean {
-    return super[$.isBottom]() && this.#removed.size === 0
+  /** @deprecated Not part of the public API. */
+  override isBottom(): boolean {
+    return super.isBottom() && this.#removed.size === 0
   }
 
   /** @internal */

@@ -78,7 +78,7 @@ describe('a map', () => {
             return result === to ? 'itself' : result
           }
           expect([edit(apply), new Map(value), value.size]).toEqual([apply(map), map, map.size])
-          expect([...value.values()]).toEqual(value.keys().map((each) => map.get(each)))
+          expect([...value.entries()]).toEqual(value.keys().map((each) => [each, map.get(each)]))
         }
       }),
       { seed: 1, numRuns: 50 },
@@ -151,7 +151,22 @@ describe('clear', () => {
     json: (value: core.Json) => value.set(['c'], 'new'),
     richText: (value: core.RichText) => value.insert(1, 'new'),
   }
-  const clearable = subjects.filter(({ spec }) => 'clear' in (documentOf(spec, 'ann').root.value as object))
+  const clearable = subjects.filter(({ spec }) => {
+    const { clear } = documentOf(spec, 'ann').root.value as Partial<Clearable>
+    return clear !== undefined && clear !== core.Container.prototype.clear
+  })
+
+  it('is `observedReset` on other types', () => {
+    const counter = field(pnCounter())
+    counter.edit((value) => value.increment(2))
+    expect(refusal(() => counter.edit((value) => value.clear()))?.code).toBe('CORE_PRECONDITION_FAILED')
+    const [ann, bob] = [documentOf(orMap(pnCounter()), 'ann'), documentOf(orMap(pnCounter()), 'bob')]
+    ann.change(({ value }) => value.open('a').increment(2))
+    exchange(ann, bob)
+    ann.change(({ value }) => value.open('a').clear())
+    exchange(ann, bob)
+    expect([counter.value.value, bob.root.value.toJSON()]).toEqual([2, { a: 0 }])
+  })
 
   describe.each(clearable)('of $name', ({ name, spec, fill }) => {
     const open = (actor: string) => documentOf(spec as core.Spec<Clearable>, actor)

@@ -97,7 +97,7 @@ function use(handle: object, name: string, args: unknown[]): boolean {
 }
 
 /** Only for values outside documents, or only for types that can be reset. */
-const MAY_REFUSE = ['encode', 'takeDelta', 'join', 'observedReset']
+const MAY_REFUSE = ['encode', 'takeDelta', 'join', 'observedReset', 'clear']
 
 /** Their edits have several steps. If the application catches an error within its change, the first steps stay. */
 const COMPOUND = ['json', 'richText']
@@ -135,7 +135,7 @@ describe.each(subjects)('every member of $name', (subject) => {
   const faultsOf = (make: () => Pair): string[] => {
     const { handle, needsChange } = make()
     // Whoever takes a delta has to send it, as `edit` does.
-    const names = membersOf(handle).filter((name) => needsChange || name !== 'takeDelta')
+    const names = membersOf(handle, subject.section).filter((name) => needsChange || name !== 'takeDelta')
     return names.flatMap((name) => walk(subject, make, name))
   }
 

@@ -1,29 +1,17 @@
-/** A member is public if the reference lists it. Anything else on a field is the engine's, and must be out of reach. */
+/** A member is public if the reference lists it. Anything else must be out of reach, or a kept name of the engine. */
 import { expect, it } from 'vitest'
-import { readSource } from '../source-tables.ts'
-import { documentOf, membersOf, subjects } from './subjects.ts'
-
-/** By heading, the names in the first column of its table. */
-const listed = new Map(
-  readSource('docs/reference/types.md')
-    .split(/^## /m)
-    .map((section) => {
-      const cells = section.match(/^\| `[^|]*/gm)?.join('') ?? ''
-      return [
-        section.slice(0, section.indexOf('\n')),
-        Array.from(cells.matchAll(/(?:\||,) `(\w+)/g), ([, name]) => name),
-      ]
-    }),
-)
+import { documentOf, listed, membersOf, subjects } from './subjects.ts'
 
 it.each([...new Set(subjects.map(({ section }) => section))])(
   'docs/reference/types.md lists exactly the members of: %s',
   (heading) => {
     const offered = subjects
       .filter(({ section }) => section === heading)
-      .flatMap(({ spec }) => membersOf(documentOf(spec, 'ann').root.value as object))
+      .flatMap(({ spec }) => membersOf(documentOf(spec, 'ann').root.value as object, heading))
     const own = (names: readonly (string | undefined)[] = []) =>
       [...new Set(names)].filter((name) => !listed.get('All types')?.includes(name)).sort()
-    expect(own(offered)).toEqual(own(listed.get(heading)))
+    // Types that do not declare `clear` have it as another name of `observedReset`.
+    const isAlias = (name: string) => name === 'clear' && !listed.get(heading)?.includes(name)
+    expect(own(offered.filter((name) => !isAlias(name)))).toEqual(own(listed.get(heading)))
   },
 )

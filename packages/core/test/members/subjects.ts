@@ -1,6 +1,8 @@
 /** One value of every type that applications can hold, and the members that it offers. */
 import * as core from '../../src/index.ts'
+import * as keys from '../../src/kernel/members.ts'
 import { testActor } from '../fuzz/actors.ts'
+import { readSource } from '../source-tables.ts'
 
 export interface Subject {
   /** Its heading in `docs/reference/types.md`. */
@@ -95,12 +97,35 @@ export function documentOf<H>(spec: core.Spec<H>, name: string): core.Doc<{ valu
   return new core.Doc({ schema: core.defineSchema({ value: spec }), incarnation: 'first', actor: testActor(name) })
 }
 
-/** The names that an object has, itself or by inheritance, except those of all objects. */
-export function membersOf(object: object): string[] {
+/** By heading of the reference, the names in the first column of its table. */
+export const listed = new Map(
+  readSource('docs/reference/types.md')
+    .split(/^## /m)
+    .map((section) => {
+      const cells = section.match(/^\| `[^|]*/gm)?.join('') ?? ''
+      return [
+        section.slice(0, section.indexOf('\n')),
+        Array.from(cells.matchAll(/(?:\||,) `(\w+)/g), ([, name]) => name),
+      ]
+    }),
+)
+
+/** The names that members of the engine keep because a release had them: at run time, and in the declarations. */
+const KEPT = new Set<unknown>([
+  ...Object.values<unknown>(keys).filter((key) => typeof key === 'string'),
+  ...'child children cut forget insert inserted isBottom isPresent items markDeleted observer'.split(' '),
+  ...'parts plain presence put slots state units values view write'.split(' '),
+])
+
+/**
+ * The names that an object has, itself or by inheritance, except those of all objects and the kept names of the engine.
+ * @param section its heading in the reference. A name that is listed there is public, even if other types keep it.
+ */
+export function membersOf(object: object, section: string): string[] {
   const names = new Set<string>()
   for (let at = object; at !== Object.prototype; at = Object.getPrototypeOf(at)) {
     for (const name of Object.getOwnPropertyNames(at)) names.add(name)
   }
   names.delete('constructor')
-  return [...names].sort()
+  return [...names].filter((name) => !KEPT.has(name) || listed.get(section)?.includes(name)).sort()
 }

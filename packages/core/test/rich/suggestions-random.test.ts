@@ -4,7 +4,6 @@ import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Doc, defineSchema, type RichText, richText } from '../../src/index.ts'
-import * as $ from '../../src/kernel/members.ts'
 import { type Suggesting, type Suggestion, suggest, suggestions } from '../../src/suggestions.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { INCARNATION } from '../fuzz/documents.ts'
@@ -24,7 +23,7 @@ const step = fc.record({
 })
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 
-const unitsOf = ({ root }: TestDoc): string => root.body[$.parts].text.slice()
+const unitsOf = ({ root }: TestDoc): string => root.body.parts.text.slice()
 const part = (kind: string, all: readonly Suggestion[]): string =>
   all.flatMap(({ parts }) => parts.flatMap((each) => (each.kind === kind ? [each.text] : []))).join('')
 

@@ -1,7 +1,6 @@
 /** What people end with who suggest changes of one text, and accept or reject them, at the same time. Insertions are written `+text+`, deletions `-text-`. */
 import { describe, expect, test } from 'vitest'
 import { Doc, defineSchema, type RichNode, type RichText, richText } from '../../src/index.ts'
-import * as $ from '../../src/kernel/members.ts'
 import { suggest, suggestions } from '../../src/suggestions.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { INCARNATION } from '../fuzz/documents.ts'
@@ -15,7 +14,7 @@ const by = (name: string) => ({ by: name, atMs: 1 })
 const [ann, ben] = [by('Ann'), by('Ben')]
 
 const p = (text: string): RichNode => ({ type: 'paragraph', ...(text && { content: [{ type: 'text', text }] }) })
-const units = (body: RichText): string => body[$.parts].text.slice()
+const units = (body: RichText): string => body.parts.text.slice()
 const find = (body: RichText, text: string): number => {
   const at = units(body).indexOf(text)
   expect(at, `"${text}" in "${units(body)}"`).toBeGreaterThanOrEqual(0)

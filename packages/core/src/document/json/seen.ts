@@ -10,9 +10,7 @@ import * as tags from '../../types/tag-numbers.ts'
 /** Whether the author had seen this very element of a list, or this very write of a plain value in a map. */
 export function sawValue(parent: OrMap | Rga, step: string | number): boolean {
   const dot =
-    parent[$.tag] === tags.rga
-      ? (parent as Rga)[$.dotAt](step as number)
-      : (parent as OrMap)[$.presence](`${step}`)?.dot
+    parent[$.tag] === tags.rga ? (parent as Rga)[$.dotAt](step as number) : (parent as OrMap).presence(`${step}`)?.dot
   return dot !== undefined && sees(parent[$.place].site, dot)
 }
 

@@ -1,7 +1,6 @@
 /** Turns what an editor did to some blocks into suggestions. */
 import { isSameJson, textDifference } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
-import * as $ from '../../kernel/members.ts'
 import { type Block, isSameHead, MARKER, type Marks, type NodeHead, type Run, toUnits, unitsOf } from '../blocks.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
 import { isSamePath, type NamedWrapper, nameContainers } from './containers.ts'
@@ -56,7 +55,7 @@ export function suggestBlocks(
       const present = change.pairs.find((pair) => pair.shall === shall)?.block.inside
       return { present, wanted: shall.inside }
     }),
-    text[$.parts].newId,
+    text.parts.newId,
   )
   const named = wanted.map((block, i) => ({ ...block, inside: paths[i] as NamedWrapper[] }))
   for (const { from, to, name, value } of change.marks) {

@@ -47,9 +47,9 @@ export class StoredSuggestions {
   readonly writer: FormatWriter
 
   constructor(text: RichText) {
-    const { formats, newId } = text[$.parts]
+    const { formats, newId } = text.parts
     this.text = text
-    this.index = RichIndex.of(text[$.parts])
+    this.index = RichIndex.of(text.parts)
     this.writer = new FormatWriter(this.index, formats, newId, (name) => name === REMOVED)
   }
 
@@ -74,7 +74,7 @@ export class StoredSuggestions {
 
   /** The same of text that stays. If somebody else deletes it at the same time, undo brings it back, as it does for them. */
   keep(name: string, ranges: readonly Range[]): void {
-    const { text } = this.text[$.parts]
+    const { text } = this.text.parts
     const { inverses } = text[$.place].site
     for (const { start, end } of name[0] === FORMATTED ? [] : ranges) {
       let at = Math.max(0, start)
@@ -89,7 +89,7 @@ export class StoredSuggestions {
 
   /** Extends a suggestion that this replica has written, or writes another one with the same name. */
   write(name: string, value: SuggestionValue, from: number, to: number): void {
-    const { site } = this.text[$.parts].text[$.place]
+    const { site } = this.text.parts.text[$.place]
     const me = shortName(site.actors.id(SELF))
     const own = this.index.formats.over(from, to).find((format) => {
       return (

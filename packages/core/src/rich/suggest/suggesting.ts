@@ -2,7 +2,6 @@
 import { isSameJson, isSecondHalf } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { refuse } from '../../errors.ts'
-import * as $ from '../../kernel/members.ts'
 import { type Block, isSameHead, type Marks, type NodeHead, type Wrapper } from '../blocks.ts'
 import { FORMATTED, INSERTED, STRUCK } from '../names.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
@@ -109,13 +108,13 @@ export class Suggesting {
     this.#check(from, to)
     const blocks = this.#blocksAt(from, to)
     const surrounded = blocks.map(({ inside }) => ({ present: inside, wanted: change(inside) }))
-    const paths = nameContainers(surrounded, this.#text[$.parts].newId)
+    const paths = nameContainers(surrounded, this.#text.parts.newId)
     this.putInto(blocks.map((block, i) => ({ block, inside: paths[i] as NamedWrapper[] })))
   }
 
   /** Suggests containers for blocks. They are accepted or rejected together. */
   putInto(blocks: readonly SurroundedBlock[]): void {
-    const id = this.#text[$.parts].newId()
+    const id = this.#text.parts.newId()
     for (const [i, { block, inside }] of blocks.entries()) {
       const range = { start: block.from - 1, end: block.to }
       if (this.hasInserted(block)) this.#stored.putInto(range, inside)
@@ -139,7 +138,7 @@ export class Suggesting {
 
   /** Suggests to replace units by their ids with text behind another one, or at the start. See `RichText.replaceIds`. */
   replaceIds(before: string | undefined, ids: readonly string[], text: string): void {
-    const { text: units } = this.#text[$.parts]
+    const { text: units } = this.#text.parts
     const last = ids.findLast((id) => units.positionOf(id) !== undefined) ?? before
     this.insert(last === undefined ? 0 : units.resolveCursor(`<${last}`), text)
     for (const id of ids) {
@@ -160,7 +159,7 @@ export class Suggesting {
   }
 
   #check(from: number, to: number): void {
-    const { text } = this.#text[$.parts]
+    const { text } = this.#text.parts
     const isWhole = Number.isInteger(from) && Number.isInteger(to)
     if (!isWhole || from < 0 || to < from || to > text.length) {
       refuse('CORE_POSITION_INVALID', `${from} to ${to} is outside a length of ${text.length}`)
@@ -191,7 +190,7 @@ export class Suggesting {
     const isBeside = ({ start, end }: Range): boolean => start <= to && end >= from
     const found = this.#mine().find(({ name, ranges }) => name[0] !== FORMATTED && ranges.some(isBeside))
     if (found !== undefined && !this.#isSettled(kind + found.id, from, to)) return found
-    return { id: this.#text[$.parts].newId(), value: this.#author }
+    return { id: this.#text.parts.newId(), value: this.#author }
   }
 
   /** Whether a part of a range was taken out of a suggestion, which cannot be changed. */
@@ -207,7 +206,7 @@ export class Suggesting {
   }
 
   #format({ start, end }: Range, formatting: Partial<SuggestionValue>): void {
-    this.#stored.write(FORMATTED + this.#text[$.parts].newId(), { ...this.#author, ...formatting }, start, end)
+    this.#stored.write(FORMATTED + this.#text.parts.newId(), { ...this.#author, ...formatting }, start, end)
   }
 
   #hasMark({ start, end }: Range, name: string, value: JsonValue): boolean {

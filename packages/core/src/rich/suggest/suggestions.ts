@@ -1,6 +1,5 @@
 /** The suggestions in a rich text, to be read, accepted and rejected. */
 import type { JsonValue } from '../../codec/json.ts'
-import * as $ from '../../kernel/members.ts'
 import { pushTo } from '../../lists.ts'
 import type { NodeHead, Run } from '../blocks.ts'
 import { FORMATTED, INSERTED, STRUCK } from '../names.ts'
@@ -59,7 +58,7 @@ export class Suggestions {
 
   #partsOf({ name, value, ranges }: StoredPart): SuggestedPart[] {
     const { by: _by, atMs: _atMs, ...formatting } = value
-    const { text } = this.#stored.text[$.parts]
+    const { text } = this.#stored.text.parts
     return ranges.map(({ start, end }) => {
       const from = Math.max(0, start)
       return { kind: KINDS[name[0] as keyof typeof KINDS], from, to: end, text: text.slice(from, end), ...formatting }
@@ -114,7 +113,7 @@ export class Suggestions {
     const blocks = text
       .blocks()
       .map((block) => formatted.reduce((changed, part) => this.#formatted(changed, part), block))
-    return { type: 'doc', content: toTree(leaveOut(text[$.parts].text, this.#inOrder(blocks), struck)) }
+    return { type: 'doc', content: toTree(leaveOut(text.parts.text, this.#inOrder(blocks), struck)) }
   }
 
   /** Blocks in the order in which they would show in the containers that they have now. */
