@@ -2,7 +2,8 @@
  * Undo and redo of a document. The steps survive when another state replaces the document's, and when the process or page begins again. They are
  * saved with a delay: after a crash the youngest may be missing, and what they did stays done.
  */
-import { type ActorId, type JsonValue, type SchemaDoc, typedIn, type UndoManager, type UndoManner } from '@joinery/core'
+import { type ActorId, type JsonValue, type SchemaDoc, typedIn, type UndoManner } from '@joinery/core'
+import type { GestureUndoManager } from '@joinery/core/internal'
 import type { Host } from '@joinery/http-client/common'
 import type { LiveLimits } from './limits.ts'
 import type { LocalChange } from './local/pending-changes.ts'
@@ -31,7 +32,7 @@ export interface UndoHistoryOptions {
 export class UndoHistory {
   readonly #options: UndoHistoryOptions
   #of: Undoable | undefined
-  #manager: UndoManager | undefined
+  #manager: GestureUndoManager | undefined
   #cancel: (() => void) | undefined
   #isResumed = false
   #isWanted = false
@@ -45,7 +46,7 @@ export class UndoHistory {
   }
 
   /** Undefined until the saved steps are read: a document has one manager, which begins with them. */
-  get manager(): UndoManager | undefined {
+  get manager(): GestureUndoManager | undefined {
     this.#isWanted = true
     return this.#isResumed ? this.#current() : undefined
   }
@@ -96,7 +97,7 @@ export class UndoHistory {
     }
   }
 
-  #current(gone: readonly LocalChange[] = []): UndoManager {
+  #current(gone: readonly LocalChange[] = []): GestureUndoManager {
     const doc = this.#options.doc()
     if (this.#manager === undefined || doc !== this.#of) {
       const before = this.#of
@@ -126,13 +127,13 @@ export class UndoHistory {
   }
 
   /** Ignores steps that cannot be used. */
-  #open(doc: Undoable, steps: JsonValue | undefined): UndoManager {
+  #open(doc: Undoable, steps: JsonValue | undefined): GestureUndoManager {
     const manner = () => (this.#options.isByTime && this.#manner === typedIn ? undefined : this.#manner)
     try {
-      return doc.undoManager(steps === undefined ? { manner } : { manner, steps })
+      return doc.undoManager(steps === undefined ? { manner } : { manner, steps }) as GestureUndoManager
     } catch {
       // The saved steps are damaged, or belong to another state of the document.
-      return doc.undoManager({ manner })
+      return doc.undoManager({ manner }) as GestureUndoManager
     }
   }
 

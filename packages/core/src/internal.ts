@@ -16,6 +16,7 @@ export {
 export { storedMigration } from './document/migration.ts'
 export { planOf } from './document/migration-plan.ts'
 export { separatorOf } from './document/seed.ts'
+export type { GestureUndoManager } from './document/undo-manager.ts'
 export {
   childOf,
   containersIn,

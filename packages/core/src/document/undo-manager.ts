@@ -36,6 +36,13 @@ type Change = (mutate: () => void) => Uint8Array | undefined
 
 const isWithin = (address: Address, outer: Address): boolean => outer.every((step, i) => address[i] === step)
 
+/** Every undo manager is one. The SDK uses these members, which the declaration of the class leaves out. */
+export interface GestureUndoManager extends UndoManager {
+  beginStep(): void
+  endStep(): void
+  readonly isStepOpen: boolean
+}
+
 export class UndoManager {
   readonly #change: Change
   readonly #root: Container
@@ -110,18 +117,19 @@ export class UndoManager {
   /**
    * Makes all changes until `endStep` one step, such as those of a drag. The step also ends with `undo`, `redo`,
    * `stopGrouping`, the next `beginStep`, and a change of something else after a pause of `limits.undoStepIdleMsMax`.
+   * @internal
    */
   beginStep(): void {
     this.#closed = true
     this.#gesture = new Gesture()
   }
 
-  /** Ends the step that `beginStep` has begun, if it is still open. */
+  /** Ends the step that `beginStep` has begun, if it is still open. @internal */
   endStep(): void {
     if (this.#gesture !== undefined) this.stopGrouping()
   }
 
-  /** Whether `beginStep` has begun a step that the next change would join, whatever it edits. */
+  /** Whether `beginStep` has begun a step that the next change would join, whatever it edits. @internal */
   get isStepOpen(): boolean {
     return this.#gesture?.isIdle(this.#site.clock.wallMicros()) === false
   }
