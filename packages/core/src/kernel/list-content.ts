@@ -115,10 +115,12 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   }
 
   /** @internal */
-  protected override [$.isOthersAt](position: number): boolean {
+  protected override [$.isOthersAt](position: number, isReplaced = false): boolean {
+    const { joint, selves } = this[$.place].site
+    // A copy by another user may be a value that they have assigned.
+    if (isReplaced && joint?.isRedoing !== true) return true
     const child = this[$.find](position)
     if (child === undefined) return false
-    const { joint, selves } = this[$.place].site
     // Redo deletes what undo restored, even where the copy of another user replaces one's own.
     if (joint?.isRedoing === true && !selves.has(dotActor(child[$.place].step as number))) return false
     return isShared(child) || isKeptByUndo(child)

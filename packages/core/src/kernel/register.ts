@@ -66,13 +66,14 @@ export abstract class Register extends CausalContainer {
 
   /**
    * Records how to undo the write that is about to be made: the values before it, and whether others wrote any of them.
+   * @param beside how many values undo is about to restore beside this one.
    * @internal
    */
-  [$.noteWrite](written: JsonValue): void {
+  [$.noteWrite](written: JsonValue, ...beside: number[]): void {
     const former = this[$.copy]()
     if (former.length === 0) unmarkSharedEdit(this)
     const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !this.#isOwn(dot))
-    noteInverse(this, 'write', written, former, shared)
+    noteInverse(this, 'write', written, former, shared, ...beside)
   }
 
   #isOwn(dot: number): boolean {
@@ -81,7 +82,7 @@ export abstract class Register extends CausalContainer {
 
   /** @internal */
   override [$.revert]([does, value, ...needs]: Inverse): void {
-    if (does === 'write') this.#takeBack(value as JsonValue, ...(needs as [JsonValue[], boolean]))
+    if (does === 'write') this.#takeBack(value as JsonValue, ...(needs as [JsonValue[], boolean, number?]))
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
     else this.#seeing(0, () => this.write(value as JsonValue))
   }
@@ -90,12 +91,12 @@ export abstract class Register extends CausalContainer {
    * Undoes a write that is still there. Values are compared, too, because an earlier undo may have restored, under this actor, what another
    * user wrote. Concurrent writes of others stay; they had replaced the former values as well.
    */
-  #takeBack(written: JsonValue, former: readonly JsonValue[], shared: boolean): void {
+  #takeBack(written: JsonValue, former: readonly JsonValue[], shared: boolean, beside = 0): void {
     const live = this.#state.live()
     const own = live.find(({ dot, value }) => this.#isOwn(dot) && valueKey(value) === valueKey(written))
     if (own === undefined) return
     // Concurrent writes that undo has restored have own dots, too.
-    if (live.length > 1) {
+    if (live.length > 1 + beside || live.some(({ dot }) => !this.#isOwn(dot))) {
       this[$.touch]()
       noteInverse(this, 'write beside', written)
       const { site, parent, step } = this[$.place]
@@ -130,7 +131,9 @@ export abstract class Register extends CausalContainer {
   /** Writes values that were concurrent, the winner first. */
   #writeAll([winner, ...others]: readonly JsonValue[]): void {
     if (winner === undefined) return
-    this.write(winner)
+    this[$.touch]()
+    if (this[$.place].site.inverses !== undefined) this[$.noteWrite](winner, others.length)
+    unrecorded(this, () => this.write(winner))
     for (const value of others) this.#state.add(this[$.place].site, value)
     if (others.length > 0) emitValue(this)
   }

@@ -102,7 +102,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   #isLeft(element: number): boolean {
     const at = this[$.shownNow](element)
-    return at !== undefined && this[$.isOthersAt](at)
+    return at !== undefined && this[$.isOthersAt](at, this.#isReplacedByOthers(element))
   }
 
   /** Undoes an insertion: deletes the elements that still show, except those that others have edited. */
@@ -123,7 +123,20 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   #ownAt(element: number): number | undefined {
     const at = this[$.shownNow](element)
-    return at === undefined || this[$.isOthersAt](at) ? undefined : at
+    return at === undefined || this[$.isOthersAt](at, this.#isReplacedByOthers(element)) ? undefined : at
+  }
+
+  /** Whether another user has made one of the copies that lead from an element to its stand-in. */
+  #isReplacedByOthers(element: number): boolean {
+    const { selves } = this[$.place].site
+    for (let at = this.#copyOf(element); at !== undefined; at = this.#copyOf(at)) {
+      if (!selves.has(dotActor(at))) return true
+    }
+    return false
+  }
+
+  #copyOf(element: number): number | undefined {
+    return this[$.restored].get(element) ?? this[$.place].site.copies?.get(element)
   }
 
   /** Whether elements may be containers. @internal */
@@ -132,7 +145,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   }
 
   /** Whether undo must keep the element at a position because others have edited it. @internal */
-  protected [$.isOthersAt](_position: number): boolean {
+  protected [$.isOthersAt](_position: number, _isReplaced?: boolean): boolean {
     return false
   }
 
@@ -199,11 +212,8 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   /** The element itself, or the copy that replaces it. @internal */
   protected [$.standIn](element: number): number {
-    const restored = this[$.restored]
-    const { copies } = this[$.place].site
     let at = element
-    const next = (): number | undefined => restored.get(at) ?? copies?.get(at)
-    for (let copy = next(); copy !== undefined; copy = next()) at = copy
+    for (let copy = this.#copyOf(at); copy !== undefined; copy = this.#copyOf(at)) at = copy
     return at
   }
 

@@ -33,7 +33,7 @@ export const anchoring: Anchoring = {
     if (text === undefined) return inverse
     const all = (key: string, formats: JsonValue | undefined): JsonValue[] =>
       (formats as JsonValue[]).map((format) => rewritten(text, key, format))
-    if (does === 'write') return [does, ...all(`${step}`, [first]), all(`${step}`, second), third as JsonValue]
+    if (does === 'write') return [does, ...all(`${step}`, [first]), all(`${step}`, second), third as JsonValue, ...rest]
     return does === 'restore' && second === tags.lww ? [does, first, second, all(`${first}`, third), ...rest] : inverse
   },
 }

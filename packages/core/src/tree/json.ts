@@ -13,8 +13,7 @@ import * as limits from '../limits.ts'
 import { depthOf, type ShapeListener, type TreeNode, type TreeShape } from '../types/tree-shape.ts'
 import { subtree } from './walks.ts'
 
-/** The name of the list of children in paths and plain data. */
-export const CHILDREN = 'children'
+const CHILDREN = 'children'
 
 /** What `TreeJson` needs of a tree. */
 export interface JsonSource {

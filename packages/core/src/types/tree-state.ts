@@ -34,7 +34,8 @@ import * as tags from './tag-numbers.ts'
 import { depthOf } from './tree-shape.ts'
 
 // biome-ignore lint/performance/noBarrelFile: this module is published, and a release exported the constant from it.
-export { CHILDREN } from '../tree/json.ts'
+/** The name of the list of children in paths and plain data. */
+export const CHILDREN = 'children'
 
 export abstract class TreeState extends TreeOperations implements Parent {
   /** @internal */

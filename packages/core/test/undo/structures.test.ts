@@ -1,12 +1,26 @@
 /** Undo in trees, graphs and records, where others act at the same time or steps come from an earlier release. */
 import { describe, expect, test } from 'vitest'
-import { Doc, defineSchema, graph, list, lww, orMap, pnCounter, richText, struct, text, tree } from '../../src/index.ts'
+import {
+  Doc,
+  defineSchema,
+  graph,
+  json,
+  list,
+  lww,
+  orMap,
+  pnCounter,
+  richText,
+  struct,
+  text,
+  tree,
+} from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 
 const page = struct({ title: text(), votes: pnCounter() })
 const schema = defineSchema({
   pages: tree(page),
   values: orMap(),
+  data: json(),
   names: orMap(struct({ first: lww<string>() })),
   tasks: graph({ node: struct({ title: lww<string>() }) }),
   loose: graph({ node: struct({}) }, { edges: 'follow' }),
@@ -152,6 +166,17 @@ test.each(['ann', 'bob'])('a concurrent value outlasts the deletion and undo of 
     sync()
     for (const doc of [ann, bob]) expect(doc.toJSON()).toEqual({ values: { k: name }, names: { k: { first: name } } })
   }
+})
+
+test('undo of an insertion keeps what another user has assigned to the element', () => {
+  const { bob, sync, byAnn, byBob, undo } = pair(({ data }) => data.set(['sizes'], []))
+  byAnn(({ data }) => data.push(['sizes'], 1, 2))
+  byBob(({ data }) => data.set(['sizes', 0], 10))
+  byAnn(({ data }) => data.set(['sizes', 0], 100))
+  undo.undo()
+  undo.undo()
+  sync()
+  expect(bob.root.data.toJSON()).toEqual({ sizes: [10] })
 })
 
 describe('a restored record', () => {
