@@ -23,7 +23,7 @@ export interface MigrationPlan {
   retirements(position: number): readonly Mark[]
 }
 
-export const PLAN: unique symbol = Symbol()
+export const PLAN: unique symbol = Symbol.for('joinery.plan')
 
 /** Undefined for a migration that `defineMigration` has not made. */
 export function planOf(migration: Migration): MigrationPlan | undefined {

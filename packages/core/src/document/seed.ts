@@ -22,7 +22,7 @@ export interface Seed<S extends FieldSpecs = FieldSpecs> {
   change(incarnation: string): Uint8Array
 }
 
-const SEPARATE: unique symbol = Symbol()
+const SEPARATE: unique symbol = Symbol.for('joinery.separate')
 
 /** `separateSeed`, which is reached through a seed, so that pages without seeds do not contain it. */
 export function separatorOf(seed: Seed | undefined): typeof separateSeed | undefined {

@@ -34,6 +34,8 @@ const bodies = ({ title }: Tenant): Readonly<Record<string, object>> => ({
   'put /v1/docs/{docID}/access/{who}': { role: 'reader' },
   'post /v1/docs/{docID}/access': { invitation: 'none' },
   'post /v1/docs/{docID}/migrations': { change: '' },
+  'post /v1/docs/{docID}/restore': { version: 1 },
+  'post /v1/docs/{docID}/versions': { name: title },
   'post /v1/docs/{docID}/invitations': { role: 'reader' },
   [`put ${FILE}`]: { drawing: title },
   'put /v1/limits': { documents: 1000 },
@@ -48,6 +50,8 @@ const FILE = '/v1/docs/{docID}/files/{hash}'
 
 const queries: Readonly<Record<string, string>> = {
   'delete /v1/docs/{docID}/invitations': '?id=none',
+  'delete /v1/docs/{docID}/versions': '?version=1',
+  'get /v1/docs/{docID}/richtext': '?path=body',
   'delete /v1/access/rules': '?documents=plan*&who=*',
   'delete /v1/webhooks': '?id=none',
   'post /v1/webhooks/test': '?id=none',
