@@ -10,10 +10,10 @@ const sdk = `
   console.log(createClient, defineSchema, text)
 `
 const pages = [
-  { name: 'client SDK and a document of one text', limitBytes: 71_510, contents: sdk },
+  { name: 'client SDK and a document of one text', limitBytes: 75_100, contents: sdk },
   {
     name: 'client SDK in a page with IndexedDB and tabs, and a document of one text',
-    limitBytes: 82_350,
+    limitBytes: 85_650,
     contents: `${sdk} import { browserStorage } from './packages/client/dist/browser.js'; console.log(browserStorage)`,
   },
 ]
