@@ -63,7 +63,7 @@ describe('a list', () => {
     ['renamed', (root: ListRoot) => renameItem(root, 'milk', 'Oat milk'), [{ title: 'Oat milk' }]],
     ['checked', (root: ListRoot) => checkItem(root, 'milk', true), [{ title: 'milk', done: true, tags: ['cold'] }]],
     ['tagged', (root: ListRoot) => addTag(root, 'milk', 'new'), [{ title: 'milk', tags: ['cold', 'new'] }]],
-    ['untagged', (root: ListRoot) => removeTag(root, 'milk', 'cold'), []],
+    ['untagged', (root: ListRoot) => removeTag(root, 'milk', 'cold'), [{ title: 'milk', tags: [] }]],
   ] as const)(
     'has an item that somebody else has %s whole or not at all after its addition is undone',
     (_, edit, left) => {

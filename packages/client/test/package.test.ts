@@ -33,6 +33,7 @@ test('the main entry imports nothing of Node', () => {
     '@joinery/query',
     '@joinery/sync',
     '@joinery/sync/backoff',
+    '@joinery/core/internal',
     '@joinery/transport/websocket',
   ]
   expect([...new Set(foreign)].filter((name) => !allowed.includes(name as string))).toEqual([])

@@ -95,14 +95,17 @@ export abstract class Register extends CausalContainer {
     const live = this.#state.live()
     const own = live.find(({ dot, value }) => this.#isOwn(dot) && valueKey(value) === valueKey(written))
     if (own === undefined) return
-    // Concurrent writes that undo has restored have own dots, too.
-    if (live.length > 1 + beside || live.some(({ dot }) => !this.#isOwn(dot))) {
+    if (live.some(({ dot }) => !this.#isOwn(dot))) {
       this[$.touch]()
       noteInverse(this, 'write beside', written)
       const { site, parent, step } = this[$.place]
       this.#seeing(own.dot, () => this.#state.remove(site))
       // Under a key, a value of another type may show now.
       emitValue(parent?.[$.showsChild](this) === false ? (parent[$.find]?.(step) ?? this) : this)
+    } else if (live.length > 1 + beside) {
+      // Undo has restored concurrent writes as own ones. If it did so in this change, no removal could spare them.
+      this.#writeAll(live.filter((write) => write !== own).map(({ value }) => value))
+      markSharedEdit(this)
     } else if (former.length > 0) {
       this.#writeAll(former)
       if (shared) markSharedEdit(this)

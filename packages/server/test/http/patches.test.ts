@@ -29,7 +29,7 @@ describe.each([put, write])('after %o', (begin) => {
     [{ a: [1, 2, 3] }, [move('/a/0', '/a/-'), replace('/a/0', 9)], { a: [9, 3, 1] }],
     [{ a: [1, { b: [] }] }, [move('/a/0', '/a/0/b/0')], 'OP_INVALID'],
     [{ a: [1, [], []] }, [move('/a/0', '/a/1/0')], { a: [[], [1]] }],
-    [{}, [add('/a/b', 1)], 'OP_INVALID'],
+    [{}, [add('/a/b', 1)], { a: { b: 1 } }],
     [{ a: [1] }, [replace('/a/length', 0)], 'OP_INVALID'],
     [{ a: [1] }, [add('/a/2', 0)], 'POSITION_INVALID'],
   ])('%j takes %j', async (value, steps, expected) => {

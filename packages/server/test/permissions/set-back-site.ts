@@ -3,7 +3,7 @@ import { defineSchema, list } from '@joinery/core'
 import { migrate } from '@joinery/storage/archive'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { ownValuePrefix, type Store, type StoreEvent } from '@joinery/sync'
-import { foldStore } from '../../src/documents/fold-all.ts'
+import { foldStore } from '../../src/fold-store.ts'
 import { startPeople } from '../live/people.ts'
 
 const schema = defineSchema({ items: list() })
