@@ -1,3 +1,4 @@
+// Release test: sixteen random histories, each with several restarts of a server.
 /** Random edits, grants, compactions, backups and restores, with real devices. `JOINERY_SOAK=1` runs more seeds. */
 import { seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
