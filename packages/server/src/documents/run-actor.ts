@@ -29,6 +29,13 @@ export function requireStoredActor({ actor }: Doc): void {
   if (storedActors.has(actor)) throw new StoredActorNeeded('rights in a bounded counter belong to the stored actor')
 }
 
+/** Sets list their elements by actor. So that new ones come last, a run sorts after stored actors and earlier runs. */
+function runEpoch(): Uint8Array {
+  const epoch = randomBytes(EPOCH_BYTES).fill(0xff, 0, 2)
+  epoch.writeUIntBE(Date.now(), 2, 6)
+  return epoch
+}
+
 export class RunActors {
   readonly #stored: Actor
   readonly #isShared: boolean
@@ -44,7 +51,7 @@ export class RunActors {
   /** Begins another run, for documents that are loaded from now on. */
   renew(): void {
     const { id, clock } = this.#stored
-    if (this.#isShared) this.#current = { id: actorId(replicaOf(id), randomBytes(EPOCH_BYTES)), clock }
+    if (this.#isShared) this.#current = { id: actorId(replicaOf(id), runEpoch()), clock }
   }
 
   useStored(key: DocumentKey): void {
