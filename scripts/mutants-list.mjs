@@ -82,9 +82,9 @@ export const mutants = [
   },
   {
     name: 'presence-not-refreshed',
-    file: `${core}/types/or-map.ts`,
+    file: `${core}/map/keyed-edits.ts`,
     find: 'if (slot.child !== undefined && !refreshed)',
-    replace: 'if (slot.child !== undefined && slot.cell.dot === 0)',
+    replace: 'if (slot.child !== undefined && slot.state.dot === 0)',
     tests: named,
     only: 'refreshes the presence',
   },
