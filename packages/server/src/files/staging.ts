@@ -5,7 +5,6 @@
  */
 import { createHash } from 'node:crypto'
 import type { DocumentKey, Store } from '@joinery/sync'
-import { damagedFile } from './errors.ts'
 import type { Renew } from './file-locks.ts'
 import { folderOfFile, nameOfPiece, type Piece } from './pieces.ts'
 import type { RemovalContext } from './removal.ts'
@@ -17,16 +16,18 @@ export async function stagingFolder(store: Store, key: DocumentKey, hash: string
   return folderOfFile(key, createHash('sha512').update(name).digest('hex').slice(0, 64))
 }
 
+/** Returns false if a piece is gone. */
 export async function copyPieces(
   { files, usage }: RemovalContext,
   pieces: readonly Piece[],
   { from, to, renew }: { readonly from: string; readonly to: string; readonly renew: Renew },
-): Promise<void> {
+): Promise<boolean> {
   for (const piece of pieces) {
     const bytes = await files.read(from + nameOfPiece(piece))
-    if (bytes === undefined) throw damagedFile(from, `the piece ${nameOfPiece(piece)} is missing`)
+    if (bytes === undefined) return false
     await renew()
     await files.write(to + nameOfPiece(piece), bytes)
     usage.added(to, bytes.length)
   }
+  return true
 }

@@ -175,6 +175,8 @@ export class Upload {
     const found = await examine(files, this.#target, pieces, renew)
     if (found?.hash !== hash) {
       await this.#discard(listed, renew)
+      // A search may remove old staged pieces at any time, since it locks their own folder.
+      if (found === undefined) throw elsewhere(0, 'the others were removed meanwhile')
       throw new FileError('FILE_DIFFERS', `the ${size} bytes that arrived have another SHA-256`)
     }
     const content = { size, pieces: pieces.map(({ length }) => length), imageType: found.imageType }
@@ -188,7 +190,8 @@ export class Upload {
   async #install(staged: Content, renew: Renew): Promise<Content> {
     const record = await readRecord(this.#context.files, this.#folder)
     if (typeof record === 'object' && (await this.#isIntact(record, renew))) return record
-    await copyPieces(this.#context, piecesOf(staged), { from: this.#target, to: this.#folder, renew })
+    const isCopied = await copyPieces(this.#context, piecesOf(staged), { from: this.#target, to: this.#folder, renew })
+    if (!isCopied) throw elsewhere(0, 'the others were removed meanwhile')
     return staged
   }
 
