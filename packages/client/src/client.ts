@@ -253,6 +253,9 @@ class LiveClient implements Client {
   }
 
   async #forgetIdle(): Promise<void> {
+    // Only the server can tell which store it has. Without it, the copies here are all that the user has.
+    await this.#connections.firstAttempt
+    if (!this.#context.session.online) return
     const storage = await usableStorage(this.#context)
     if (storage === undefined || this.#closed !== undefined) return
     const forget = async (id: string): Promise<void> => {

@@ -5,7 +5,7 @@ import type { DamagedRecordError } from '@joinery/sync'
 import type { ForgetOptions } from '../client-types.ts'
 import type { ClientContext } from '../context.ts'
 import type { OpenStorage } from '../storage-provider.ts'
-import { loadReplica } from './load.ts'
+import { type LoadedReplica, loadReplica } from './load.ts'
 import {
   documentKey,
   documentOf,
@@ -39,19 +39,20 @@ export async function forgetDocument(
 }
 
 /**
- * Forgets documents that were not opened for `idleDocumentMsMax` and have nothing to be sent.
+ * Forgets documents that were not opened for `idleDocumentMsMax`, have nothing to be sent, and are in the server's store.
  * @param forget rejects for a document that is to stay.
  */
 export async function forgetIdle(
-  { store }: OpenStorage,
-  { scope, host, limits }: ClientContext,
+  storage: OpenStorage,
+  context: ClientContext,
   forget: (id: string) => Promise<void>,
 ): Promise<void> {
-  const before = host.nowMs() - limits.idleDocumentMsMax
-  for (const { name, value } of await store.values(recordPrefix(scope))) {
+  const before = context.host.nowMs() - context.limits.idleDocumentMsMax
+  for (const { name, value } of await storage.store.values(recordPrefix(context.scope))) {
     try {
       const { openedAtMs = before } = readRecord(value)
-      if (openedAtMs < before) await forget(documentOf(name))
+      const id = documentOf(name)
+      if (openedAtMs < before && !(await isFromAnotherStore(storage, context, id))) await forget(id)
     } catch {
       // It is open, has unsent edits, or is damaged, which opening it reports. It stays, and the others go on.
     }
@@ -78,9 +79,19 @@ export async function forgetIdleOfOthers(
   }
 }
 
+/** After a restore, the server has another store, and a copy that this store has not confirmed may be the only one. */
+async function isFromAnotherStore(storage: OpenStorage, context: ClientContext, id: string): Promise<boolean> {
+  const { found, position } = await inspect(storage, context, id)
+  const storeId = found?.storeId ?? position?.storeId
+  return storeId !== undefined && storeId !== context.session.storeId
+}
+
+function inspect(storage: OpenStorage, context: ClientContext, id: string): Promise<LoadedReplica> {
+  return loadReplica(storage, { id, context, drawn: context.drawActorId(), isTakingOver: false })
+}
+
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
-  const drawn = context.drawActorId()
-  const { pending, parked, leftBehind, found } = await loadReplica(storage, { id, context, drawn, isTakingOver: false })
+  const { pending, parked, leftBehind, found } = await inspect(storage, context, id)
   const lacking = found?.access?.lacking
   if (lacking) refuse('CLIENT_UNSENT', lacking)
   const count = pending.length + parked.length + leftBehind.length

@@ -73,7 +73,7 @@ it('refuses while edits are not at the server, unless they may be dropped', asyn
   expect(empty.toJSON()).toEqual({})
 })
 
-it('forgets on its own what was not opened for idleDocumentMsMax, at it not yet, and nothing that waits', async () => {
+it('forgets idle documents, but not early, offline, or with unsent edits', async () => {
   const medium = memoryMedium()
   const records = async () => {
     const store = memoryStore({ medium })
@@ -92,16 +92,23 @@ it('forgets on its own what was not opened for idleDocumentMsMax, at it not yet,
   await (await edited(away, 'waits', 'b')).close()
   await away.close()
   const { openedAtMs } = JSON.parse((await records()).find(({ name }) => name.includes('idle'))?.value ?? '')
-  const startLater = async (ms: number): Promise<void> => {
+  const startLater = (ms: number, url = server.url): Client => {
     const host = { ...systemHost, nowMs: () => openedAtMs + defaultLiveLimits.idleDocumentMsMax + ms }
-    const one = open(NOWHERE, 'anna', { host, storage: memoryStore({ medium }) })
-    const other = one.open('other', schema)
-    await other.ready
-    await new Promise((resolve) => setTimeout(resolve, 50))
-    await one.close()
+    return open(url, 'anna', { host, storage: memoryStore({ medium }) })
   }
-  await startLater(0)
+  const early = startLater(-60_000)
+  await until(() => early.status.online)
+  expect(await early.unsent()).toEqual(['waits'])
+  await early.close()
+  const offline = startLater(60_000, NOWHERE)
+  await until(() => offline.status.lastError !== undefined)
+  expect(await offline.unsent()).toEqual(['waits'])
+  await offline.close()
   expect(await records()).toHaveLength(2)
-  await startLater(60_000)
-  expect((await records()).map(({ name }) => name)).toEqual(['client/doc/["acme","waits"]'])
+
+  const storage = memoryStore({ medium })
+  const host = { ...systemHost, nowMs: () => openedAtMs + defaultLiveLimits.idleDocumentMsMax + 60_000 }
+  client(server.url, { host, storage })
+  const names = async () => (await storage.values('client/doc/')).map(({ name }) => name)
+  await expect.poll(names).toEqual(['client/doc/["acme","waits"]'])
 })

@@ -1,4 +1,5 @@
 /** One document on a server whose store can be set back, and the devices of its people. */
+import { defaultLiveLimits } from '@joinery/client'
 import { defineSchema, list } from '@joinery/core'
 import { migrate } from '@joinery/storage/archive'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
@@ -50,11 +51,12 @@ export async function startSite() {
     await meanwhile?.()
     server = await start()
   }
-  const connect = (who: string) => {
+  const connect = (who: string, idleDocumentMsMax = defaultLiveLimits.idleDocumentMsMax) => {
     media.set(who, media.get(who) ?? memoryMedium())
     const storage = memoryStore({ medium: media.get(who) as MemoryMedium })
-    const client = server.client(who, { storage, limits: { connectRetryMsMin: 10, connectRetryMsMax: 100 } })
-    return { client, close: () => client.close().then(() => storage.close()) }
+    const limits = { connectRetryMsMin: 10, connectRetryMsMax: 100, idleDocumentMsMax }
+    const client = server.client(who, { storage, limits })
+    return { client, storage, close: () => client.close().then(() => storage.close()) }
   }
   return {
     restart,

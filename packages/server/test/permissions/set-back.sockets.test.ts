@@ -1,4 +1,5 @@
 /** A store goes back in time, and devices have changes that it lacks. */
+import { defineSchema, list } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { type Site, startSite } from './set-back-site.ts'
 
@@ -158,4 +159,24 @@ test.each([1, 2])('a device is told that its document was deleted, %i deletions 
   const { doc, items } = await site.open('ann')
   await expect.poll(() => doc.status.lastError?.message, SOON).toContain('deleted')
   expect([items(), doc.refused.list]).toEqual([['a'], []])
+})
+
+test('an idle copy stays on the device until the restored store has confirmed it', async () => {
+  const site = await backedUp()
+  await visit(site, 'ann', 'only here')
+  await site.restore('new id')
+  const before = site.connect('ann')
+  // Its record comes after that of the plan, so its removal shows that the plan was considered.
+  const confirmed = before.client.open('scratch', defineSchema({ items: list() }))
+  await confirmed.ready
+  confirmed.change(({ items }) => items.push('x'))
+  await confirmed.saved()
+  await before.close()
+
+  const { storage, close } = site.connect('ann', -1)
+  const names = async () => (await storage.values('client/doc/')).map(({ name }) => name)
+  await expect.poll(names, SOON).toEqual(['client/doc/["acme","plan"]'])
+  await close()
+  await site.open('ann')
+  await expect.poll(site.read, SOON).toContain('only here')
 })
