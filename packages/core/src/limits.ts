@@ -17,7 +17,7 @@ export const jsonDepthMax = 64
 export const containerDepthMax = 32
 /** Depth at which a node can be put into a tree. Deeper trees could not be written as JSON. */
 export const treeDepthMax = 500
-/** Depth of a node that is moved with one above it. If merged moves make a deeper tree, its JSON lists the deeper nodes side by side on this level. */
+/** Depth of the JSON of a tree. If moves make a deeper tree, its JSON lists the deeper nodes side by side on this level. */
 export const treeLevelsMax = 1000
 /** One JSON value (an element, a register's value), encoded. Larger things belong in several values or a text. */
 export const valueBytesMax = 1_048_576

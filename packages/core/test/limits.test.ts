@@ -112,7 +112,11 @@ const cases: Readonly<Record<keyof typeof limits, () => void>> = {
     pages.move('a1', { parent: `b${limits.treeDepthMax - 1}` })
     pages.move('b1', { parent: 'c1' })
     expect(pages.pathTo(`a${limits.treeDepthMax}`).length).toBe(limits.treeLevelsMax)
-    expect(code(() => pages.move('b1', { parent: 'c2' }))).toBe('CORE_LIMIT_EXCEEDED')
+    pages.move('b1', { parent: 'c2' })
+    expect(pages.pathTo(`a${limits.treeDepthMax}`).length).toBe(limits.treeLevelsMax + 1)
+    // The last two nodes are siblings, so the nesting ends one level earlier than the tree.
+    const closing = /(]})+]$/.exec(JSON.stringify(pages.toJSON()))?.[0] ?? ''
+    expect(closing.match(/}/g)).toHaveLength(limits.treeLevelsMax)
   },
   valueBytesMax() {
     const value = (bytes: number): string => 'x'.repeat(bytes)

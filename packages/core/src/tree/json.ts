@@ -1,7 +1,7 @@
 /**
  * A tree as plain data: its JSON, and the paths and patches that refer to that.
  *
- * Merged moves can make a tree of any depth, but code that reads JSON recurses. So JSON has at most
+ * Moves can make a tree of any depth, but code that reads JSON recurses. So JSON has at most
  * `limits.treeLevelsMax` levels, including those of the trees around this one. Its last level lists all deeper nodes
  * as siblings, each before those below it.
  */

@@ -1,4 +1,4 @@
-/** Walks through the shape of a tree. None recurses, as a tree may have any depth. */
+/** A walk through the shape of a tree. It does not recurse, as a tree may have any depth. */
 import type { TreeNode } from '../types/tree-shape.ts'
 
 /** A node and everything that shows below it, each before its children. */
@@ -8,11 +8,4 @@ export function* subtree(top: TreeNode): Generator<TreeNode> {
     yield node
     for (let i = node.children.length - 1; i >= 0; i -= 1) waiting.push(node.children[i] as TreeNode)
   }
-}
-
-/** The number of levels that a node and those that show below it take. */
-export function heightOf(top: TreeNode): number {
-  let height = 0
-  for (let level = [top]; level.length > 0; level = level.flatMap(({ children }) => children)) height += 1
-  return height
 }

@@ -13,15 +13,14 @@ import { type Container, type Place, type TypeTable, unrecorded } from '../kerne
 import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { jsonBy, type Spec, typesOf } from '../kernel/spec.ts'
-import * as limits from '../limits.ts'
-import { heightOf, subtree } from '../tree/walks.ts'
+import { subtree } from '../tree/walks.ts'
 import type { fill } from './fill.ts'
 import type { ElementJson, InitialValues } from './json-of.ts'
 import { newIds } from './new-ids.ts'
 import { isNodeId } from './node-places.ts'
 import { checkKey, Struct } from './struct.ts'
 import * as tags from './tag-numbers.ts'
-import { depthOf, ROOT, type TreeNode } from './tree-shape.ts'
+import { ROOT, type TreeNode } from './tree-shape.ts'
 import { TreeState } from './tree-state.ts'
 
 /** Where a node stands, or shall stand. */
@@ -115,17 +114,10 @@ export class Tree<N = Struct> extends TreeState {
 
   /** Refuses a parent that is too deep, or below the node that is being moved there. */
   #checkAbove(parent: TreeNode, moved?: TreeNode): void {
-    let depth = 0
     for (let at: TreeNode | undefined = parent; at !== undefined; at = at.parent) {
       if (at === moved) refuse('CORE_POSITION_INVALID', 'a node cannot stand below itself')
-      depth += 1
     }
     this[$.checkDepth](parent)
-    // A tree that merged moves have made too deep can still be made flatter.
-    const mayExceed = moved !== undefined && depth > depthOf(moved) && this[$.shape].size > limits.treeLevelsMax
-    if (mayExceed && depth - 1 + heightOf(moved) > limits.treeLevelsMax) {
-      refuse('CORE_LIMIT_EXCEEDED', 'above limits.treeLevelsMax')
-    }
   }
 
   #node(id: string): TreeNode {

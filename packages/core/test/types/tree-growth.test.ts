@@ -85,7 +85,7 @@ test('concurrent moves make a tree of any depth, whose JSON and patches have a l
     }
   })
   const snapshot = ann.snapshot()
-  // Each replica moves every other chain, which is within the limit there.
+  // Each replica moves every other chain.
   for (const first of [1, 2]) {
     const other = Doc.load(snapshot, { schema, actor: testActor(`mover${first}`) })
     const moves = other.change(({ pages }) => {
