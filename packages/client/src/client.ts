@@ -11,6 +11,7 @@
 import { encodeUtf8, type FieldSpecs, type Schema } from '@joinery/core'
 import { ClientError, checkNames, type Host, refuse, systemFetch, systemHost } from '@joinery/http-client/common'
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
+import { facadeOf } from '@joinery/http-client/internal'
 import { type Listed, textBytesMax } from '@joinery/sync'
 import { openPlatformSocket } from '@joinery/transport/websocket'
 import type { Client, ClientOptions, ClientStatus, ForgetOptions } from './client-types.ts'
@@ -40,7 +41,7 @@ export function createClient(options: ClientOptions): Client {
   checkNames(options)
   requireHere('WebSocket', 'openSocket', options)
   requireHere('crypto', 'randomBytes', options)
-  return new LiveClient(options)
+  return new LiveClient(options).facade
 }
 
 function requireHere(name: string, option: 'openSocket' | 'randomBytes', options: ClientOptions): void {
@@ -49,7 +50,10 @@ function requireHere(name: string, option: 'openSocket' | 'randomBytes', options
   }
 }
 
+const MEMBERS = ['open', 'delete', 'forget', 'unsent', 'status', 'onStatus', 'connectNow', 'close'] as const
+
 class LiveClient implements Client {
+  readonly facade: Client = facadeOf(this as LiveClient, MEMBERS)
   readonly #options: ClientOptions
   readonly #host: Host
   readonly #limits: LiveLimits
@@ -134,7 +138,7 @@ class LiveClient implements Client {
       isDurable: () => this.#storage.status.durable,
     })
     this.#status = new Watched(() => this.#read())
-    exposeParts(this, {
+    exposeParts(this.facade, {
       context: this.#context,
       listed: this.#listed,
       documents: this.#documents,

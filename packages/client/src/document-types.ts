@@ -15,6 +15,7 @@ import type {
 import type { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { RefusalCode, Role } from '@joinery/sync'
+import type { DocPresence, Presence } from './presence-types.ts'
 
 export interface OpenOptions {
   /** Type of the document at the server; `doc`, of any fields, by default. */
@@ -160,6 +161,7 @@ export interface OpenDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue 
   select(path: Path, listener: (value: JsonValue | undefined) => void): () => void
   select<T>(selector: (root: RootFields<S>) => T, listener: (value: T) => void): () => void
   readonly access: DocAccess
+  readonly presence: DocPresence
   /**
    * Resolves when this device has seen, now or earlier, what the server has of the document, or that it has none: only then does an empty one have
    * nothing in it. Waits for a connection, and with a connection for migrations.
@@ -235,25 +237,6 @@ export interface RefusedExport {
   readonly edits: readonly (RefusedEdit & { /** The change as it is encoded, base64. */ readonly change: string })[]
   /** The document as it is here, with these edits. */
   readonly value: JsonValue
-}
-
-/** The other clients in the document. Presence is not stored. */
-export interface Presence<P extends JsonValue = JsonValue> {
-  /**
-   * Sends this client's state to the others, such as cursor, name and colour; undefined says that it left. Sent at most every `presenceMsMin`,
-   * the latest state always. Throws `CLIENT_ARGUMENT` above `presenceBytesMax`.
-   */
-  set(state: P | undefined): void
-  /** By session. The same object until it changes. Clients that are silent for `presenceMsMax` are removed. */
-  readonly others: ReadonlyMap<string, PresencePeer<P>>
-  /** Calls back when `others` changed. Answers a function that ends it. */
-  subscribe(listener: () => void): () => void
-}
-
-export interface PresencePeer<P extends JsonValue = JsonValue> {
-  readonly session: string
-  readonly node: string
-  readonly state: P
 }
 
 export interface Undo {

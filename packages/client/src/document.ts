@@ -1,17 +1,19 @@
 /** The handle of a document that the application uses. */
+
 import type { FieldSpecs, Fields, JsonOf, Migration, Path, RootFields, Seed } from '@joinery/core'
 import { ClientError, quotaError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
+import { facadeOf } from '@joinery/http-client/internal'
 import { DocumentAccess } from './access.ts'
 import type { ReplicaOptions } from './context.ts'
 import type {
+  DocAccess,
   DocConnection,
   DocStatus,
   DocUndo,
   EditOptions,
   LiveDocEvent,
   OpenDoc,
-  Presence,
   RefusedEdits,
   RefusedExport,
 } from './document-types.ts'
@@ -23,6 +25,7 @@ import { showsOnlySeed } from './local/replica-state.ts'
 import { loadMigrator, type MigrationState, typesOfMigrations } from './migrations.ts'
 import { exposeDocument } from './parts.ts'
 import { PresenceState } from './presence.ts'
+import type { DocPresence } from './presence-types.ts'
 import { Readers } from './readers.ts'
 import { refusedError } from './recovery/refused-error.ts'
 import { Replica } from './replica.ts'
@@ -42,10 +45,37 @@ export interface LiveDocumentOptions<S extends FieldSpecs>
   readonly release: () => Promise<void>
 }
 
+const MEMBERS = [
+  'id',
+  'ready',
+  'isReady',
+  'loaded',
+  'root',
+  'change',
+  'toJSON',
+  'snapshot',
+  'subscribe',
+  'select',
+  'undo',
+  'status',
+  'onStatus',
+  'saved',
+  'durable',
+  'history',
+  'presence',
+  'access',
+  'refused',
+  'close',
+] as const
+
 export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
+  /** What the application gets. */
+  readonly facade: OpenDoc<S>
   readonly ready: Promise<void>
   readonly refused: RefusedEdits
-  readonly access: DocumentAccess
+  readonly access: DocAccess
+  readonly presence: DocPresence
+  readonly #access: DocumentAccess
   readonly #options: LiveDocumentOptions<S>
   readonly #replica: DocReplica<S>
   readonly #events = new Listeners<[LiveDocEvent]>()
@@ -63,7 +93,6 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   constructor(options: LiveDocumentOptions<S>) {
     this.#options = options
-    exposeDocument(this, options as unknown as ReplicaOptions<FieldSpecs>)
     const { host, limits } = options.context
     this.#presence = new PresenceState({ host, limits, send: (state) => this.#replica.present(state) })
     const replica: ReplicaOptions<S> = {
@@ -78,7 +107,9 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       onPeers: (peers) => this.#presence.heard(peers),
     }
     this.#replica = options.context.tabs?.replica<S>(replica) ?? new Replica(replica)
-    this.access = new DocumentAccess(() => this.#replica.access)
+    this.#access = new DocumentAccess(() => this.#replica.access)
+    this.access = facadeOf(this.#access, ['role', 'reason', 'mayWrite', 'subscribe'])
+    this.presence = this.#presence.facade
     this.#status = new Watched(() => this.#read())
     const { context, id } = options
     const { shelf } = context
@@ -104,6 +135,8 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     )
     this.refused = this.#refusedEdits()
     this.#undo = this.#undoSteps()
+    this.facade = facadeOf(this as LiveDocument<S>, MEMBERS)
+    exposeDocument(this.facade, options as unknown as ReplicaOptions<FieldSpecs>)
   }
 
   get id(): string {
@@ -183,10 +216,6 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     return this.#options.context.readHistory(this.id, query)
   }
 
-  get presence(): Presence {
-    return this.#presence
-  }
-
   close(): Promise<void> {
     return this.#options.release()
   }
@@ -194,7 +223,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   /** Closes the document, however often it was opened. */
   async end(): Promise<void> {
     this.#presence.close()
-    this.access.close()
+    this.#access.close()
     this.#events.clear()
     this.#status.clear()
     this.#endHide()
@@ -247,7 +276,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#presence.live(this.#replica.isLive)
     this.#migrator?.touch()
     this.#status.touch()
-    this.access.touch()
+    this.#access.touch()
     this.#lookForServer()
     this.#options.onStatus()
   }

@@ -5,7 +5,7 @@
 import type { FieldSpecs, Schema, Seed } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { LiveDocument, type LiveDocumentOptions } from './document.ts'
-import type { OpenOptions } from './document-types.ts'
+import type { OpenDoc, OpenOptions } from './document-types.ts'
 import { Listeners } from './listeners.ts'
 import { incarnationSuffixOf, typesOfMigrations } from './migrations.ts'
 import type { OpenStorage } from './storage-provider.ts'
@@ -60,7 +60,7 @@ export class Documents {
   }
 
   /** Throws `CLIENT_ARGUMENT` where it is open with another schema or seed. */
-  open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions): LiveDocument<S> {
+  open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions): OpenDoc<S> {
     const { seed } = options
     if (seed !== undefined && seed.schema !== schema) refuse('CLIENT_ARGUMENT', 'the seed was made for another schema')
     const last = options.migrations?.at(-1)
@@ -75,7 +75,7 @@ export class Documents {
     if (seed !== undefined && opened.options.seed === undefined) sow(opened, seed)
     if (options.migrations !== undefined) opened.document.migrate(options.migrations)
     opened.count += 1
-    return opened.document as unknown as LiveDocument<S>
+    return opened.document.facade as unknown as OpenDoc<S>
   }
 
   #begin(id: string, schema: Schema, options: OpenOptions): Opened {

@@ -8,6 +8,7 @@
  */
 
 import { ClientError, refuse } from '@joinery/http-client/common'
+import { facadeOf, unproxied } from '@joinery/http-client/internal'
 import { browserFileStorage } from './browser/file-storage.ts'
 import type { Client } from './client-types.ts'
 import { checkFile, harmlessType, hashOf } from './files/content.ts'
@@ -20,7 +21,15 @@ import { type FileKey, type FileStorage, memoryFileStorage, nameOfKey } from './
 import { storedIncarnation } from './files/stored-copy.ts'
 import { Transfer } from './files/transfer.ts'
 import { trimFiles } from './files/trim.ts'
-import type { DocumentOfFile, FileDetails, Files, FilesOptions, FileValue, ReadOptions } from './files/types.ts'
+import type {
+  DocumentOfFile,
+  FileDetails,
+  Files,
+  FilesOptions,
+  FileValue,
+  ReadOptions,
+  Uploads,
+} from './files/types.ts'
 import { UploadQueue } from './files/uploads.ts'
 import { storageError } from './local/storage-error.ts'
 import { type ClientParts, partsOf } from './parts.ts'
@@ -35,17 +44,18 @@ const opened = new WeakMap<Client, ClientFiles>()
  * @param options of the first call. Throws `CLIENT_ARGUMENT`.
  */
 export function openFiles(client: Client, options: FilesOptions = {}): Files {
-  const before = opened.get(client)
-  if (before !== undefined && !before.isClosed) return before
-  const files = new ClientFiles(client, options)
-  opened.set(client, files)
-  const close = client.close.bind(client)
+  const own = unproxied(client)
+  const before = opened.get(own)
+  if (before !== undefined && !before.isClosed) return before.facade
+  const files = new ClientFiles(own, options)
+  opened.set(own, files)
+  const close = own.close
   // The client does not know of its files, so that pages without files need not load anything of them.
-  client.close = async () => {
+  own.close = async () => {
     await files.close()
     await close()
   }
-  return files
+  return files.facade
 }
 
 /** How exactly it is known when a file was last used. */
@@ -54,7 +64,10 @@ const USED_MS = 3_600_000
 const idOf = (document: DocumentOfFile): string => (typeof document === 'string' ? document : document.id)
 
 class ClientFiles implements Files {
-  readonly uploads: UploadQueue
+  /** What the application gets. */
+  readonly facade: Files
+  readonly uploads: Uploads
+  readonly #uploads: UploadQueue
   readonly #parts: ClientParts
   readonly #limits: FileLimits
   readonly #storage: FileStorage
@@ -74,7 +87,7 @@ class ClientFiles implements Files {
     this.#owner = new FileOwner(context, this.#storage, storage === undefined)
     this.#transfer = new Transfer(client, this.#parts, this.#limits)
     this.#downloads = new Downloads(this.#transfer)
-    this.uploads = new UploadQueue({
+    this.#uploads = new UploadQueue({
       storage: this.#storage,
       transfer: this.#transfer,
       owner: this.#owner,
@@ -82,6 +95,8 @@ class ClientFiles implements Files {
       missingDocument: (file) => missingDocument(this.#parts, this.#transfer, file),
       onStorageError: context.onStorageError,
     })
+    this.uploads = facadeOf(this.#uploads, ['list', 'subscribe', 'retry', 'discard'])
+    this.facade = facadeOf(this as ClientFiles, ['add', 'read', 'url', 'uploads', 'saved', 'close'])
     let known: unknown
     const watch = (): void => {
       const next = JSON.stringify([context.person, context.session.welcome?.storeId])
@@ -118,7 +133,7 @@ class ClientFiles implements Files {
       throw storageError(error)
     }
     this.#storage.tabs?.tell({ kind: 'changed' })
-    await this.uploads.changed()
+    await this.#uploads.changed()
     return file
   }
 
@@ -142,13 +157,13 @@ class ClientFiles implements Files {
   async saved(): Promise<void> {
     await this.#refresh()
     if (this.#owner.isUndecided) this.#requireOpen()
-    return this.uploads.saved()
+    return this.#uploads.saved()
   }
 
   async close(): Promise<void> {
     this.#endStatus()
     this.#transfer.close()
-    this.uploads.close()
+    this.#uploads.close()
     for (const url of this.#urls.values()) URL.revokeObjectURL(url)
     this.#urls.clear()
     this.#storage.close()
@@ -161,7 +176,7 @@ class ClientFiles implements Files {
   /** Updates the queue, until it is known whose all unsent files are. */
   async #refresh(): Promise<void> {
     for (let attempts = 1; !this.isClosed; attempts += 1) {
-      await this.uploads.changed()
+      await this.#uploads.changed()
       if (!this.#owner.isUndecided) return
       await this.#transfer.rest(attempts)
     }
@@ -199,7 +214,7 @@ class ClientFiles implements Files {
       await this.#storage.put({ ...kept, usedMs })
       if (!(await sendAgainIfGone(this.#storage, this.#transfer, { ...kept, usedMs }))) return
       this.#storage.tabs?.tell({ kind: 'changed' })
-      await this.uploads.changed()
+      await this.#uploads.changed()
     }
     touch().catch(() => {
       // The reader has its file, and a later read tries again.

@@ -32,8 +32,6 @@ export type {
   LiveDocEvent,
   OpenDoc,
   OpenOptions,
-  Presence,
-  PresencePeer,
   RefusedEdit,
   RefusedEdits,
   RefusedExport,
@@ -52,6 +50,7 @@ export type {
   PlainField,
   ShownFields,
 } from './lists/collection-types.ts'
+export type { DocPresence, Presence, PresencePeer, TypedPresence } from './presence-types.ts'
 export { refusalText } from './recovery/refusal-text.ts'
 export { isEqual } from './select.ts'
 export { type SharedDocument, type SharedDocuments, sharedDocuments } from './shared.ts'

@@ -1,7 +1,9 @@
 /** Parts of clients and documents for functions beside them, which only some applications need: what is not imported is not in their pages. */
+
 import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
+import { unproxied } from '@joinery/http-client/internal'
 import type { Listed } from '@joinery/sync'
 import type { Client } from './client-types.ts'
 import type { ClientContext, ReplicaOptions } from './context.ts'
@@ -27,7 +29,7 @@ export function exposeParts(client: Client, its: ClientParts): void {
 
 /** Throws `CLIENT_ARGUMENT` for what `createClient` has not made. */
 export function partsOf(client: Client): ClientParts {
-  return parts.get(client) ?? refuse('CLIENT_ARGUMENT', 'this is no client that createClient has made')
+  return parts.get(unproxied(client)) ?? refuse('CLIENT_ARGUMENT', 'expected a client from createClient()')
 }
 
 type DocumentParts = Pick<ReplicaOptions<FieldSpecs>, 'schema' | 'types' | 'context'>
@@ -40,5 +42,5 @@ export function exposeDocument(document: object, its: DocumentParts): void {
 
 /** Throws `CLIENT_ARGUMENT` for what no client has opened. */
 export function partsOfDocument(document: object): DocumentParts {
-  return documents.get(document) ?? refuse('CLIENT_ARGUMENT', 'this is no document that a client has opened')
+  return documents.get(unproxied(document)) ?? refuse('CLIENT_ARGUMENT', 'expected a document from client.open()')
 }

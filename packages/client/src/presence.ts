@@ -1,11 +1,13 @@
 /** Presence in a document: the own state is sent at a limited rate, those of others are kept while they are renewed. */
+
 import { decodeUtf8, encodeUtf8, type JsonValue } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import { refuse } from '@joinery/http-client/common'
+import { facadeOf } from '@joinery/http-client/internal'
 import type { Peers } from '@joinery/sync'
-import type { Presence, PresencePeer } from './document-types.ts'
 import type { LiveLimits } from './limits.ts'
 import { Listeners } from './listeners.ts'
+import type { DocPresence, PresencePeer, TypedPresence } from './presence-types.ts'
 
 export interface PresenceOptions {
   readonly host: Host
@@ -22,7 +24,16 @@ interface Heard {
 const RENEWALS = 3
 const GONE = new Uint8Array(0)
 
-export class PresenceState implements Presence {
+export class PresenceState implements DocPresence {
+  /** What the application gets. */
+  readonly facade: DocPresence = facadeOf(this as PresenceState, [
+    'set',
+    'update',
+    'state',
+    'others',
+    'subscribe',
+    'as',
+  ])
   readonly #options: PresenceOptions
   readonly #listeners = new Listeners<[]>()
   readonly #heard = new Map<string, Heard>()
@@ -42,7 +53,21 @@ export class PresenceState implements Presence {
     return this.#others
   }
 
-  set(state: JsonValue | undefined): void {
+  get state(): JsonValue | undefined {
+    return readState(this.#state)
+  }
+
+  as<P>(): TypedPresence<P> {
+    return this.facade as unknown as TypedPresence<P>
+  }
+
+  update(part: object): void {
+    const { state = {} } = this
+    if (!isObject(state) || !isObject(part)) refuse('CLIENT_ARGUMENT', 'presence.update() merges only objects')
+    this.set({ ...state, ...part })
+  }
+
+  set(state: unknown): void {
     const bytes = state === undefined ? GONE : encodeUtf8(JSON.stringify(state))
     const { presenceBytesMax } = this.#options.limits
     if (bytes.length > presenceBytesMax) refuse('CLIENT_ARGUMENT', `presence has at most ${presenceBytesMax} bytes`)
@@ -132,7 +157,11 @@ export class PresenceState implements Presence {
   }
 }
 
-/** The state of another client; undefined where it left, or its state cannot be read. */
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+/** The state of a client; undefined if it left, or its state cannot be read. */
 function readState(bytes: Uint8Array): JsonValue | undefined {
   if (bytes.length === 0) return undefined
   try {

@@ -1,5 +1,6 @@
 /** The documents that the user of a client may open, as a list that follows what others share and take back. */
 
+import { facadeOf } from '@joinery/http-client/internal'
 import type { Listed, ListedDocument, Role } from '@joinery/sync'
 import type { Client } from './client-types.ts'
 import { Watched } from './listeners.ts'
@@ -26,15 +27,16 @@ export interface SharedDocuments {
   subscribe(listener: () => void): () => void
 }
 
-const lists = new WeakMap<Client, SharedList>()
+const lists = new WeakMap<ClientParts, SharedDocuments>()
 
 /**
  * The documents that the user of this client may open. The server is asked from the first call on. Documents that are open, and were refused
  * for want of permission, go on by themselves once the user is let in. Throws `CLIENT_ARGUMENT`.
  */
 export function sharedDocuments(client: Client): SharedDocuments {
-  const list = lists.get(client) ?? new SharedList(client, partsOf(client))
-  lists.set(client, list)
+  const parts = partsOf(client)
+  const list = lists.get(parts) ?? facadeOf(new SharedList(client, parts), ['list', 'isLive', 'refusal', 'subscribe'])
+  lists.set(parts, list)
   return list
 }
 

@@ -6,10 +6,12 @@
  *     client.view('shopping')?.value // ['milk'], online or not
  *     await pushed.saved()
  */
+
 import type { JsonValue, Path } from '@joinery/core'
 import type { DocumentType, LaterType, Operation } from '@joinery/sync'
 import { contentRequests } from './content.ts'
 import { ClientError, refuse } from './errors.ts'
+import { facadeOf } from './facade.ts'
 import { type Fetch, type Host, systemFetch, systemHost } from './host.ts'
 import { createTransport, type Transport } from './http/transport.ts'
 import { type ClientLimits, defaultClientLimits } from './limits.ts'
@@ -57,6 +59,27 @@ export interface HttpClientOptions {
   readonly limits?: Partial<ClientLimits>
 }
 
+const MEMBERS = [
+  'put',
+  'remove',
+  'pushOps',
+  'get',
+  'list',
+  'pull',
+  'log',
+  'getRecords',
+  'getRichText',
+  'setRichText',
+  'restore',
+  'view',
+  'saved',
+  'flush',
+  'status',
+  'subscribe',
+  'refused',
+  'close',
+] as const
+
 /**
  * Opens a client on its queue. Throws `CLIENT_ARGUMENT`, and `CLIENT_QUEUE_FOREIGN` when the queue belongs to another node or
  * tenant, besides what opening the queue throws.
@@ -70,7 +93,7 @@ export async function createHttpClient(options: HttpClientOptions): Promise<Http
     if (meta.tenant !== options.tenant || meta.nodeId !== options.nodeId) {
       refuse('CLIENT_QUEUE_FOREIGN', `the queue is that of node "${meta.nodeId}" of tenant "${meta.tenant}"`)
     }
-    return new QueueingClient(options, queue, { ...contents, meta })
+    return facadeOf(new QueueingClient(options, queue, { ...contents, meta }), MEMBERS)
   } catch (error) {
     await queue.close()
     throw error

@@ -5,7 +5,9 @@
  *     const open = cards.find({ where: { status: 'open' }, sort: 'due', limit: 50 })
  *     open.subscribe(() => render(open.items))
  */
+
 import { type Container, type FieldSpecs, HybridClock, type Schema, SchemaDoc } from '@joinery/core'
+import { facadeOf, unproxied } from '@joinery/http-client/internal'
 import type { ListQuery, PlainValue } from '@joinery/sync'
 import type { Client } from '../client-types.ts'
 import type { ClientContext } from '../context.ts'
@@ -27,9 +29,10 @@ export function collection<S extends FieldSpecs, K extends PlainField<S>>(
   const shown = emptyValues(schema, fields, context)
   return {
     find({ keep = false, ...asked } = {}) {
-      const source = sourceFor(client, schema, { prefix, fields: shown })
+      const source = sourceFor(unproxied(client), schema, { prefix, fields: shown })
       const kept = keep ? new KeptDocuments((id) => client.open(id, schema)) : undefined
-      return new LiveList<S, K>(source, { fields: shown, ...asked } as ListQuery, kept)
+      const list = new LiveList<S, K>(source, { fields: shown, ...asked } as ListQuery, kept)
+      return facadeOf(list, ['items', 'isLive', 'refusal', 'loaded', 'subscribe', 'close'])
     },
     open: (name, options) => client.open(prefix + name, schema, options),
   }

@@ -4,6 +4,7 @@ import { newActor } from '@joinery/core/system'
 import { ClientError } from '@joinery/http-client/common'
 import type { ClientStatus } from '../client-types.ts'
 import type { DocStatus, OpenDoc } from '../document-types.ts'
+import type { DocPresence, TypedPresence } from '../presence-types.ts'
 import { never, nothing } from './provider.ts'
 
 const docs = new WeakMap<object, unknown>()
@@ -36,6 +37,15 @@ export const INERT_CLIENT_STATUS: ClientStatus = {
   storage: { durable: true, warning: lastError },
 }
 
+const presence: DocPresence = {
+  set: nothing,
+  update: nothing,
+  state: undefined,
+  others: new Map(),
+  subscribe: never,
+  as: <P>() => presence as unknown as TypedPresence<P>,
+}
+
 function refuse(): never {
   throw new ClientError('CLIENT_NOT_READY', 'on a server')
 }
@@ -59,7 +69,7 @@ function makeInert<S extends FieldSpecs>(schema: Schema<S>): OpenDoc<S> {
     saved: refuse,
     durable: refuse,
     refused: { list: [], retry: refuse, discard: refuse, export: refuse },
-    presence: { set: nothing, others: new Map(), subscribe: never },
+    presence,
     access: { role: 'none', reason: '', mayWrite: () => false, subscribe: never },
     undo: {
       canUndo: false,

@@ -1,7 +1,8 @@
 /** Presence of the other clients in a document. */
 import type { JsonValue } from '@joinery/core'
 import { useCallback, useEffect, useMemo, useSyncExternalStore } from 'react'
-import type { LiveDoc, Presence, PresencePeer } from '../document-types.ts'
+import type { LiveDoc } from '../document-types.ts'
+import type { Presence, PresencePeer } from '../presence-types.ts'
 
 /**
  * The other clients in the document, with their states. Re-renders when that changes.
@@ -10,16 +11,13 @@ import type { LiveDoc, Presence, PresencePeer } from '../document-types.ts'
  *   document has one state per client: the component that tells it is the only one that does. Throws `CLIENT_ARGUMENT` above
  *   `presenceBytesMax`.
  */
-export function usePresence<P extends JsonValue = JsonValue>(
-  doc: Pick<LiveDoc, 'presence'>,
-  mine?: P,
-): readonly PresencePeer<P>[] {
+export function usePresence<P = JsonValue>(doc: Pick<LiveDoc, 'presence'>, mine?: P): readonly PresencePeer<P>[] {
   const { presence } = doc
   const state = mine === undefined ? undefined : JSON.stringify(mine)
   const isTold = state !== undefined
   // biome-ignore lint/correctness/useExhaustiveDependencies: the state is compared by value.
   useEffect(() => {
-    if (isTold) presence.set(mine)
+    if (isTold) presence.set(mine as JsonValue)
   }, [presence, state])
   useEffect(() => (isTold ? () => presence.set(undefined) : undefined), [presence, isTold])
   const subscribe = useCallback((listener: () => void) => presence.subscribe(listener), [presence])
