@@ -1,8 +1,8 @@
 /** Those who read a document by selectors. A change costs nothing for those who have not read what changed, however many they are. */
-import type { FieldSpecs, Fields, RootFields } from '@joinery/core'
+import type { FieldSpecs, Fields, Path, RootFields } from '@joinery/core'
+import { changedKeys, readWith, SHAPE } from '@joinery/core/internal'
 import type { LiveDocEvent } from './document-types.ts'
 import { callSafely } from './listeners.ts'
-import { ALL_KEYS, changedKeys, readWith } from './reads.ts'
 
 /** The part of a document that is needed here. */
 export interface Readable<S extends FieldSpecs> {
@@ -22,7 +22,8 @@ export class Readers<S extends FieldSpecs> {
       this.version += 1
       if (this.#listeners.size === 0) return
       const concerned = new Set<() => void>()
-      for (const key of origin === 'reset' ? ALL_KEYS : changedKeys(doc.root, patches)) {
+      // Everybody depends on the shape of the root.
+      for (const key of origin === 'reset' ? [SHAPE] : changedKeys(doc.root, patches)) {
         for (const listener of this.#listeners.get(key) ?? []) concerned.add(listener)
       }
       for (const listener of concerned) callSafely(listener)
@@ -49,7 +50,7 @@ const NO_KEYS: ReadonlySet<string> = new Set()
 /** What a selector answers. It is called again only if what it had read may have changed. */
 export class Reader<S extends FieldSpecs, T> {
   readonly #readers: Readers<S>
-  readonly #selector: (root: RootFields<S>) => T
+  readonly #selector: Path | ((root: RootFields<S>) => T)
   readonly #share: (before: T | undefined, now: T) => T
   #value: T | undefined
   #keys = NO_KEYS
@@ -60,7 +61,7 @@ export class Reader<S extends FieldSpecs, T> {
   /** @param share makes the next value of the one before and what was read */
   constructor(
     readers: Readers<S>,
-    selector: (root: RootFields<S>) => T,
+    selector: Path | ((root: RootFields<S>) => T),
     share: (before: T | undefined, now: T) => T = (_, now) => now,
   ) {
     this.#readers = readers
@@ -74,7 +75,7 @@ export class Reader<S extends FieldSpecs, T> {
     if (this.#at === undefined || (this.#listener === undefined && this.#at !== version)) {
       const keys = new Set<string>()
       try {
-        this.#value = this.#share(this.#value, readWith(doc.root, this.#selector, keys))
+        this.#value = this.#share(this.#value, readWith(doc.root as RootFields<S>, this.#selector, keys))
       } finally {
         if (this.#listener !== undefined) this.#readers.move(this.#onChange, this.#keys, keys)
         this.#keys = keys

@@ -1,8 +1,8 @@
 /** Listens to a part of a document: by path, or by what a function reads. */
 import type { FieldSpecs, JsonValue, Patch, Path, RootFields, SchemaDoc } from '@joinery/core'
+import { isPlain } from '@joinery/core/internal'
 import type { LiveDocEvent } from './document-types.ts'
 import { Reader, type Readers } from './readers.ts'
-import { isPlain } from './reads.ts'
 
 /** Takes events of the document, and calls back when the selected part changed. */
 export type Selection = (event: LiveDocEvent) => void

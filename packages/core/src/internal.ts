@@ -1,5 +1,7 @@
 /** What the other packages need of this one beyond its public API. It is not published. */
 
+export { truncate } from './codec/truncate.ts'
+export { toWellFormed } from './codec/utf8.ts'
 export { matchElements, unmoved } from './document/json/match-elements.ts'
 export { sawAllInsertions, sawElement, sawValue } from './document/json/seen.ts'
 export {
@@ -30,4 +32,6 @@ export {
   textPathOf,
 } from './engine-access.ts'
 export { hiddenValues } from './hidden-values.ts'
+export { changedKeys, SHAPE } from './reads/keys.ts'
+export { isPlain, readWith } from './reads/read-with.ts'
 export { fromTree } from './rich/tree.ts'

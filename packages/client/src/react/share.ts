@@ -2,7 +2,7 @@
  * Keeps the identity of unchanged objects when a value is read again, so that components that compare their properties re-render only where
  * something changed. What is not plain data, such as a container, equals only itself.
  */
-import { isPlain } from '../reads.ts'
+import { isPlain } from '@joinery/core/internal'
 
 export function share<T>(former: unknown, next: T): T {
   const isList = Array.isArray(next)

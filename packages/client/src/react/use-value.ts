@@ -17,8 +17,8 @@ interface Selected<T> {
  * memoised components below need not re-render either.
  *
  * @param selector answers plain values (`root.items.toJSON()`), or live fields and elements to be passed on, such as a text for an editor. These stay
- *   the same objects; the component re-renders when their data changes. The function is called again only when a root field, or a record of a list, that
- *   it looked at changed, or when it is another function.
+ *   the same objects; the component re-renders when their data changes. The function is called again only when something that
+ *   it has read changed, or when it is another function.
  */
 export function useValue<S extends FieldSpecs, T>(doc: LiveDoc<S, JsonValue>, selector: (root: RootFields<S>) => T): T {
   const last = useRef<Selected<T> | undefined>(undefined)

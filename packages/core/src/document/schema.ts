@@ -213,6 +213,9 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
   }
 }
 
+/** What `struct` has returned. Other types are stored as structs, too, but have handles of their own. @internal */
+export const recordSpecs: WeakSet<Spec> = new WeakSet()
+
 export interface StructOptions<S extends FieldSpecs> {
   /**
    * Values (`lww`, `mvRegister`) without which a record is none. If somebody deletes a record in a map or graph while somebody else edits it, it would come
@@ -231,7 +234,7 @@ export function struct<S extends FieldSpecs>(fields: S, { required = [] }: Struc
     const isValue = [tags.lww, tags.mvreg].includes(fields[name]?.tag as number)
     if (!isValue) refuse('CORE_SCHEMA_INVALID', `"${name}" cannot be required: only lww and mvRegister fields can`)
   }
-  return {
+  const spec: StructSpec<S> = {
     ...(required.length > 0 && { required }),
     tag: tags.struct,
     fields,
@@ -241,6 +244,8 @@ export function struct<S extends FieldSpecs>(fields: S, { required = [] }: Struc
     handle: (container) => (container as Struct).view(View) as StructFields<S>,
     json: (container) => (container as Struct)[$.jsonOf](fields),
   }
+  recordSpecs.add(spec)
+  return spec
 }
 
 /** The root fields of a document. */
@@ -266,7 +271,14 @@ function viewOf(fields: FieldSpecs): ViewClass {
 
     /** The plain data of the struct, so that `JSON.stringify` takes it. */
     toJSON(): JsonValue {
-      return View.#unwrap(this).#struct[$.jsonOf](fields)
+      const struct = View.#unwrap(this).#struct
+      struct[$.place].site.onRead?.(struct)
+      return struct[$.jsonOf](fields)
+    }
+
+    /** For those who note what selectors read. */
+    get [$.parts](): unknown {
+      return [View.#unwrap(this).#struct, { fields }]
     }
 
     /** Fields are defined on the prototype, too, so one of this name replaces it. */
@@ -284,8 +296,10 @@ function viewOf(fields: FieldSpecs): ViewClass {
         enumerable: true,
         get() {
           const view = View.#unwrap(this)
-          view.#handles[index] ??= spec.handle(view.#struct.field(name, spec))
-          return view.#handles[index]
+          const struct = view.#struct
+          view.#handles[index] ??= spec.handle(struct.field(name, spec))
+          const handle = view.#handles[index]
+          return struct[$.place].site.onRead?.(struct, struct.field(name, spec), handle, spec) ?? handle
         },
       }
     }
