@@ -1,6 +1,8 @@
 /** Validation errors of schemas as sentences. */
+
 import type { z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
+import { truncate } from '@joinery/core/internal'
 import { placeName } from '@joinery/sync/exact-json'
 
 type Issue = z.core.$ZodIssue
@@ -34,7 +36,7 @@ export function objections(issues: readonly Issue[], at: readonly PropertyKey[] 
     .flatMap((issue) => {
       const path = [...at, ...issue.path]
       if (issue.code !== 'invalid_union' || issue.errors.length === 0)
-        return [{ path, message: issue.message.slice(0, MESSAGE_LENGTH_MAX) }]
+        return [{ path, message: truncate(issue.message, MESSAGE_LENGTH_MAX) }]
       return issue.errors.map((branch) => objections(branch, path)).reduce(closer)
     })
     .slice(0, OBJECTIONS_MAX)

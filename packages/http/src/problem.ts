@@ -1,5 +1,7 @@
 /** Refusals as RFC 9457 problem details. */
+
 import type { JsonValue } from '@joinery/core'
+import { toWellFormed } from '@joinery/core/internal'
 import type { Refusal } from './errors.ts'
 
 export interface Problem {
@@ -14,7 +16,9 @@ export interface Problem {
 }
 
 export function problemOf(error: Refusal, requestId: string): Problem {
-  const { code, title, status, advice, message: detail } = error
+  const { code, title, status, advice, message } = error
+  // A message may quote the beginning of a text, which can end in half an emoji.
+  const detail = toWellFormed(message)
   const standard = { type: `urn:joinery:error:${code}`, title, status, detail, code, advice, requestId }
   // Standard members first in order, and never replaced by extra ones.
   return { ...standard, ...error.extra, ...standard }

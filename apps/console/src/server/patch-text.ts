@@ -1,5 +1,7 @@
 /** A change of a document in a few words. */
+
 import type { Patch } from '@joinery/core'
+import { truncate } from '@joinery/core/internal'
 
 /** Longer values are cut off. */
 const UNITS_MAX = 200
@@ -24,5 +26,5 @@ export function patchText(patch: Patch): string {
 
 function short(value: unknown): string {
   const text = JSON.stringify(value)
-  return text.length > UNITS_MAX ? `${text.slice(0, UNITS_MAX)}…` : text
+  return text.length > UNITS_MAX ? `${truncate(text, UNITS_MAX)}…` : text
 }

@@ -1,4 +1,5 @@
 /** A JSON value as a tree. Branches are only rendered while they are open, so values may be large. */
+import { truncate } from '@joinery/core/internal'
 import { type ReactElement, type ReactNode, useState } from 'react'
 
 export interface JsonTreeProps {
@@ -91,7 +92,7 @@ function LongText({ text }: { readonly text: string }): ReactElement {
   const [isWhole, setWhole] = useState(false)
   return (
     <span data-kind="string">
-      {isWhole ? text : `${text.slice(0, TEXT_MAX)}… `}
+      {isWhole ? text : `${truncate(text, TEXT_MAX)}… `}
       {!isWhole && (
         <button type="button" className="link" onClick={() => setWhole(true)}>
           Show all {text.length.toLocaleString()} characters

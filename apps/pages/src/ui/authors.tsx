@@ -64,5 +64,6 @@ function nameOf(doc: Page, { who, node }: AuthoredPart): string {
 
 function shortened(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim()
-  return line.length > TEXT_MAX ? `${line.slice(0, TEXT_MAX)}…` : line
+  const characters = [...line]
+  return characters.length > TEXT_MAX ? `${characters.slice(0, TEXT_MAX).join('')}…` : line
 }

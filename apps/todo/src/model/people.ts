@@ -1,5 +1,7 @@
 /** The people who use a list. */
+
 import type { ListRoot } from './items.ts'
+import { truncate } from './truncate.ts'
 
 export type Person = {
   readonly name: string
@@ -45,7 +47,7 @@ export function isKnown(root: ListRoot, id: string, me: Person): boolean {
 export function readPerson(value: unknown): Person {
   const { name, colour } = (typeof value === 'object' && value !== null ? value : {}) as Partial<Person>
   return {
-    name: typeof name === 'string' && name.trim() !== '' ? name.slice(0, 60) : 'Someone',
+    name: typeof name === 'string' && name.trim() !== '' ? truncate(name, 60) : 'Someone',
     colour: typeof colour === 'number' ? Math.abs(Math.trunc(colour)) % COLOURS : 0,
   }
 }

@@ -2,8 +2,10 @@
  * Parses text that is typed or pasted to add items: each line is an item, indented lines are sub-items, and words that start with # are
  * tags.
  */
+
 import type { Item } from './items.ts'
 import { LEVELS_MAX } from './nesting.ts'
+import { truncate } from './truncate.ts'
 
 export type NewItem = Pick<Item, 'title' | 'tags' | 'level'>
 
@@ -30,11 +32,11 @@ function parseItem(line: string): Omit<NewItem, 'level'> {
     .replace(/^\s*(?:(?:[-*•–]|\[[ x]?\])\s+)+/i, '')
     .replace(/\s+/g, ' ')
     .trim()
-  return { title: title.slice(0, TITLE_LENGTH_MAX), tags }
+  return { title: truncate(title, TITLE_LENGTH_MAX), tags }
 }
 
 /** Turns typed text into a tag; undefined if it contains none. */
 export function parseTag(typed: string): string | undefined {
   const tag = typed.trim().replace(/^#+/, '').toLowerCase().replace(/\s+/g, '-')
-  return tag === '' ? undefined : tag.slice(0, 40)
+  return tag === '' ? undefined : truncate(tag, 40)
 }

@@ -2,6 +2,7 @@
  * The log of requests and sessions. Callers could flood it, so each kind of line has a rate limit. The next line of the same kind says how many were left
  * out. Refusals have a limit of their own, so that they cannot crowd out successful requests.
  */
+import { truncate } from '@joinery/core/internal'
 import { TokenBucket } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { HttpLimits } from '../limits.ts'
@@ -63,5 +64,5 @@ const TEXT_UNITS_MAX = 256
 
 /** Makes unchecked text safe for the log: no control characters, and a limited length. */
 export function loggable(text: string): string {
-  return text.slice(0, TEXT_UNITS_MAX).replace(control, '\ufffd')
+  return truncate(text, TEXT_UNITS_MAX).replace(control, '\ufffd')
 }

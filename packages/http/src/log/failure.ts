@@ -1,4 +1,5 @@
 /** An error for the log: its type, code and place, without any data of users. */
+import { truncate } from '@joinery/core/internal'
 
 export interface FailureShown {
   readonly type: string
@@ -29,7 +30,7 @@ export function shownFailure(thrown: unknown, causes: number = CAUSES_MAX): Fail
   const frames = below?.split('\n').filter((line) => frameShape.test(line)) ?? []
   return {
     type: name,
-    ...(hasCode && { code, message: message.slice(0, MESSAGE_UNITS_MAX) }),
+    ...(hasCode && { code, message: truncate(message, MESSAGE_UNITS_MAX) }),
     ...(frames.length > 0 && { at: frames.slice(0, FRAMES_MAX).map((frame) => frame.trim()) }),
     ...(cause !== undefined && causes > 0 && { cause: shownFailure(cause, causes - 1) }),
   }

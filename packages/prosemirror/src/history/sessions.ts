@@ -1,4 +1,5 @@
 /** Joins changes that one person makes within a few minutes into one entry of the history. */
+import { truncate } from '@joinery/core/internal'
 import type { PastChange } from './past-document.ts'
 
 const TOGETHER_MS = 300_000
@@ -32,7 +33,7 @@ export function describe({ message, patches }: PastChange, field: string | numbe
     patch.type === 'insert' && typeof patch.value === 'string' ? [patch.value] : [],
   )
   const text = written.join('').replaceAll(/\s+/g, ' ').trim()
-  if (text !== '') return `“${text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text}”`
+  if (text !== '') return `“${text.length > SHOWN_MAX ? `${truncate(text, SHOWN_MAX)}…` : text}”`
   if (body.some(({ type }) => type === 'delete')) return 'Deleted text'
   return body.length > 0 ? 'Formatting' : 'Other changes'
 }

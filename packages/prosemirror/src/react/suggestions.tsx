@@ -1,5 +1,7 @@
 /** Suggestions in React: a button that begins them, and a list to accept and reject them. */
+
 import type { RichText } from '@joinery/core'
+import { truncate } from '@joinery/core/internal'
 import { suggestions } from '@joinery/core/suggestions'
 import type { ReactElement } from 'react'
 import type { BoundDocument } from '../plugin.ts'
@@ -119,5 +121,5 @@ function textOf(parts: readonly ShownPart[], wanted: ShownPart['kind']): string 
     .flatMap(({ kind, text: each }) => (kind === wanted ? [each.replace(/^\n(?=.)/, '')] : []))
     .join(' … ')
   const line = text.replaceAll('\n', ' ¶ ')
-  return line.length > TEXT_MAX ? `${line.slice(0, TEXT_MAX)}…` : line
+  return line.length > TEXT_MAX ? `${truncate(line, TEXT_MAX)}…` : line
 }

@@ -1,4 +1,5 @@
 /** Permissions in words, and as clients are told them. */
+import { truncate } from '@joinery/core/internal'
 import { type AccessState, includesRole } from '@joinery/sync'
 import type { Permission, PermissionSource } from './permission.ts'
 
@@ -12,7 +13,7 @@ export function stateOf({ role, fields, source }: Permission): AccessState | und
   const others = [...fields]
     .map(([name, needed]) => ({ name, mayWrite: includesRole(role, needed) }))
     .filter(({ mayWrite }) => mayWrite !== isWriter)
-  return { role, fields: others, reason: describeSource(source).slice(0, REASON_UNITS_MAX) }
+  return { role, fields: others, reason: truncate(describeSource(source), REASON_UNITS_MAX) }
 }
 
 export function describeSource(source: PermissionSource): string {

@@ -1,4 +1,5 @@
 /** The only place that calls the policy, and interprets its answers. */
+import { truncate } from '@joinery/core/internal'
 import { SessionRefusal } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import { type Deadline, inTime } from './in-time.ts'
@@ -88,5 +89,5 @@ export class Gate {
 function denialOf(verdict: PolicyVerdict): Denial | undefined {
   if (verdict === true) return undefined
   const reason = typeof verdict === 'string' && verdict !== '' ? verdict : 'the policy of this server does not allow it'
-  return { kind: 'denied', reason: reason.slice(0, REASON_UNITS_MAX) }
+  return { kind: 'denied', reason: truncate(reason, REASON_UNITS_MAX) }
 }

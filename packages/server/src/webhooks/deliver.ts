@@ -1,6 +1,8 @@
 /** Sends one message to a receiver. Only an answer with a status from 200 to 299 counts; redirects are not followed. */
+
 import http from 'node:http'
 import https from 'node:https'
+import { truncate } from '@joinery/core/internal'
 import { parseRetryAfter } from '@joinery/sync/internal'
 import { addressIn, isPublicAddress, PrivateAddress, publicLookup } from './public-address.ts'
 
@@ -111,10 +113,7 @@ async function beginningOf(answer: http.IncomingMessage, unitsMax: number): Prom
     // The status decides the outcome. The text only explains it, so the part that has arrived is enough.
   }
   // It is shown in terminals, which obey control characters.
-  return text
-    .replace(/[\p{C}\s]+/gu, ' ')
-    .trim()
-    .slice(0, unitsMax)
+  return truncate(text.replace(/[\p{C}\s]+/gu, ' ').trim(), unitsMax)
 }
 
 function reasonOf(error: unknown): string {

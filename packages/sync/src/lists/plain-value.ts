@@ -1,6 +1,6 @@
 /** What lists show of a field. Servers and clients have to agree on it. */
 import type { Container } from '@joinery/core'
-import { isUnwritten } from '@joinery/core/internal'
+import { isUnwritten, truncate } from '@joinery/core/internal'
 import { listLimits } from './limits.ts'
 import type { PlainValue } from './list-query.ts'
 
@@ -10,7 +10,7 @@ export function plainValueOf(field: Container | undefined): PlainValue {
   const { shownUnitsMax } = listLimits
   // A collaborative text need not be read as a whole.
   const value: unknown = isSliceable(field) ? field.slice(0, shownUnitsMax) : field.toJSON()
-  if (typeof value === 'string') return value.slice(0, shownUnitsMax)
+  if (typeof value === 'string') return truncate(value, shownUnitsMax)
   return typeof value === 'number' || typeof value === 'boolean' ? value : null
 }
 
