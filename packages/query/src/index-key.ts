@@ -49,6 +49,15 @@ export function textKey(text: string): string {
   return TEXT + text.slice(0, TEXT_UNITS_MAX).toLowerCase()
 }
 
+/** The key of a text with its case, for a collation. */
+export function exactTextKey(text: string): string {
+  return TEXT + text.slice(0, TEXT_UNITS_MAX)
+}
+
+export function isTextKey(key: IndexKey | null): key is string {
+  return typeof key === 'string' && key.startsWith(TEXT)
+}
+
 export function booleanKey(value: boolean): IndexKey {
   return value ? TRUE_KEY : FALSE_KEY
 }

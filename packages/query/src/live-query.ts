@@ -1,10 +1,13 @@
 /** The answer to one query, kept up to date: it is told of each change, and tests and sorts only the entry that changed. */
+
+import { Collation } from './collation.ts'
 import { readCursor, writeCursor } from './cursor.ts'
 import { comparePlaces, type EntryFields, type EntryPlace, fieldOf } from './entry.ts'
 import type { Expression } from './expression.ts'
-import { keysOf } from './index-key.ts'
+import { type IndexKey, keysOf } from './index-key.ts'
 import { type QueryLimits, queryLimits } from './limits.ts'
 import { matches } from './matches.ts'
+import { compareIds } from './natural-order.ts'
 import { expressionOf, type Where } from './where.ts'
 
 export interface LiveQueryOptions<Fields extends object = EntryFields> {
@@ -12,6 +15,8 @@ export interface LiveQueryOptions<Fields extends object = EntryFields> {
   readonly where?: Where<Fields> | undefined
   /** A field, or `id`; with a minus in descending order. Entries without the field come last. Default: `id`. */
   readonly sort?: string | undefined
+  /** Sorts texts as this language does, such as `de`, with digits as numbers. Default: by code units, ignoring case. */
+  readonly locale?: string | undefined
   /** Default: all matches. */
   readonly limit?: number | undefined
 }
@@ -34,6 +39,7 @@ export class LiveQuery<Fields extends object = EntryFields> {
   readonly #expression: Expression | undefined
   readonly #field: string
   readonly #isDescending: boolean
+  readonly #collation: Collation | undefined
   readonly #limits: QueryLimits
   readonly #matches = new Map<string, Match>()
   #sorted: Match[] = []
@@ -43,11 +49,12 @@ export class LiveQuery<Fields extends object = EntryFields> {
   #items: readonly LiveItem<Fields>[] | undefined
 
   /** Throws `QUERY_INVALID`. */
-  constructor({ where, sort = 'id', limit = Number.POSITIVE_INFINITY }: LiveQueryOptions<Fields> = {}) {
+  constructor({ where, sort = 'id', locale, limit = Number.POSITIVE_INFINITY }: LiveQueryOptions<Fields> = {}) {
     this.#limits = queryLimits
     this.#expression = expressionOf(where, this.#limits)
     this.#isDescending = sort.startsWith('-')
     this.#field = this.#isDescending ? sort.slice(1) : sort
+    this.#collation = locale === undefined ? undefined : new Collation(locale)
     this.limit = limit
   }
 
@@ -92,8 +99,7 @@ export class LiveQuery<Fields extends object = EntryFields> {
     const hasMatched = this.delete(id)
     const item = { id, fields: fields as EntryFields }
     if (this.#expression !== undefined && !matches(this.#expression, item, this.#limits)) return hasMatched
-    const key = this.#field === 'id' ? id : (keysOf(fieldOf(item, this.#field))[0] ?? null)
-    const match = { item, key, id, table: '' }
+    const match = { item, key: this.#keyOf(item), id, table: '' }
     this.#matches.set(id, match)
     this.#added.add(match)
     this.#items = undefined
@@ -129,8 +135,16 @@ export class LiveQuery<Fields extends object = EntryFields> {
     return this.#sorted.slice(0, this.limit).map(({ item }) => item as LiveItem<Fields>)
   }
 
+  #keyOf(item: LiveItem): IndexKey | null {
+    const value = this.#field === 'id' ? item.id : fieldOf(item, this.#field)
+    if (this.#collation !== undefined) return this.#collation.keyOf(value)
+    return this.#field === 'id' ? item.id : (keysOf(value)[0] ?? null)
+  }
+
   #compare(a: EntryPlace, b: EntryPlace): number {
-    return comparePlaces(a, b, this.#isDescending)
+    const order = this.#collation?.compare(a.key, b.key)
+    if (order === undefined) return comparePlaces(a, b, this.#isDescending)
+    return (order || compareIds(a.id, b.id)) * (this.#isDescending ? -1 : 1)
   }
 
   /** Where a match is, or belongs. */

@@ -91,8 +91,8 @@ export class Collection {
   /** The answer to a query, once it is complete. It stays up to date until the caller leaves it. Throws `SessionRefusal`. */
   async join(query: ListQuery): Promise<Joined> {
     this.#include(Object.keys(query.fields))
-    const { fields, where, sort } = query
-    const name = JSON.stringify([fields, where, sort])
+    const { fields, where, sort, locale } = query
+    const name = JSON.stringify([fields, where, sort, locale])
     const shared = this.#queries.get(name) ?? new SharedQuery(query)
     this.#queries.set(name, shared)
     shared.holders += 1

@@ -2,6 +2,7 @@
  * The documents of one tenant, or those with a prefix, with the roles that they grant and what lists show of them, in memory for as long as clients are told
  * of them. Commits keep it up to date, so that a change costs no search.
  */
+import { truncate } from '@joinery/core/internal'
 import { type DocumentHead, SessionRefusal, type Store } from '@joinery/sync'
 import { matchesPattern } from '../permissions/document-pattern.ts'
 import type { Reach } from '../permissions/permissions.ts'
@@ -70,10 +71,8 @@ export class Directory {
       const page = await store.documents(tenant, { limit: PAGE, deleted, prefix, ...more })
       for (const head of page.items) this.note(head)
       if (this.#documents.size > documentsMax) {
-        throw new SessionRefusal(
-          'payload_too_large',
-          `the tenant has more than ${documentsMax} documents${prefix && ` in ${prefix}`}: ask over HTTP`,
-        )
+        const found = `the tenant has more than ${documentsMax} documents${prefix && ` in ${truncate(prefix, 40)}`}`
+        throw new SessionRefusal('payload_too_large', `${found}: list a longer prefix, or page through GET /v1/docs`)
       }
       cursor = page.cursor
     } while (cursor !== undefined)

@@ -1,6 +1,7 @@
 /** One query over a collection, kept up to date for all clients that ask it. Who may read a document is decided for each of them. */
+import { truncate } from '@joinery/core/internal'
 import { type LiveItem, LiveQuery, QueryError, type Where } from '@joinery/query'
-import { type ListQuery, SessionRefusal } from '@joinery/sync'
+import { type ListQuery, type PlainValue, SessionRefusal } from '@joinery/sync'
 import type { ListedFields } from './attributes.ts'
 
 /** What lists have of a document. */
@@ -27,10 +28,10 @@ export class SharedQuery {
   readonly #request: string
 
   /** Throws `SessionRefusal`. */
-  constructor({ fields, where, sort }: ListQuery) {
+  constructor({ fields, where, sort, locale }: ListQuery) {
     this.#asked = fields
-    this.#request = JSON.stringify([where, sort])
-    this.#live = refusing(() => new LiveQuery<ListedFields>({ where: where as Where<ListedFields>, sort }))
+    this.#request = JSON.stringify(locale === undefined ? [where, sort] : [where, sort, locale])
+    this.#live = refusing(() => new LiveQuery<ListedFields>({ where: where as Where<ListedFields>, sort, locale }))
   }
 
   /** How many documents match. */
@@ -70,9 +71,14 @@ export class SharedQuery {
 
   /** Fields that hold nothing are left out, as queries expect it. */
   #shown({ fields }: Row): ListedFields {
-    const shown = Object.entries(this.#asked).map(([name, empty]) => [name, fields[name] ?? empty] as const)
+    const shown = Object.entries(this.#asked).map(([name, empty]) => [name, mended(fields[name] ?? empty)] as const)
     return Object.fromEntries(shown.filter(([, value]) => value !== null))
   }
+}
+
+/** Fields that an earlier release has stored may end in half a surrogate pair. */
+function mended(value: PlainValue): PlainValue {
+  return typeof value === 'string' ? truncate(value, value.length) : value
 }
 
 /** Refuses what a client has asked wrongly. */

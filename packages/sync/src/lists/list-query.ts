@@ -2,9 +2,14 @@
  * What a client asks for of the documents whose ids begin with a prefix: some of their fields, and which documents. It travels as JSON, in frames and in
  * addresses.
  */
+
 import type { JsonValue } from '@joinery/core'
+import { truncate } from '@joinery/core/internal'
 import { SessionRefusal } from '../session/refusal.ts'
 import { listLimits } from './limits.ts'
+
+/** Far more than a language tag with all options of a collation takes. */
+const LOCALE_UNITS_MAX = 128
 
 /** What the fields of a list contain. */
 export type PlainValue = string | number | boolean | null
@@ -16,6 +21,8 @@ export interface ListQuery {
   readonly where?: JsonValue
   /** A field, or `id`; with a minus in descending order. Default: `id`. */
   readonly sort?: string
+  /** The language whose order texts are sorted in. Default: by code units, ignoring case. */
+  readonly locale?: string
   /** Default: all that match. */
   readonly limit?: number
 }
@@ -23,23 +30,43 @@ export interface ListQuery {
 /** Values of one document, in the order of the query's fields. */
 export type ListValues = readonly PlainValue[]
 
+/**
+ * Servers ignore members that they do not know. So a locale travels inside `sort`, where a server that cannot sort by
+ * it refuses the query instead of answering in another order.
+ */
+export function writeListQuery({ locale, ...query }: ListQuery): string {
+  return JSON.stringify(locale === undefined ? query : { ...query, sort: { by: query.sort ?? 'id', locale } })
+}
+
 /** Throws `SessionRefusal` (`malformed`). */
 export function readListQuery(text: string): ListQuery {
   const query = parsed(text)
   if (!isRecord(query)) refuse('a query is a JSON object')
-  const { fields, where, sort, limit } = query
+  const { fields, where, limit } = query
   const known = readFields(fields)
   for (const each of [where].flat()) {
     if (isRecord(each)) for (const name of Object.keys(each)) requireField(known, name)
   }
-  if (sort !== undefined && typeof sort !== 'string') refuse('`sort` is the name of a field')
-  if (sort !== undefined) requireField(known, sort.replace(/^-/, ''))
+  const order = readOrder(query.sort)
+  if (order.sort !== undefined) requireField(known, order.sort.replace(/^-/, ''))
   if (limit !== undefined && !(Number.isSafeInteger(limit) && (limit as number) > 0)) refuse('`limit` is 1 or more')
-  return { ...query, fields: known }
+  const { locale: _, ...others } = query
+  return { ...others, fields: known, ...order }
+}
+
+function readOrder(sort: unknown): Pick<ListQuery, 'sort' | 'locale'> {
+  if (sort === undefined) return {}
+  if (typeof sort === 'string') return { sort }
+  if (!isRecord(sort) || typeof sort.by !== 'string') refuse('`sort` is the name of a field')
+  const { by, locale } = sort
+  if (typeof locale !== 'string' || locale.length > LOCALE_UNITS_MAX) {
+    refuse('`locale` is not a language tag such as "en" or "de-CH"')
+  }
+  return { sort: by, locale }
 }
 
 function requireField(fields: ListQuery['fields'], name: string): void {
-  if (name !== 'id' && !Object.hasOwn(fields, name)) refuse(`the list has no field "${name.slice(0, 64)}"`)
+  if (name !== 'id' && !Object.hasOwn(fields, name)) refuse(`the list has no field "${truncate(name, 64)}"`)
 }
 
 function readFields(fields: unknown): ListQuery['fields'] {

@@ -3,7 +3,7 @@ import type { Chunk, Subscribe, Subscribed, Update } from '../session/frames.ts'
 import { Receiver, TRANSFER_BYTES_MAX } from '../session/receiver.ts'
 import { type RefusalCode, SessionRefusal } from '../session/refusal.ts'
 import type { DocumentSession, Followed, FollowState } from '../session/remote-types.ts'
-import type { ListQuery } from './list-query.ts'
+import { type ListQuery, writeListQuery } from './list-query.ts'
 import { decodeListUpdate, type ListUpdate } from './list-update.ts'
 
 export interface RemoteListOptions {
@@ -60,7 +60,7 @@ export class RemoteList implements Followed {
     const { prefix, query, isServed } = this.#asked
     const nothing = { actor: '', from: { by: 'nothing' }, resume: undefined } as const
     const asked = { id: prefix, type: 'list', window: WINDOW_BYTES, ...nothing }
-    return { kind: 'subscribe', request: number, ...asked, ...(isServed() && { query: JSON.stringify(query) }) }
+    return { kind: 'subscribe', request: number, ...asked, ...(isServed() && { query: writeListQuery(query) }) }
   }
 
   begin(session: DocumentSession, { handle, window }: Subscribed): boolean {

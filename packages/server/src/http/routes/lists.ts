@@ -19,6 +19,10 @@ const query = {
   }),
   cursor: z.string().optional().openapi({ description: 'Of the page before, with the same other parameters.' }),
   sort: z.string().optional().openapi({ description: 'One of the fields, or `id`; with a minus in descending order.' }),
+  locale: z.string().optional().openapi({
+    description: 'Sorts texts as this language does, with digits as numbers.',
+    example: 'de',
+  }),
 }
 
 export function addListRoute(to: Endpoints, collections: DocumentCollections): void {
@@ -31,12 +35,12 @@ export function addListRoute(to: Endpoints, collections: DocumentCollections): v
     query: z.strictObject({ ...query, limit: pageLimit(to.options.limits) }),
     answers: { 200: { description: 'One page, in order.', schema: fieldList } },
     refusals: ['LIMIT_EXCEEDED'],
-    async handle({ caller, query: { prefix = '', fields = '', where, sort, limit, cursor } }) {
+    async handle({ caller, query: { prefix = '', fields = '', where, sort, locale, limit, cursor } }) {
       const names = fields === '' ? [] : fields.split(',')
       const asked = {
         fields: Object.fromEntries(names.map((name) => [name, null])),
         where: conditionsOf(where),
-        sort,
+        sort: locale === undefined ? sort : { by: sort ?? 'id', locale },
         limit,
       }
       try {
