@@ -171,8 +171,9 @@ class LiveClient implements Client {
     return this.#documents.open(id, schema, options)
   }
 
-  delete(id: string): Promise<void> {
-    return this.#request(({ deleteDocument }, options) => deleteDocument(id, options))
+  async delete(id: string): Promise<void> {
+    await this.#request(({ deleteDocument }, options) => deleteDocument(id, options))
+    this.#documents.removed.tell(id, true)
   }
 
   /** Sends a request beside the sessions. */

@@ -38,6 +38,10 @@ export class Documents {
   readonly living: Set<Document> = new Set()
   /** A document was opened. */
   readonly begun: Listeners<[Document]> = new Listeners()
+  /** A document was closed. Its edits may be waiting to be sent. */
+  readonly ended: Listeners<[Document, isWaiting: boolean]> = new Listeners()
+  /** A document was removed from this device, or deleted at the server. */
+  readonly removed: Listeners<[id: string, isDeleted?: true]> = new Listeners()
   /** What a document waits for when it is opened: its closed handle is still writing, or it is being forgotten. */
   readonly #ending = new Map<string, Promise<void>>()
   readonly #unsent = new Map<string, Unsent>()
@@ -115,6 +119,7 @@ export class Documents {
       const isWaiting = pending > 0 && connection !== 'refused' && this.#options.isDurable()
       if (isWaiting) this.#unsent.set(id, { schema, options, pending })
       else this.#unsent.delete(id)
+      this.ended.tell(document, isWaiting)
       this.#options.onStatus()
       this.#send()
     })
@@ -194,6 +199,7 @@ export class Documents {
       id,
       over.then(() => void this.#unsent.delete(id)),
     )
+    this.removed.tell(id)
   }
 
   /** Whether a document that was closed is still writing, or is being forgotten. */

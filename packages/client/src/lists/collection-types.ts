@@ -36,6 +36,11 @@ export interface ListOptions<S extends FieldSpecs, K extends string> {
   readonly where?: ListWhere<S, K>
   /** A field, or `id`; with a minus in descending order. Documents without the field come last. By default `id`. */
   readonly sort?: K | 'id' | `-${K | 'id'}`
+  /**
+   * Sorts texts as people expect in this language, such as `de` or `navigator.language`: "Äpfel" beside "Apfel", and
+   * "Part 2" before "Part 10". By default texts are sorted by their code units, ignoring case.
+   */
+  readonly locale?: string
   /** Only the first so many. */
   readonly limit?: number
   /**
@@ -45,7 +50,8 @@ export interface ListOptions<S extends FieldSpecs, K extends string> {
   readonly keep?: boolean
 }
 
-export interface CollectionOptions<S extends FieldSpecs, K extends PlainField<S>> {
+/** `type`, `types`, `seed` and `migrations` apply wherever the collection opens a document, also for `keep`. */
+export interface CollectionOptions<S extends FieldSpecs, K extends PlainField<S>> extends OpenOptions {
   /** Of the documents. */
   readonly schema: Schema<S>
   /** What lists show of each document: root fields with plain values. */

@@ -11,32 +11,34 @@ import { facadeOf, unproxied } from '@joinery/http-client/internal'
 import type { ListQuery, PlainValue } from '@joinery/sync'
 import type { Client } from '../client-types.ts'
 import type { ClientContext } from '../context.ts'
-import { Listeners } from '../listeners.ts'
+import type { OpenDoc, OpenOptions } from '../document-types.ts'
 import { partsOf } from '../parts.ts'
 import type { Collection, CollectionOptions, PlainField } from './collection-types.ts'
 import { KeptDocuments } from './kept-documents.ts'
-import { KnownRows } from './known-rows.ts'
-import { type ListSource, LiveList } from './live-list.ts'
-import { OwnRows, type OwnRowsOptions } from './own-rows.ts'
+import { ListSource, type ListSourceOptions } from './list-source.ts'
+import { LiveList } from './live-list.ts'
 
 /** @param prefix what the ids of the documents begin with, such as `card/`. Throws `CLIENT_ARGUMENT` for what `createClient` has not made. */
 export function collection<S extends FieldSpecs, K extends PlainField<S>>(
   client: Client,
   prefix: string,
-  { schema, fields }: CollectionOptions<S, K>,
+  { schema, fields, ...defaults }: CollectionOptions<S, K>,
 ): Collection<S, K> {
   const { context } = partsOf(client)
   const shown = emptyValues(schema, fields, context)
+  const open = (id: string, options?: OpenOptions): OpenDoc<S> => client.open(id, schema, { ...defaults, ...options })
   return {
     find({ keep = false, ...asked } = {}) {
-      const source = sourceFor(unproxied(client), schema, { prefix, fields: shown })
-      const kept = keep ? new KeptDocuments((id) => client.open(id, schema)) : undefined
+      const source = sourceFor(unproxied(client), schema, { prefix, fields: shown, open })
+      const kept = keep ? new KeptDocuments(open) : undefined
       const list = new LiveList<S, K>(source, { fields: shown, ...asked } as ListQuery, kept)
       return facadeOf(list, ['items', 'isLive', 'refusal', 'loaded', 'subscribe', 'close'])
     },
-    open: (name, options) => client.open(prefix + name, schema, options),
+    open: (name, options) => open(prefix + name, options),
   }
 }
+
+type Open = (id: string) => Pick<OpenDoc, 'saved' | 'close'>
 
 interface Known {
   readonly schema: unknown
@@ -49,34 +51,27 @@ const sources = new WeakMap<Client, Map<string, Known>>()
 function sourceFor<S extends FieldSpecs>(
   client: Client,
   schema: Schema<S>,
-  { prefix, fields }: Pick<OwnRowsOptions, 'prefix' | 'fields'>,
+  { prefix, fields, open }: Pick<ListSourceOptions, 'prefix' | 'fields'> & { readonly open: Open },
 ): ListSource {
   const all = sources.get(client) ?? new Map<string, Known>()
   const key = JSON.stringify([prefix, fields])
   const known = all.get(key)
   if (known?.schema === schema) return known.source
   const { context, documents } = partsOf(client)
-  const edited = new Listeners<[string]>()
-  const source: ListSource = {
-    context,
-    prefix,
-    known: new KnownRows({ context, name: key }),
-    own: new OwnRows({ documents, prefix, fields, onChange: (id) => edited.tell(id) }),
-    edited,
-  }
+  const source = new ListSource({ context, documents, prefix, fields, name: key })
   sources.set(client, all.set(key, { schema, source }))
-  void sendUnsent(client, prefix, schema).catch(() => {
+  void sendUnsent(client, prefix, open).catch(() => {
     // The edits stay in the storage, and are sent when their document is opened.
   })
   return source
 }
 
 /** Opens documents with edits of an earlier process or page until the server has them. Meanwhile, lists show these edits. */
-async function sendUnsent<S extends FieldSpecs>(client: Client, prefix: string, schema: Schema<S>): Promise<void> {
+async function sendUnsent(client: Client, prefix: string, open: Open): Promise<void> {
   const ids = (await client.unsent()).filter((id) => id.startsWith(prefix))
   await Promise.all(
     ids.map(async (id) => {
-      const document = client.open(id, schema)
+      const document = open(id)
       await document.saved().catch(() => {
         // Refused edits stay in the storage, and `client.unsent()` lists the document.
       })

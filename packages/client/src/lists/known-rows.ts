@@ -19,7 +19,10 @@ export class KnownRows {
   #rows = new Map<string, Shown>()
   /** Whose rows these are. */
   #scope: string
-  #isDue = false
+  /** Set while a write is due. */
+  #cancelWrite: (() => void) | undefined
+  /** Documents that were found to be gone, until the stored rows are read. */
+  #gone: Set<string> | undefined = new Set()
   #writtenMs = Number.NEGATIVE_INFINITY
   /** Resolves when what is stored was read. */
   readonly ready: Promise<void>
@@ -27,9 +30,13 @@ export class KnownRows {
   constructor(options: KnownRowsOptions) {
     this.#options = options
     this.#scope = options.context.scope
-    this.ready = this.#resume().catch(() => {
-      // The stored rows are a cache, which the next connection fills again.
-    })
+    this.ready = this.#resume()
+      .catch(() => {
+        // The stored rows are a cache, which the next connection fills again.
+      })
+      .then(() => {
+        this.#gone = undefined
+      })
   }
 
   /** The rows of the person who uses the device now. */
@@ -49,20 +56,29 @@ export class KnownRows {
   }
 
   set(id: string, row: Shown | undefined): void {
-    if (row === undefined) this.#own.delete(id)
-    else this.#own.set(id, row)
-    if (this.#isDue) return
-    this.#isDue = true
+    if (row !== undefined) this.#own.set(id, row)
+    else {
+      this.#own.delete(id)
+      this.#gone?.add(id)
+    }
+    if (this.#cancelWrite !== undefined) return
     const { host } = this.#options.context
     const waitMs = Math.max(0, this.#writtenMs + WRITE_MS - host.nowMs())
-    host.setTimer(waitMs, () => void this.#write())
+    this.#cancelWrite = host.setTimer(waitMs, () => this.flush())
+  }
+
+  /** Writes what is due at once, for instance because the client is closing. */
+  flush(): void {
+    if (this.#cancelWrite === undefined) return
+    this.#cancelWrite()
+    this.#cancelWrite = undefined
+    void this.#write()
   }
 
   async #write(): Promise<void> {
     const { context, name } = this.#options
-    await this.ready
-    this.#isDue = false
     this.#writtenMs = context.host.nowMs()
+    if (this.#gone !== undefined) await this.ready
     const storage = await usableStorage(context)
     const text = JSON.stringify([...this.#own])
     await storage?.store.setValue(listName(this.#scope, name), text).catch(() => {
@@ -74,7 +90,8 @@ export class KnownRows {
     const { context, name } = this.#options
     const storage = await context.storage()
     const text = await storage?.store.value(listName(context.scope, name))
+    const stored = JSON.parse(text ?? '[]') as [string, Shown][]
     // What has come from the server meanwhile is newer.
-    if (text !== undefined) this.#rows = new Map([...(JSON.parse(text) as [string, Shown][]), ...this.#own])
+    this.#rows = new Map([...stored.filter(([id]) => !this.#gone?.has(id)), ...this.#own])
   }
 }

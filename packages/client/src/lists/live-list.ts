@@ -3,23 +3,11 @@ import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import { LiveQuery, QueryError, type Where } from '@joinery/query'
 import { type ListQuery, type ListUpdate, RemoteList } from '@joinery/sync'
-import type { ClientContext } from '../context.ts'
-import { type Listeners, Watched } from '../listeners.ts'
+import { Watched } from '../listeners.ts'
 import type { DocumentList, ListItem, PlainField } from './collection-types.ts'
 import type { KeptDocuments } from './kept-documents.ts'
-import type { KnownRows } from './known-rows.ts'
-import type { OwnRows } from './own-rows.ts'
+import type { ListSource, OpenList } from './list-source.ts'
 import { isSameRow, type Shown, shownRow } from './shown-fields.ts'
-
-/** What the lists of a collection share. */
-export interface ListSource {
-  readonly context: ClientContext
-  readonly prefix: string
-  readonly known: KnownRows
-  readonly own: OwnRows
-  /** A document with edits of its own has other fields. */
-  readonly edited: Listeners<[string]>
-}
 
 interface State<S extends FieldSpecs, K extends PlainField<S>> {
   readonly items: readonly ListItem<S, K>[]
@@ -27,17 +15,31 @@ interface State<S extends FieldSpecs, K extends PlainField<S>> {
   readonly refusal: string | undefined
 }
 
+/** What the server has confirmed of a document, but has not sent in this list yet. */
+interface Expected {
+  readonly row: Shown | undefined
+  readonly cancel: () => void
+}
+
+/** How long a list waits for an expected row. None comes if the document is past the limit, or was deleted again. */
+const EXPECTED_MS = 1_000
+
 export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements DocumentList<S, K> {
   readonly loaded: Promise<void>
   readonly #source: ListSource
   readonly #asked: ListQuery
-  readonly #remote: RemoteList
   readonly #watched: Watched<State<S, K>>
-  readonly #unwatch: () => void
   readonly #kept: KeptDocuments | undefined
   readonly #query: LiveQuery<Shown>
+  readonly #expected = new Map<string, Expected>()
+  readonly #open: OpenList = {
+    sent: (id) => (this.#expected.has(id) ? this.#expected.get(id)?.row : this.#rows?.get(id)),
+    show: (id) => this.#show(id),
+    expect: (id, row) => this.#expect(id, row),
+  }
+  #remote: RemoteList
   #items: State<S, K>['items'] = []
-  /** Rows that the server has sent; undefined before. */
+  /** Rows that the server has sent over the present connection; undefined while there are none. */
   #rows: Map<string, Shown> | undefined
   #load!: () => void
 
@@ -50,13 +52,15 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
     this.loaded = new Promise((resolve) => {
       this.#load = resolve
     })
-    this.#remote = new RemoteList(
-      { prefix: source.prefix, query: asked, isServed: () => source.context.session.shortens },
-      { onUpdate: (update) => this.#take(update), onStatus: () => this.#touch() },
-    )
+    // The order only decides which documents the server sends if there is a limit.
+    const { locale, limit, ...unlimited } = asked
+    const needsLocale = locale !== undefined && limit !== undefined
+    this.#remote = needsLocale
+      ? this.#remoteOf(asked, unlimited)
+      : this.#remoteOf(limit === undefined ? unlimited : asked)
     this.#watched = new Watched(() => this.#read())
     if (kept !== undefined) this.#watched.listen(() => kept.keep(this.items.map(({ id }) => id)))
-    this.#unwatch = source.edited.add((id) => this.#show(id))
+    source.lists.add(this.#open)
     this.#showAll()
     void source.known.ready.then(() => this.#rows === undefined && this.#showAll())
     source.context.session.add(this.#remote)
@@ -77,10 +81,38 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
   readonly subscribe = (listener: () => void): (() => void) => this.#watched.listen(listener)
 
   close(): void {
+    this.#source.lists.delete(this.#open)
+    this.#remember()
     this.#source.context.session.unfollow(this.#remote)
-    this.#unwatch()
+    for (const id of this.#expected.keys()) this.#settle(id)
     this.#watched.clear()
     this.#kept?.keep([])
+  }
+
+  /** @param fallback what to ask a server that does not understand the query. The list sorts and limits by itself. */
+  #remoteOf(query: ListQuery, fallback?: ListQuery): RemoteList {
+    const { prefix, context } = this.#source
+    const onStatus = (): void => {
+      if (remote !== this.#remote) return
+      if (fallback !== undefined && remote.refusal?.code === 'malformed') this.#askInstead(fallback)
+      else this.#touch()
+    }
+    const remote = new RemoteList(
+      { prefix, query, isServed: () => context.session.shortens },
+      { onUpdate: (update) => this.#take(update), onStatus },
+    )
+    return remote
+  }
+
+  #askInstead(query: ListQuery): void {
+    const { context, lists } = this.#source
+    const refused = this.#remote
+    this.#remote = this.#remoteOf(query)
+    // Not from inside the session, which is in the middle of a frame.
+    void Promise.resolve().then(() => {
+      context.session.unfollow(refused)
+      if (lists.has(this.#open)) context.session.add(this.#remote)
+    })
   }
 
   #read(): State<S, K> {
@@ -92,14 +124,21 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
   }
 
   #touch(): void {
+    const { state } = this.#remote
+    if (state !== 'live' && this.#rows !== undefined) {
+      this.#remember()
+      // Other lists have lost the connection, too, and leave what they know first.
+      void Promise.resolve().then(() => this.#showAll())
+    }
     // Listeners are told before those who wait.
     this.#watched.touch()
-    if (this.#remote.state !== 'connecting') this.#load()
+    if (state !== 'connecting') this.#load()
   }
 
   /** Looks at all documents again. Items that are the same stay the same objects. */
   #showAll(): void {
-    const { known, own } = this.#source
+    const { known, own, lists } = this.#source
+    if (!lists.has(this.#open)) return
     for (const id of [...this.#query.ids()]) this.#show(id)
     for (const [id] of this.#rows ?? known.entries()) this.#show(id)
     for (const id of own.ids()) this.#show(id)
@@ -108,53 +147,83 @@ export class LiveList<S extends FieldSpecs, K extends PlainField<S>> implements 
   /** A document may have other fields, or none any more. */
   #show(id: string): void {
     const { known, own } = this.#source
-    const row = own.get(id) ?? (this.#rows ?? known).get(id)
+    const sent = this.#open.sent(id)
+    const last = known.get(id)
+    const row = own.apply(id, sent, last) ?? (this.#rows === undefined ? last : sent)
     if (row === undefined) this.#query.delete(id)
     else if (!isSameRow(row, this.#query.get(id))) this.#query.set(id, row)
     this.#watched.touch()
   }
 
+  /** Shows a row until the server's list has caught up, so that an edit does not vanish for a moment when it is stored. */
+  #expect(id: string, row: Shown | undefined): void {
+    this.#settle(id)
+    if (this.#rows === undefined || !isSameRow(row, this.#rows.get(id))) {
+      const cancel = this.#source.context.host.setTimer(EXPECTED_MS, () => {
+        this.#settle(id)
+        this.#show(id)
+      })
+      this.#expected.set(id, { row, cancel })
+    }
+    this.#show(id)
+  }
+
+  #settle(id: string): void {
+    this.#expected.get(id)?.cancel()
+    this.#expected.delete(id)
+  }
+
   #take({ isWhole, rows, gone }: ListUpdate): void {
-    const { known, own } = this.#source
+    const { known } = this.#source
     const names = Object.keys(this.#asked.fields)
-    const sent = new Map(rows.map(([id, values]) => [id, shownRow(names, values)]))
-    if (isWhole) this.#forgetOthers(sent)
-    this.#rows ??= new Map()
-    for (const id of [...sent.keys(), ...gone]) {
-      const row = sent.get(id)
-      // What another list has shown since is newer: there the document may only have ceased to match here.
-      if (row !== undefined || isSameRow(known.get(id), this.#rows.get(id))) known.set(id, row)
-      if (row === undefined) this.#rows.delete(id)
-      else this.#rows.set(id, row)
-      own.answered(id)
+    if (isWhole || this.#rows === undefined) this.#rows = new Map()
+    for (const [id, values] of rows) {
+      const row = shownRow(names, values)
+      this.#settle(id)
+      this.#rows.set(id, row)
+      known.set(id, row)
+    }
+    for (const id of gone) {
+      const before = this.#rows.get(id)
+      this.#settle(id)
+      this.#rows.delete(id)
+      // It may only have left this list. Then another one has it, or has made a newer row known.
+      if (isSameRow(known.get(id), before)) known.set(id, this.#source.sent(id))
     }
     if (isWhole) {
-      for (const id of [...own.ids()]) own.answered(id)
+      this.#forgetOthers()
       this.#showAll()
-    } else for (const id of [...sent.keys(), ...gone]) this.#show(id)
+    } else for (const id of [...rows.map(([id]) => id), ...gone]) this.#show(id)
+  }
+
+  /** The server stops sending this list: from now on, what the device knows takes its place. */
+  #remember(): void {
+    if (this.#rows === undefined) return
+    const { known } = this.#source
+    for (const [id, row] of this.#rows) if (!this.#expected.has(id) && !known.get(id)) known.set(id, row)
+    this.#forgetOthers()
+    this.#rows = undefined
+    known.flush()
   }
 
   /** What this device knew and would show, but the server does not, is deleted, forbidden or changed. */
-  #forgetOthers(sent: ReadonlyMap<string, Shown>): void {
+  #forgetOthers(): void {
     const { known } = this.#source
-    this.#rows = undefined
-    const all = queryOf(this.#asked)
-    for (const [id, row] of [...known.entries(), ...sent]) all.set(id, row)
-    // Where the list is limited, others take their place.
-    for (let isDone = false; !isDone; ) {
-      const others = all.items.filter(({ id }) => !sent.has(id))
-      for (const { id } of others) {
-        all.delete(id)
-        known.set(id, undefined)
-      }
-      isDone = others.length === 0
+    const { limit = Number.POSITIVE_INFINITY, ...unlimited } = this.#asked
+    const all = queryOf(unlimited)
+    for (const [id, row] of [...known.entries(), ...(this.#rows ?? [])]) all.set(id, row)
+    let left = limit
+    for (const { id } of all.items) {
+      if (left === 0) return
+      if (this.#rows?.has(id)) left -= 1
+      else if (!this.#expected.has(id)) known.set(id, undefined)
     }
   }
 }
 
-function queryOf({ where, sort, limit }: ListQuery): LiveQuery<Shown> {
+function queryOf({ where, sort, locale, limit }: ListQuery): LiveQuery<Shown> {
   try {
-    return new LiveQuery<Shown>({ where: where as Where<Shown>, sort, limit })
+    return new LiveQuery<Shown>({ where: where as Where<Shown>, sort, locale, limit })
   } catch (error) {
     if (error instanceof QueryError) refuse('CLIENT_ARGUMENT', error.message)
     throw error

@@ -1,48 +1,82 @@
-/**
- * Documents with edits that the server has not stored, as lists show them: people see their own edits at once. A row stays until the server has sent what came
- * of the edits.
- */
+/** Documents with edits that the server has not stored, as lists show them: people see their own edits at once. */
+import type { Container } from '@joinery/core'
+import { isUnwritten } from '@joinery/core/internal'
 import type { ListQuery } from '@joinery/sync'
+import type { ClientContext } from '../context.ts'
 import type { Document, Documents } from '../documents.ts'
-import { isSameRow, type Shown, shownDocument } from './shown-fields.ts'
+import { type Shown, shownDocument } from './shown-fields.ts'
 
 export interface OwnRowsOptions {
+  readonly context: Pick<ClientContext, 'scope'>
   readonly documents: Documents
   readonly prefix: string
   readonly fields: ListQuery['fields']
+  /** A document has other unsent edits, or none any more. */
   readonly onChange: (id: string) => void
+  /** The server has stored the edits of a document, which has this row now. */
+  readonly onStored: (id: string, row: Shown) => void
+}
+
+interface Edited {
+  readonly row: Shown
+  /** The fields that have changed here. The device may never have loaded the others, or long ago. */
+  readonly names: ReadonlySet<string>
+  /** Whether the document has been live since, so that all its fields are up to date. */
+  readonly isCurrent: boolean
+  /** Whose edits these are. */
+  readonly scope: string
 }
 
 export class OwnRows {
   readonly #options: OwnRowsOptions
-  readonly #rows = new Map<string, Shown>()
-  readonly #unsent = new Set<string>()
-  /** What a document without content shows. */
-  readonly #empty: Shown
+  readonly #edited = new Map<string, Edited>()
+  /** The fields that have changed in each handle. */
+  readonly #changed = new WeakMap<Document, Set<string>>()
 
   constructor(options: OwnRowsOptions) {
     this.#options = options
-    this.#empty = shownDocument(options.fields, {})
     const { documents } = options
     documents.begun.add((document) => this.#watch(document))
+    documents.ended.add((document, isWaiting) => {
+      this.#look(document)
+      // Nothing will send edits that were refused, or that no storage has kept.
+      if (!isWaiting) this.#drop(document.id)
+    })
+    documents.removed.add((id, isDeleted) => isDeleted || this.#drop(id))
     for (const document of documents.living) this.#watch(document)
   }
 
-  get(id: string): Shown | undefined {
-    return this.#rows.get(id)
+  /**
+   * A document with its unsent edits.
+   * @param sent its row in a live list.
+   * @param known the row that a list on this device has shown last.
+   */
+  apply(id: string, sent: Shown | undefined, known: Shown | undefined): Shown | undefined {
+    const edited = this.#of(id)
+    if (edited === undefined) return undefined
+    const { row, names, isCurrent } = edited
+    const base = sent ?? (isCurrent ? row : (known ?? row))
+    const values = Object.keys(this.#options.fields).map((name) => [name, (names.has(name) ? row : base)[name]])
+    return Object.fromEntries(values.filter(([, value]) => value !== undefined))
   }
 
   ids(): Iterable<string> {
-    return this.#rows.keys()
+    return this.#edited.keys()
   }
 
-  /** The server has sent a row, or that there is none. */
-  answered(id: string): void {
-    if (!this.#unsent.has(id)) this.#rows.delete(id)
+  #of(id: string): Edited | undefined {
+    const edited = this.#edited.get(id)
+    return edited?.scope === this.#options.context.scope ? edited : undefined
+  }
+
+  #drop(id: string): void {
+    if (this.#edited.delete(id)) this.#options.onChange(id)
   }
 
   #watch(document: Document): void {
     if (!document.id.startsWith(this.#options.prefix)) return
+    const changed = new Set<string>()
+    this.#changed.set(document, changed)
     let isDue = false
     const look = (): void => {
       if (isDue) return
@@ -50,28 +84,39 @@ export class OwnRows {
       // Several changes at once are looked at together, and the document counts them first.
       void Promise.resolve().then(() => {
         isDue = false
-        this.#look(document)
+        if (this.#options.documents.living.has(document)) this.#look(document)
       })
     }
-    document.subscribe(look)
+    document.subscribe(({ patches }) => {
+      for (const { path } of patches) changed.add(`${path[0]}`)
+      look()
+    })
     document.onStatus(look)
     look()
   }
 
-  #look({ id, status, root, isReady }: Document): void {
+  #look(document: Document): void {
+    const { id, status, root, isReady } = document
+    const changed = this.#changed.get(document)
     // Until it is loaded, a document reads as empty.
-    if (!isReady) return
-    if (status.pending > 0) this.#unsent.add(id)
-    else this.#unsent.delete(id)
-    const before = this.#rows.get(id)
-    if (before === undefined && status.pending === 0) return
-    const { fields, onChange } = this.#options
-    const now = shownDocument(fields, root)
-    // A new document whose edits were discarded does not exist.
-    const isGone = status.pending === 0 && isSameRow(now, this.#empty)
-    if (isGone) this.#rows.delete(id)
-    else if (isSameRow(now, before)) return
-    else this.#rows.set(id, now)
+    if (changed === undefined || !isReady) return
+    const { context, fields, onChange, onStored } = this.#options
+    const before = this.#of(id)
+    if (status.pending === 0) {
+      const isStored = before !== undefined && status.storedAtMs !== undefined && status.refused === 0
+      if (isStored && writtenIn(root, fields).length > 0) onStored(id, shownDocument(fields, root))
+      this.#drop(id)
+      return
+    }
+    // Of edits that were made before this handle was watched, nothing says which fields they changed.
+    const earlier = before?.names ?? (changed.size === 0 ? writtenIn(root, fields) : [])
+    const isCurrent = before?.isCurrent === true || status.connection === 'live'
+    const names = new Set([...earlier, ...changed])
+    this.#edited.set(id, { row: shownDocument(fields, root), names, isCurrent, scope: context.scope })
     onChange(id)
   }
+}
+
+function writtenIn(root: Document['root'], fields: ListQuery['fields']): string[] {
+  return Object.keys(fields).filter((name) => !isUnwritten(root[name] as Container))
 }

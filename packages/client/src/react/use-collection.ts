@@ -46,14 +46,16 @@ const lists = new WeakMap<Client, Map<string, HeldList<FieldSpecs, never>>>()
 function heldList<S extends FieldSpecs, K extends PlainField<S>>(
   client: Client,
   prefix: string,
-  { schema, fields, ...asked }: UseCollectionOptions<S, K>,
+  { where, sort, locale, limit, keep, ...options }: UseCollectionOptions<S, K>,
 ): HeldList<S, K> {
+  const { schema, fields } = options
+  const asked = { where, sort, locale, limit, keep } as ListOptions<S, K>
   const open = lists.get(client) ?? new Map<string, unknown>()
   lists.set(client, open as Map<string, HeldList<FieldSpecs, never>>)
-  const key = JSON.stringify([prefix, fields, asked.where, asked.sort, asked.limit, asked.keep])
+  const key = JSON.stringify([prefix, fields, asked])
   const known = open.get(key) as HeldList<S, K> | undefined
   if (known?.schema === schema) return known
-  const find = (): DocumentList<S, K> => collection(client, prefix, { schema, fields }).find(asked)
+  const find = (): DocumentList<S, K> => collection(client, prefix, options).find(asked)
   const list = new HeldList(schema, find, () => open.delete(key))
   open.set(key, list)
   return list

@@ -1,0 +1,58 @@
+/** What the lists of a collection share: the rows that this device knows, and its own edits. */
+import type { ClientContext } from '../context.ts'
+import { KnownRows } from './known-rows.ts'
+import { OwnRows, type OwnRowsOptions } from './own-rows.ts'
+import type { Shown } from './shown-fields.ts'
+
+/** What an open list offers to its source. */
+export interface OpenList {
+  /** The row that the server has in this list now, if any. */
+  sent(id: string): Shown | undefined
+  /** The own edits of a document may have changed. */
+  show(id: string): void
+  /** The server has confirmed that a document has this row, or is deleted. */
+  expect(id: string, row: Shown | undefined): void
+}
+
+export interface ListSourceOptions extends Pick<OwnRowsOptions, 'documents' | 'prefix' | 'fields'> {
+  readonly context: ClientContext
+  /** Of the collection, in the storage. */
+  readonly name: string
+}
+
+export class ListSource {
+  readonly context: ClientContext
+  readonly prefix: string
+  readonly known: KnownRows
+  readonly own: OwnRows
+  readonly lists: Set<OpenList> = new Set()
+
+  constructor(options: ListSourceOptions) {
+    const { context, prefix, documents } = options
+    this.context = context
+    this.prefix = prefix
+    this.known = new KnownRows(options)
+    this.own = new OwnRows({
+      ...options,
+      onChange: (id) => {
+        for (const list of this.lists) list.show(id)
+      },
+      onStored: (id, row) => this.#confirm(id, row),
+    })
+    documents.removed.add((id, isDeleted) => isDeleted && id.startsWith(prefix) && this.#confirm(id, undefined))
+  }
+
+  /** The row that any live list has. */
+  sent(id: string): Shown | undefined {
+    for (const list of this.lists) {
+      const row = list.sent(id)
+      if (row !== undefined) return row
+    }
+    return undefined
+  }
+
+  #confirm(id: string, row: Shown | undefined): void {
+    this.known.set(id, row)
+    for (const list of this.lists) list.expect(id, row)
+  }
+}
