@@ -102,7 +102,7 @@ class Model {
   readonly #hasFullList: boolean
   readonly #cards = new Map<number, Card>()
   /** A deleted id is not used again: a device that still has the document would be asked what to do with it. */
-  readonly #names = [0, 1, 2, 3]
+  readonly #names = [100, 101, 102, 103]
   #lists: DocumentList<typeof schema.fields>[] = []
 
   constructor(at: PeopleServer, device: Device, hasFullList: boolean) {
