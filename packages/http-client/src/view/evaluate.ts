@@ -1,18 +1,19 @@
 /**
- * Applies operations to values as JSON. Registers, sets, counters and flags are filled into a scratch document and changed by
+ * Applies operations to values as JSON. Registers, sets, counters and flags are filled into a stand-alone value and changed by
  * the same code as on the server; maps and documents are walked as JSON, because the value of a document over HTTP does not say
  * which types are inside it, and the operations do.
  */
-import { actorId, Doc, HybridClock, type JsonValue, replicaId } from '@joinery/core'
+import { actorId, type Container, HybridClock, type JsonValue, replicaId } from '@joinery/core'
+import { standAloneField } from '@joinery/core/internal'
 import {
-  applyToDocument,
-  documentValue,
+  applyOperation,
   type LaterType,
   type Operation,
   type OperationContext,
+  OperationError,
   type OperationType,
   operationType,
-  putDocument,
+  writeValue,
 } from '@joinery/sync'
 import { refuse } from '../errors.ts'
 import { applyToSequence, isSequenceType, sequenceJson, sequenceOf } from './sequence.ts'
@@ -32,17 +33,30 @@ export interface Leaf {
 
 /** @param value undefined when nothing is known of it. */
 export function leafOf(type: OperationType, value: JsonValue | undefined): Leaf {
-  const clock = new HybridClock(() => 0)
-  const doc = new Doc({ actor: { id: actorId(replicaId('view'), new Uint8Array(12)), clock }, incarnation: 'view' })
   // Concurrent values of a register are shown as an array, which as a value to write would be one of them.
-  let shown = type === 'mvreg' ? value : undefined
-  if (value !== undefined && type !== 'mvreg') doc.change(() => putDocument(doc, type, value, context))
+  const shown = type === 'mvreg' ? value : undefined
+  const applied: Operation[] = []
+  const build = (): Container => {
+    const actor = { id: actorId(replicaId('view'), new Uint8Array(12)), clock: new HybridClock(() => 0) }
+    const built = standAloneField(type, actor)
+    if (value !== undefined && type !== 'mvreg') writeValue(built, value, context)
+    for (const op of applied) applyOperation(built, op, context)
+    return built
+  }
+  let field = build()
   return {
     apply(op) {
-      doc.change(() => applyToDocument(doc, type, op, context))
-      shown = undefined
+      if (op.path !== undefined) throw new OperationError('OP_INVALID', '"path" is for documents of type "doc"')
+      try {
+        applyOperation(field, op, context)
+      } catch (error) {
+        // It may have failed halfway, and only documents can roll back.
+        field = build()
+        throw error
+      }
+      applied.push(op)
     },
-    json: () => shown ?? documentValue(doc, type),
+    json: () => (applied.length === 0 ? shown : undefined) ?? field.toJSON(),
   }
 }
 

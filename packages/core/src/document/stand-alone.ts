@@ -1,0 +1,13 @@
+/** Values of any type outside a document, for code that previews edits and so needs no log, snapshots or undo. */
+import type { Actor } from '../causality/actor.ts'
+import { type Container, ContainerSite, rootPlace } from '../kernel/container.ts'
+import { Struct } from '../types/struct.ts'
+import type { TypeName } from '../types/tags.ts'
+import { allTypes, specOf } from './registry.ts'
+
+/** An empty value that behaves like a root field of a document, except that it is edited outside changes. */
+export function standAloneField(type: TypeName, actor: Actor): Container {
+  const site = new ContainerSite(actor, true)
+  site.types = allTypes
+  return new Struct(rootPlace(site)).field('value', specOf(type))
+}
