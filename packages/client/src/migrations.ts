@@ -2,13 +2,16 @@
 import type { FieldSpecs, Migration, TypeTable } from '@joinery/core'
 import { planOf } from '@joinery/core/internal'
 import type { ClientError } from '@joinery/http-client/common'
+import { mayWrite } from './access.ts'
 import { loadLater } from './load-later.ts'
 import { showsOnlySeed } from './local/replica-state.ts'
 import { connectWaitMs } from './local/retry.ts'
-import type { Migrator, MigratorOptions } from './migrator.ts'
+import type { Migrator, MigratorOptions, MigratorTools } from './migrator.ts'
 
 /** So many suffixes fit into an incarnation. The last one implies all before it; the rest is for earlier releases. */
 const SUFFIXES_MAX = 6
+
+const tools: MigratorTools = { connectWaitMs, mayWrite, planOf, showsOnlySeed }
 
 export type MigrationState = Pick<
   Migrator<FieldSpecs>,
@@ -42,7 +45,7 @@ export function loadMigrator<S extends FieldSpecs>(
   const load = (failures: number): void => {
     void loadLater(() => import('./migrator.ts'))
       .then(
-        ({ Migrator }) => isClosed || onLoad(new Migrator(options, blank)),
+        ({ Migrator }) => isClosed || onLoad(new Migrator(options, tools, blank)),
         (error: ClientError) => {
           state.failure = error
           if (!isClosed) cancel = context.host.setTimer(connectWaitMs(context, failures), () => load(failures + 1))

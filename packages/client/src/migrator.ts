@@ -1,11 +1,14 @@
-/** Takes an open document through its migrations whenever it lacks one, is connected, and may be written. */
+/**
+ * Takes an open document through its migrations whenever it lacks one, is connected, and may be written. Pages load this
+ * on demand, so it is passed the functions that it shares with them.
+ */
 import type { FieldSpecs, Migration } from '@joinery/core'
-import { planOf } from '@joinery/core/internal'
+import type { planOf } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
-import { mayWrite } from './access.ts'
+import type { mayWrite } from './access.ts'
 import type { ClientContext } from './context.ts'
-import { showsOnlySeed } from './local/replica-state.ts'
-import { connectWaitMs } from './local/retry.ts'
+import type { showsOnlySeed } from './local/replica-state.ts'
+import type { connectWaitMs } from './local/retry.ts'
 import { type MigrateOptions, migrate, type Step } from './migrate.ts'
 import type { DocReplica } from './storage-provider.ts'
 
@@ -16,12 +19,20 @@ export interface MigratorOptions<S extends FieldSpecs> extends MigrateOptions<S>
   readonly onStatus: () => void
 }
 
+export interface MigratorTools {
+  readonly connectWaitMs: typeof connectWaitMs
+  readonly mayWrite: typeof mayWrite
+  readonly planOf: typeof planOf
+  readonly showsOnlySeed: typeof showsOnlySeed
+}
+
 export class Migrator<S extends FieldSpecs> {
   /** A step has thrown: `loaded` rejects. */
   error: ClientError | undefined
   /** The server has not taken a migration: the document can be used in its old form. */
   failure: ClientError | undefined
   readonly #options: MigratorOptions<S>
+  readonly #tools: MigratorTools
   /** The incarnation that was last seen empty. */
   #blank: string | undefined
   /** The incarnation that got its first content here. It lacks the suffix if it was opened without migrations first. */
@@ -35,8 +46,9 @@ export class Migrator<S extends FieldSpecs> {
   #wake = (): void => {}
 
   /** @param blank the incarnation of the document, if that was empty when it got the migrations. */
-  constructor(options: MigratorOptions<S>, blank: string | undefined) {
+  constructor(options: MigratorOptions<S>, tools: MigratorTools, blank: string | undefined) {
     this.#options = options
+    this.#tools = tools
     this.#blank = blank
   }
 
@@ -48,7 +60,7 @@ export class Migrator<S extends FieldSpecs> {
   /** Whether `loaded` has to wait, given a connection. */
   get isWaiting(): boolean {
     const { replica } = this.#options
-    if (!replica.isLive && showsOnlySeed(replica.doc)) return true
+    if (!replica.isLive && this.#tools.showsOnlySeed(replica.doc)) return true
     const step = this.#next()
     if (step === undefined || !this.#maySend()) return false
     // A mark is not worth waiting for, and neither is a proxy that answers in place of the server.
@@ -71,22 +83,22 @@ export class Migrator<S extends FieldSpecs> {
   #maySend(): boolean {
     const { access } = this.#options.replica
     const isRefused = this.#refusedUnder !== undefined && this.#refusedUnder.access === access
-    return !this.#isClosed && !isRefused && this.error === undefined && (access === undefined || mayWrite(access))
+    const isAllowed = access === undefined || this.#tools.mayWrite(access)
+    return !this.#isClosed && !isRefused && this.error === undefined && isAllowed
   }
 
   #next(): Step | undefined {
     const { migrations, replica } = this.#options
     const { doc } = replica
     if (doc.incarnation === this.#done) return undefined
-    if (showsOnlySeed(doc)) {
+    if (this.#tools.showsOnlySeed(doc)) {
       this.#blank = doc.incarnation
       return undefined
     }
     if (doc.incarnation === this.#blank && replica.pending > 0) this.#created = this.#blank
     this.#blank = undefined
-    const step = stepsOf(migrations, doc.incarnation, doc.incarnation === this.#created).find(
-      (each) => !each.isDone(doc),
-    )
+    const steps = stepsOf(migrations, doc.incarnation, doc.incarnation === this.#created, this.#tools)
+    const step = steps.find((each) => !each.isDone(doc))
     if (step === undefined) this.#done = doc.incarnation
     return step
   }
@@ -97,7 +109,7 @@ export class Migrator<S extends FieldSpecs> {
     for (let failures = 0; (await this.#attempt(step)) === 'again' && !this.#isClosed; failures += 1) {
       onStatus()
       await new Promise<void>((resolve) => {
-        const cancel = context.host.setTimer(connectWaitMs(context, failures), resolve)
+        const cancel = context.host.setTimer(this.#tools.connectWaitMs(context, failures), resolve)
         void this.#changed().then(cancel).then(resolve)
       })
     }
@@ -136,7 +148,12 @@ function isExpected({ code, problem }: ClientError, { name }: Step): boolean {
  * What a document has to take, in order: the migrations that it did not begin with, then their marks.
  * @param isNew whether it was created here, although its incarnation may not say so.
  */
-function stepsOf(migrations: readonly Migration[], incarnation: string, isNew: boolean): Step[] {
+function stepsOf(
+  migrations: readonly Migration[],
+  incarnation: string,
+  isNew: boolean,
+  { planOf }: MigratorTools,
+): Step[] {
   const first = migrations.findLastIndex((migration) => incarnation.includes(planOf(migration)?.suffix ?? '\0')) + 1
   const later = migrations.slice(first)
   const steps = later.map((migration): Step => {

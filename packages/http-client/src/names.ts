@@ -1,5 +1,5 @@
 /** Options that every client checks alike. */
-import { encodeUtf8 } from '@joinery/core'
+import { encodeUtf8 } from '@joinery/core/internal/utf8'
 import { refuse } from './errors.ts'
 
 /** Throws `CLIENT_ARGUMENT`. */

@@ -5,7 +5,8 @@
  * resolves after that transaction was flushed. `DESIGN.md` has the layout, and says what happens when the browser runs out of
  * room or the user deletes the data.
  */
-import { type Store, StoreError } from '@joinery/sync'
+import type { Store } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 import type { Adapter } from './common/adapter.ts'
 import { adapterStore } from './common/adapter-store.ts'
 import { platformRandom, type RandomBytes } from './common/random.ts'

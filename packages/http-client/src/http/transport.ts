@@ -1,7 +1,8 @@
 /** One request and its answer. Nothing is repeated here. */
 
-import { encodeUtf8, type JsonValue } from '@joinery/core'
-import { parseRetryAfter } from '@joinery/sync/internal'
+import type { JsonValue } from '@joinery/core'
+import { encodeUtf8 } from '@joinery/core/internal/utf8'
+import { parseRetryAfter } from '@joinery/sync/internal/retry-after'
 import { fetchWrite } from '@joinery/transport/redirects'
 import { ClientError, type Problem } from '../errors.ts'
 import type { Fetch, FetchAnswer, Host } from '../host.ts'

@@ -20,7 +20,7 @@ import type {
   StoredUse,
   StoreIdentity,
 } from '@joinery/sync'
-import { cursorAfter, idOfCursor, StoreError } from '@joinery/sync'
+import { cursorAfter, idOfCursor, StoreError } from '@joinery/sync/internal/store'
 import type { Adapter, Answer, HostValue, Range, Reads, Transaction, Write } from './adapter.ts'
 import {
   checkCommitArguments,

@@ -1,4 +1,5 @@
-import { type Commit, type LogOptions, type Receipt, type StoredSnapshot, StoreError } from '@joinery/sync'
+import type { Commit, LogOptions, Receipt, StoredSnapshot } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 import type { ReceiptKey } from './adapter.ts'
 
 /**

@@ -2,15 +2,8 @@
  * Reads that notice damage. Checksums show that a record has changed, and the head of a document shows that one of its
  * records is missing. Both are a `DamagedRecordError`.
  */
-import {
-  DamagedRecordError,
-  type DocumentHead,
-  type DocumentKey,
-  type LogEntry,
-  type LogOptions,
-  type OnDamaged,
-  type StoredSnapshot,
-} from '@joinery/sync'
+import type { DocumentHead, DocumentKey, LogEntry, LogOptions, OnDamaged, StoredSnapshot } from '@joinery/sync'
+import { DamagedRecordError } from '@joinery/sync/internal/store'
 import type { Answer, Reads } from './adapter.ts'
 import { checkedEntry, checkedHead, checkedSnapshot, damaged } from './checked-records.ts'
 import type { Unchecked } from './checksums.ts'

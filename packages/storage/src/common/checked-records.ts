@@ -1,13 +1,6 @@
 /** Compares a record with its checksum. Each function returns the record without it, or throws `DamagedRecordError`. */
-import {
-  type DamagedRecord,
-  DamagedRecordError,
-  type DocumentHead,
-  type DocumentKey,
-  type LogEntry,
-  type Receipt,
-  type StoredSnapshot,
-} from '@joinery/sync'
+import type { DamagedRecord, DocumentHead, DocumentKey, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
+import { DamagedRecordError } from '@joinery/sync/internal/store'
 import type { HostValue } from './adapter.ts'
 import {
   entryChecksum,

@@ -1,4 +1,5 @@
-import { StoreError, type StoreErrorCode } from '@joinery/sync'
+import type { StoreErrorCode } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 
 /** The refusal that a failure of a driver or of the file system amounts to. A refusal passes unchanged. */
 export function toStoreError(

@@ -1,4 +1,4 @@
-import { StoreError } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 
 /** What came of one write. `error` is what the caller gets. */
 export type Outcome =

@@ -1,4 +1,5 @@
-import { type Commit, type DocumentHead, type ImportOptions, type StoredSnapshot, StoreError } from '@joinery/sync'
+import type { Commit, DocumentHead, ImportOptions, StoredSnapshot } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 
 /**
  * The decisions of the storage port as functions of a document's head: who wins a race, and what may be compacted. Adapters

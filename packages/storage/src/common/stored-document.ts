@@ -1,4 +1,5 @@
-import { type DocumentHead, type LogEntry, type StoredDocument, StoreError } from '@joinery/sync'
+import type { DocumentHead, LogEntry, StoredDocument } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 
 /**
  * What an import is checked for: that some store can have come to this document by commits and compactions alone. What is

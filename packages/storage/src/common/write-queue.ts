@@ -1,4 +1,4 @@
-import { StoreError } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 import type { QueueLimits } from './limits.ts'
 import type { Outcome } from './outcome.ts'
 

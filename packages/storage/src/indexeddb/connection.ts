@@ -4,7 +4,8 @@
  * The data names its owner. Each transaction that writes checks that name first, so when a second owner gets in, by a stolen lock or a lease
  * that ran out, the first one cannot write beside it.
  */
-import { StoreError, type StoreIdentity } from '@joinery/sync'
+import type { StoreIdentity } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 import { newStoreId, type RandomBytes } from '../common/random.ts'
 import { storeFailure } from './failure.ts'
 import { markKey, type StoreName, storeNames } from './layout.ts'

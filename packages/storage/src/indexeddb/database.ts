@@ -5,7 +5,7 @@
  * 2. Names in keys are text: WebKit misorders bytes inside array keys on disk, so ranges of keys missed what was in them.
  * 3. Records have a checksum. The database keeps version 2, so that tabs of format 2 go on using it (`records.ts`).
  */
-import { StoreError } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 import { storeFailure } from './failure.ts'
 import { layOut, storeNames } from './layout.ts'
 import { migrateFrom1 } from './migrate-from-1.ts'

@@ -1,4 +1,4 @@
-import { StoreError } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 import type { Write } from '../common/adapter.ts'
 import { type Outcome, refused } from '../common/outcome.ts'
 import { type Connection, putMark } from './connection.ts'

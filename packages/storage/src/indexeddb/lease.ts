@@ -1,4 +1,5 @@
-import { StoreError, type StoreIdentity } from '@joinery/sync'
+import type { StoreIdentity } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 import type { Connection } from './connection.ts'
 import type { IndexedDbPlatform } from './platform.ts'
 

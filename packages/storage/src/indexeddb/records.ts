@@ -4,7 +4,7 @@
  * Records have a `checksum` since format 3. Releases of format 2 ignore it, and write whole records without it.
  */
 import type { DocumentHead, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
-import { StoreError } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 import { entryChecksum, headChecksum, receiptChecksum, snapshotChecksum, type Unchecked } from '../common/checksums.ts'
 import { type KeyText, toKey, toText } from './keys.ts'
 

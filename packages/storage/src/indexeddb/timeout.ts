@@ -1,5 +1,5 @@
 /** A browser may never answer: Safari has done so, and so do profiles that are damaged. */
-import { StoreError } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 
 /** Several short timers, so that a page that was suspended gets its answers before the last one runs. */
 const TIMERS = 5

@@ -1,4 +1,4 @@
-import { StoreError } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
 
 /** The right to be the only owner, as long as it is held. */
 export interface Hold {
