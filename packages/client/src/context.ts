@@ -1,8 +1,10 @@
 /** What the documents of a client share, and what each of them is made with. */
+
 import type { ActorId, FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import type { DocumentRequestOptions, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { Peers, SyncSession } from '@joinery/sync'
+import type { EventFrame } from '@joinery/sync/internal'
 import type { ClientOptions } from './client-types.ts'
 import type { ServerClock } from './connection/server-clock.ts'
 import type { LiveDocEvent } from './document-types.ts'
@@ -70,4 +72,5 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly onChange: (event: LiveDocEvent, gone?: readonly LocalChange[]) => void
   readonly onStatus: () => void
   readonly onPeers: (peers: Peers['peers']) => void
+  readonly onEvent?: (frame: EventFrame) => void
 }

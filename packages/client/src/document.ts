@@ -23,7 +23,7 @@ import { Loaded } from './loaded.ts'
 import { undoName } from './local/records.ts'
 import { showsOnlySeed } from './local/replica-state.ts'
 import { loadMigrator, type MigrationState, typesOfMigrations } from './migrations.ts'
-import { exposeDocument } from './parts.ts'
+import { type DocumentParts, exposeDocument } from './parts.ts'
 import { PresenceState } from './presence.ts'
 import type { DocPresence } from './presence-types.ts'
 import { Readers } from './readers.ts'
@@ -77,6 +77,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   readonly presence: DocPresence
   readonly #access: DocumentAccess
   readonly #options: LiveDocumentOptions<S>
+  readonly #parts: DocumentParts
   readonly #replica: DocReplica<S>
   readonly #events = new Listeners<[LiveDocEvent]>()
   #readers: Readers<S> | undefined
@@ -105,6 +106,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       },
       onStatus: () => this.touch(),
       onPeers: (peers) => this.#presence.heard(peers),
+      onEvent: (frame) => this.#parts.onEvent?.(frame),
     }
     this.#replica = options.context.tabs?.replica<S>(replica) ?? new Replica(replica)
     this.#access = new DocumentAccess(() => this.#replica.access)
@@ -136,7 +138,8 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.refused = this.#refusedEdits()
     this.#undo = this.#undoSteps()
     this.facade = facadeOf(this as LiveDocument<S>, MEMBERS)
-    exposeDocument(this.facade, options as unknown as ReplicaOptions<FieldSpecs>)
+    this.#parts = { ...options, replica: this.#replica } as unknown as DocumentParts
+    exposeDocument(this.facade, this.#parts)
   }
 
   get id(): string {
@@ -222,6 +225,8 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   /** Closes the document, however often it was opened. */
   async end(): Promise<void> {
+    this.#parts.isClosed = true
+    this.#parts.onEvent?.()
     this.#presence.close()
     this.#access.close()
     this.#events.clear()

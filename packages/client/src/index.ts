@@ -38,6 +38,7 @@ export type {
   Undo,
   UndoGestures,
 } from './document-types.ts'
+export { type DocumentEvents, documentEvents, type ReceivedEvent } from './events.ts'
 export { defaultLiveLimits, type LiveLimits } from './limits.ts'
 export { collection } from './lists/collection.ts'
 export type {

@@ -5,10 +5,12 @@ import { refuse } from '@joinery/http-client/common'
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
 import { unproxied } from '@joinery/http-client/internal'
 import type { Listed } from '@joinery/sync'
+import type { EventFrame } from '@joinery/sync/internal'
 import type { Client } from './client-types.ts'
 import type { ClientContext, ReplicaOptions } from './context.ts'
 import type { Documents } from './documents.ts'
 import type { Listeners } from './listeners.ts'
+import type { DocReplica } from './storage-provider.ts'
 
 export interface ClientParts {
   readonly context: ClientContext
@@ -32,7 +34,12 @@ export function partsOf(client: Client): ClientParts {
   return parts.get(unproxied(client)) ?? refuse('CLIENT_ARGUMENT', 'expected a client from createClient()')
 }
 
-type DocumentParts = Pick<ReplicaOptions<FieldSpecs>, 'schema' | 'types' | 'context'>
+export interface DocumentParts extends Pick<ReplicaOptions<FieldSpecs>, 'schema' | 'types' | 'context'> {
+  readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'broadcast'>
+  isClosed?: true
+  /** Set by `documentEvents`. Called without a frame when the document is closed. */
+  onEvent?: (frame?: EventFrame) => void
+}
 
 const documents = new WeakMap<object, DocumentParts>()
 

@@ -9,7 +9,8 @@
  */
 export { JoineryProvider, type JoineryProviderProps, useClient } from './react/provider.ts'
 export { type UseDocOptions, useDoc } from './react/use-doc.ts'
-export { usePresence } from './react/use-presence.ts'
+export { useEvents } from './react/use-events.ts'
+export { usePartialPresence, usePresence } from './react/use-presence.ts'
 export { useSharedDocuments } from './react/use-shared-documents.ts'
 export { useStatus } from './react/use-status.ts'
 export { type TextProps, type TextSelection, type UseTextOptions, useText } from './react/use-text.ts'

@@ -132,6 +132,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#copy.sow(seed)
   }
 
+  broadcast(id: string, payload: Uint8Array): void {
+    this.#copy.state.remote?.broadcast(id, payload)
+  }
+
   present(state: Uint8Array): void {
     this.#copy.state.remote?.present(state)
   }

@@ -96,6 +96,8 @@ export interface DocReplica<S extends FieldSpecs> {
   sow?(seed: Seed): void
   /** Tells others in the document of this client; an empty state says that it left. */
   present(state: Uint8Array): void
+  /** Sends a one-off event to the others in the document. */
+  broadcast?(id: string, payload: Uint8Array): void
   /** Makes a change; answers whether anything changed. */
   change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean
   requireWritable(): void

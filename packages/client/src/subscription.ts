@@ -87,7 +87,7 @@ export class Subscription<S extends FieldSpecs> {
   }
 
   begin(state: ReplicaState<S>): void {
-    const { id, type, context, onPeers } = this.#options
+    const { id, type, context, onPeers, onEvent } = this.#options
     const { actor, doc, position } = state
     // What begins with a seed may have begun elsewhere, too: the server says first what there is.
     const isBlank = !state.synced && (state.pending.length === 0 || beginsWithSeed(state.pending))
@@ -104,6 +104,7 @@ export class Subscription<S extends FieldSpecs> {
       },
       {
         onPeers,
+        onEvent,
         onAuthors: (authors) => this.#copy.named(authors),
         onAccess: (access) => {
           // A refusal of the snapshot does not hold for a later ownership.

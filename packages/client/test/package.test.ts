@@ -35,6 +35,7 @@ test('the main entry imports nothing of Node', () => {
     '@joinery/sync/backoff',
     '@joinery/core/internal',
     '@joinery/http-client/internal',
+    '@joinery/sync/internal',
     '@joinery/transport/websocket',
   ]
   expect([...new Set(foreign)].filter((name) => !allowed.includes(name as string))).toEqual([])

@@ -17,6 +17,8 @@ export interface CaretPlace {
 /** What bindings need of `doc.presence`. */
 export interface CaretPresence {
   set(state: JsonValue | undefined): void
+  /** This client's state. Its other properties are kept when the caret moves. */
+  readonly state?: JsonValue | undefined
   readonly others: ReadonlyMap<string, { readonly state: JsonValue }>
   subscribe(listener: () => void): () => void
 }
@@ -32,12 +34,19 @@ export interface Caret extends CaretUser {
 export function caretSender(presence: CaretPresence, user: CaretUser): (place: CaretPlace | undefined) => void {
   let sent = ''
   return (place) => {
-    const state: JsonValue = { name: user.name, color: user.color, ...place }
+    const state = { name: user.name, color: user.color, ...place }
     const text = JSON.stringify(state)
     if (text === sent) return
     sent = text
-    presence.set(state)
+    presence.set({ ...othersOf(presence.state), ...state })
   }
+}
+
+/** What the application has put into the state. */
+function othersOf(state: JsonValue | undefined): object {
+  if (typeof state !== 'object' || Array.isArray(state)) return {}
+  const { anchor, head, ...others } = { ...state } as Partial<CaretPlace>
+  return others
 }
 
 /** @param positionOf finds a cursor in the editor; undefined, or throws, where the text has not arrived. */

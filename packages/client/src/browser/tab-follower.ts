@@ -115,6 +115,9 @@ export class TabFollower<S extends FieldSpecs> {
       case 'peers':
         this.#options.onPeers(said.peers)
         break
+      case 'event':
+        this.#options.onEvent?.(said.frame)
+        break
       case 'status':
         this.#look(said)
         break

@@ -2,6 +2,7 @@
  * Leads a document for the other tabs: tells them what becomes of it, and takes what they change as if it had been changed here. They are only
  * told of changes that are written: a dot that other tabs have seen must not be lost with this one.
  */
+
 import {
   type ActorId,
   CoreError,
@@ -14,6 +15,7 @@ import {
 } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import type { Peers } from '@joinery/sync'
+import type { EventFrame } from '@joinery/sync/internal'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { editIdOf, type LocalChange, nameOf, unwritten } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
@@ -113,6 +115,10 @@ export class TabLeader<S extends FieldSpecs> {
     this.#post({ is: 'peers', peers })
   }
 
+  event(frame: EventFrame): void {
+    this.#post({ is: 'event', frame })
+  }
+
   /** A tab sets its presence, or renews it. */
   present(tab: string, state: Uint8Array): void {
     const before = this.#presence.get(tab)
@@ -158,6 +164,9 @@ export class TabLeader<S extends FieldSpecs> {
         break
       case 'present':
         this.present(from, said.state)
+        break
+      case 'broadcast':
+        replica.broadcast(said.id, said.payload)
         break
       case 'retry':
         replica.retry().catch(() => {

@@ -2,8 +2,10 @@
  * What the tabs of a document tell each other. Tabs of different releases talk to each other while a page is left open over a deployment, so
  * names stay as they are.
  */
+
 import type { ActorId } from '@joinery/core'
 import type { AccessState, AuthorName, Peers, SessionRefusal } from '@joinery/sync'
+import type { EventFrame } from '@joinery/sync/internal'
 import type { ParkedEdit } from '../local/records.ts'
 import type { ServerContact } from '../storage-provider.ts'
 
@@ -24,6 +26,8 @@ export type ToLeader =
   /** Changes that pages left behind when they ended. */
   | { readonly is: 'left'; readonly changes: readonly Uint8Array[] }
   | { readonly is: 'present'; readonly state: Uint8Array }
+  /** A one-off event. Tabs of earlier releases ignore it. */
+  | { readonly is: 'broadcast'; readonly id: string; readonly payload: Uint8Array }
   | { readonly is: 'retry' | 'discard' | 'leave' }
   /** The same for one edit. Only where the document leader `settles`: those of earlier releases would do it for all. */
   | { readonly is: 'retry-one' | 'discard-one'; readonly edit: string }
@@ -41,6 +45,7 @@ export type FromLeader =
   /** What this tab has decided about refused edits is done: the status before says what is left. */
   | { readonly is: 'discarded'; readonly failure: string | undefined }
   | { readonly is: 'peers'; readonly peers: Peers['peers'] }
+  | { readonly is: 'event'; readonly frame: EventFrame }
   /** Whose changes are. */
   | { readonly is: 'authors'; readonly authors: readonly AuthorName[] }
   | LeaderStatus

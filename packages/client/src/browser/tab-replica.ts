@@ -52,6 +52,10 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
         this.#tabLeader?.peers(peers)
         onPeers(peers)
       },
+      onEvent: (frame) => {
+        this.#tabLeader?.event(frame)
+        options.onEvent?.(frame)
+      },
     }
     this.#topic = topicOf(context.tenant, id)
     this.#copy = new LocalCopy(this.#options)
@@ -150,6 +154,11 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
 
   sow(seed: Seed): void {
     this.#copy.sow(seed)
+  }
+
+  broadcast(id: string, payload: Uint8Array): void {
+    if (this.#replica !== undefined) this.#replica.broadcast(id, payload)
+    else this.#follower.post({ is: 'broadcast', id, payload })
   }
 
   present(state: Uint8Array): void {

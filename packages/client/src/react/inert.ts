@@ -16,6 +16,9 @@ export function inertDoc<S extends FieldSpecs>(schema: Schema<S>): OpenDoc<S> {
   return doc
 }
 
+/** Documents of a client have an id. */
+export const isInert = (doc: { readonly id: string }): boolean => doc.id === ''
+
 /** It is never ready, so waiting for it does not end. */
 const endless = new Promise<void>(nothing)
 const lastError = undefined

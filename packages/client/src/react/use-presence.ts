@@ -1,8 +1,8 @@
 /** Presence of the other clients in a document. */
 import type { JsonValue } from '@joinery/core'
 import { useCallback, useEffect, useMemo, useSyncExternalStore } from 'react'
-import type { LiveDoc } from '../document-types.ts'
-import type { Presence, PresencePeer } from '../presence-types.ts'
+import type { LiveDoc, OpenDoc } from '../document-types.ts'
+import type { DocPresence, Presence, PresencePeer, Sendable } from '../presence-types.ts'
 
 /**
  * The other clients in the document, with their states. Re-renders when that changes.
@@ -24,4 +24,24 @@ export function usePresence<P = JsonValue>(doc: Pick<LiveDoc, 'presence'>, mine?
   const read = (): Presence['others'] => presence.others
   const others = useSyncExternalStore(subscribe, read, read)
   return useMemo(() => [...others.values()] as unknown as readonly PresencePeer<P>[], [others])
+}
+
+/**
+ * Merges some properties into this client's state while the component is mounted, so that several components can each
+ * show their own part. `part` is compared by value. Does not re-render when others change. Throws as `presence.update`.
+ */
+export function usePartialPresence<P extends object>(doc: Pick<OpenDoc, 'presence'>, part: P & Sendable<P>): void {
+  const { presence } = doc
+  const json = JSON.stringify(part)
+  const names = JSON.stringify(Object.keys(part))
+  // Not with each value: others would see the properties disappear in between.
+  useEffect(() => () => withdraw(presence, JSON.parse(names) as string[]), [presence, names])
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the part is compared by value.
+  useEffect(() => presence.update<P>(part), [presence, json, names])
+}
+
+/** Removes properties. A client without any is no longer shown to others. */
+function withdraw(presence: DocPresence, names: readonly string[]): void {
+  const rest = Object.entries(presence.state ?? {}).filter(([name]) => !names.includes(name))
+  presence.set(rest.length === 0 ? undefined : Object.fromEntries(rest))
 }

@@ -5,7 +5,7 @@ import { createHttpClient } from '@joinery/http-client'
 import { expect, onTestFinished, test } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
 import { openFiles } from '../../src/files.ts'
-import { collection, listVersions, sharedDocuments } from '../../src/index.ts'
+import { collection, documentEvents, listVersions, sharedDocuments } from '../../src/index.ts'
 
 const schema = defineSchema({ title: lww<string>() })
 
@@ -44,6 +44,7 @@ async function start(wrap: Wrap = (handle) => handle) {
     doc,
     undo: wrap(doc.undo),
     presence: wrap(doc.presence),
+    events: wrap(documentEvents(doc)),
     access: wrap(doc.access),
     refused: wrap(doc.refused),
     notes,

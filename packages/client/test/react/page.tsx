@@ -3,12 +3,21 @@ import { defineSchema, list, lww, orMap, orSet, struct, text } from '@joinery/co
 import { memo, type ReactElement, StrictMode, Suspense, useEffect, useState } from 'react'
 import { createRoot, hydrateRoot, type Root } from 'react-dom/client'
 import { browserStorage } from '../../src/browser.ts'
-import { type Client, type ClientOptions, createClient, type LiveDoc } from '../../src/index.ts'
+import {
+  type Client,
+  type ClientOptions,
+  createClient,
+  documentEvents,
+  type LiveDoc,
+  type OpenDoc,
+} from '../../src/index.ts'
 import { useCollection } from '../../src/react/use-collection.ts'
 import {
   JoineryProvider,
   type TextSelection,
   useDoc,
+  useEvents,
+  usePartialPresence,
   usePresence,
   useStatus,
   useText,
@@ -208,7 +217,30 @@ function Live({ id }: { readonly id: string }): ReactElement {
   )
 }
 
+function Pointer({ doc, x }: { readonly doc: Pick<OpenDoc, 'presence'>; readonly x: number }): null {
+  usePartialPresence(doc, { x })
+  return null
+}
+
+/** Each click sends an event and moves the pointer, which is gone after the second. */
+function Reactions({ id }: { readonly id: string }): ReactElement {
+  const doc = useDoc(id, schema)
+  const [heard, setHeard] = useState('')
+  const [clicks, setClicks] = useState(0)
+  const send = useEvents<string>(doc, ({ data, node }) => setHeard(`${heard}${node} ${data};`))
+  usePartialPresence(doc, { name: 'page' })
+  const click = (): void => void send('ping').then(() => setClicks(clicks + 1))
+  return (
+    <>
+      <button type="button" id="ping" disabled={useStatus(doc).connection !== 'live'} onClick={click} />
+      <h1>{heard}</h1>
+      {clicks < 2 && <Pointer doc={doc} x={clicks} />}
+    </>
+  )
+}
+
 const screens = {
+  reactions: (id: string) => <Reactions id={id} />,
   live: (id: string) => <Live id={id} />,
   all: (id: string) => <All id={id} />,
   notes: (id: string) => <Notes id={id} />,
@@ -246,6 +278,7 @@ function container(): HTMLElement {
 }
 
 const bench = {
+  documentEvents,
   renders,
   opened,
   closed,

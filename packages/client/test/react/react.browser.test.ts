@@ -210,6 +210,31 @@ describe('useValue', () => {
   })
 })
 
+describe('events and partial presence', () => {
+  it('reach others, and each component shows its own part', async () => {
+    expect(renderToString(screen(() => expect.unreachable(), 'reactions', id))).toContain('ping')
+    await show('reactions')
+    await page.evaluate(async (doc) => {
+      const events = bench.documentEvents(await bench.elsewhere(doc))
+      events.subscribe(({ data }) => void events.send(`answers ${data}`))
+    }, id)
+    const states = () =>
+      page.evaluate(
+        async (doc) => [...(await bench.elsewhere(doc)).presence.others.values()].map(({ state }) => state),
+        id,
+      )
+    await expect.poll(states).toEqual([{ name: 'page', x: 0 }])
+    await page.click('#ping')
+    await expect.poll(states).toEqual([{ name: 'page', x: 1 }])
+    await page.click('#ping')
+    await expect.poll(states).toEqual([{ name: 'page' }])
+    await expect.poll(() => textOf('h1')).toMatch(/^(\w+ answers ping;){2}$/)
+    await show('nothing')
+    await expect.poll(states).toEqual([])
+    expect(errors).toEqual([])
+  })
+})
+
 describe('a selected record', () => {
   it('renders when it changes or is removed, not when others change or it is moved', async () => {
     const [one, two] = await page.evaluate(async (doc) => {

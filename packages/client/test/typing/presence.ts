@@ -1,6 +1,6 @@
 /** Presence takes interfaces, and can be typed. Compiled by `typing.processes.test.ts`, never run. */
-import type { OpenDoc, Presence } from '@joinery/client'
-import { usePresence } from '@joinery/client/react'
+import { documentEvents, type OpenDoc, type Presence } from '@joinery/client'
+import { useEvents, usePartialPresence, usePresence } from '@joinery/client/react'
 import type { JsonValue } from '@joinery/core'
 import { same } from './schema-types.ts'
 
@@ -37,3 +37,16 @@ presence.set({ name: 'Ann' })
 presence.update({ colour: 'red' })
 
 export const useNames = (): string[] => usePresence(doc, visitor).map(({ state }) => state.name)
+export const useCursor = (): void => usePartialPresence(doc, { cursor: point })
+
+type Signal = { kind: 'ping'; at: Point } | { kind: 'reaction'; emoji: string }
+const signals = documentEvents<Signal>(doc)
+signals.subscribe(({ data }) => same<typeof data, Signal>())
+void signals.send({ kind: 'ping', at: point })
+// @ts-expect-error: a ping has no emoji.
+void signals.send({ kind: 'ping', emoji: '!' })
+void documentEvents(doc).send(visitor)
+void documentEvents(doc).send(json)
+// @ts-expect-error: a Date would arrive as a string.
+void documentEvents(doc).send({ at: new Date() })
+export const usePing = (): Promise<boolean> => useEvents<Signal>(doc)({ kind: 'ping', at: point })

@@ -225,6 +225,9 @@ export class DocumentPeers implements Peers, PeerEvents {
       case 'present':
         this.#presence.told(server, note)
         break
+      case 'event':
+        this.#presence.event(note, body)
+        break
       case 'stored':
         this.#take(note, body)
         break

@@ -3,6 +3,7 @@
  * trusted as far as its type.
  */
 import type { DocumentHead, LogEntry, Principal, RefusalCode } from '@joinery/sync'
+import type { SentEvent } from '@joinery/sync/internal'
 import type { WriteCall } from './write-call.ts'
 
 /** A batch of changes of a session. The body is the bundle. */
@@ -54,6 +55,8 @@ export type Note =
   | { readonly kind: 'stored'; readonly head: DocumentHead; readonly entries: readonly SentEntry[] }
   /** Who is in a document through the sender. States are base64; an empty one is gone. */
   | { readonly kind: 'present'; readonly tenant: string; readonly id: string; readonly peers: readonly Presence[] }
+  /** A one-off event of a client of the sender. The body is its payload. Servers that do not know events ignore it. */
+  | ({ readonly kind: 'event'; readonly tenant: string; readonly id: string } & Omit<SentEvent, 'payload'>)
 
 export type Head =
   | { readonly call: number; readonly ask: Call | ConsoleCall }

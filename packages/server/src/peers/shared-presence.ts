@@ -1,5 +1,6 @@
-/** Presence of people at other servers. Each server sends the states of its own sessions to those that follow the same document. */
+/** Presence of people at other servers. Each server sends the states and one-off events of its own sessions to those that follow the same document. */
 import type { DocumentKey, Peers as PeersFrame } from '@joinery/sync'
+import type { SentEvent } from '@joinery/sync/internal'
 import { nameOf } from '../documents/document-name.ts'
 import type { FollowedDocument } from '../documents/peers.ts'
 import type { FollowedDocuments } from './followed-documents.ts'
@@ -8,6 +9,7 @@ import type { PeerNetwork } from './network.ts'
 
 type States = PeersFrame['peers']
 type PresentNote = Extract<Note, { readonly kind: 'present' }>
+type EventNote = Extract<Note, { readonly kind: 'event' }>
 
 const GONE = new Uint8Array(0)
 
@@ -29,7 +31,9 @@ export class SharedPresence {
   follow(document: FollowedDocument): void {
     const { key, presence } = document
     const peers = (states: States): void => this.#send(this.#documents.serversOf(key), key, states)
-    this.#unwatch.set(document, presence.watch({ session: NO_SESSION, peers }))
+    const event = ({ payload, ...sender }: SentEvent): void =>
+      void this.#network.tell(this.#documents.serversOf(key), { kind: 'event', ...key, ...sender }, payload)
+    this.#unwatch.set(document, presence.watch({ session: NO_SESSION, peers, event }))
   }
 
   leave(document: FollowedDocument): void {
@@ -64,6 +68,11 @@ export class SharedPresence {
       if (state !== '') remote.set(session, server)
       document.presence.set(session, node, Buffer.from(state, 'base64'))
     }
+  }
+
+  /** An event of another server goes to the clients here, and to no further server. They miss it if they get too many. */
+  event({ tenant, id, session, node, who }: EventNote, payload: Uint8Array): void {
+    this.#documents.own({ tenant, id })?.presence.broadcast({ session, node, who, payload }, NO_SESSION)
   }
 
   /** Nobody is present through this server any more. */

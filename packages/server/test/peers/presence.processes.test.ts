@@ -15,8 +15,10 @@ const state = (text: string): Uint8Array => new Uint8Array(Buffer.from(text))
 /** Somebody in a document, who sees the others. */
 function visitor({ presence }: HostedDocument, session: string) {
   const others = new Map<string, string>()
+  const events: string[] = []
   const leave = presence.watch({
     session,
+    event: ({ who, payload }) => events.push(`${who}: ${Buffer.from(payload)}`),
     peers(peers) {
       for (const peer of peers) {
         if (peer.state.length === 0) others.delete(peer.node)
@@ -24,7 +26,15 @@ function visitor({ presence }: HostedDocument, session: string) {
       }
     },
   })
-  return { leave, say: (text: string) => presence.set(session, session, state(text)), others: () => [...others] }
+  const send = (text: string) =>
+    presence.broadcast({ session, node: session, who: `user:${session}`, payload: state(text) })
+  return {
+    leave,
+    events,
+    send,
+    say: (text: string) => presence.set(session, session, state(text)),
+    others: () => [...others],
+  }
 }
 
 async function visitors(
@@ -48,6 +58,17 @@ test('people at another server are seen, also those who came before, and leave',
   anna.leave()
   await expect.poll(ben.others, SOON).toEqual([])
   expect(anna.others()).toEqual([['ben', 'line 7']])
+}, 60_000)
+
+test('events reach people at another server once, and do not come back', async () => {
+  const [, , anna, ben] = await visitors('events')
+  await expect.poll(() => [anna.others().length, ben.others().length], SOON).toEqual([1, 1])
+  anna.send('ping')
+  await expect.poll(() => ben.events, SOON).toEqual(['user:anna: ping'])
+  ben.send('pong')
+  await expect.poll(() => anna.events, SOON).toEqual(['user:ben: pong'])
+  anna.send('end')
+  await expect.poll(() => ben.events, SOON).toEqual(['user:anna: ping', 'user:anna: end'])
 }, 60_000)
 
 test('the last one at another server leaves with the document', async () => {

@@ -3,6 +3,7 @@
  * before anything is allocated.
  */
 import { CoreError, limits, Reader, Writer } from '@joinery/core'
+import type { Broadcast, EventFrame } from './event-frames.ts'
 import {
   type AckLevel,
   type Auth,
@@ -203,6 +204,7 @@ const layouts: Layouts = {
   changes: { ...batch, payload: rest },
   upload: { ...batch, total: number, offset: number, payload: rest },
   presence: { handle: number, state: rest },
+  broadcast: { handle: number, id: text, payload: rest },
   unsubscribe: { handle: number },
   credit: { handle: number, bytes: number },
   ping: { nonce: number },
@@ -241,6 +243,8 @@ const layouts: Layouts = {
     serverMicros: number,
   },
   peers: { handle: number, peers: list(record({ session: text, node: text, state }), 3) },
+  event: { handle: number, id: text, session: text, node: text, who: text, payload: rest },
+  dropped: { handle: number, id: text, code: text, message: text, retryAfterMs: number },
   closed: { handle: number, code: text, message: text },
   access: {
     handle: number,
@@ -275,8 +279,8 @@ export function encodeFrame(frame: Frame): Uint8Array {
 }
 
 /** Reads a frame that a client sent. Throws `SessionRefusal` (`malformed`). Payloads are views of `bytes`. */
-export function readClientFrame(bytes: Uint8Array): ClientFrame {
-  return decode(bytes, (kind) => kind < kinds.welcome) as ClientFrame
+export function readClientFrame(bytes: Uint8Array): ClientFrame | Broadcast {
+  return decode(bytes, (kind) => kind < kinds.welcome) as ClientFrame | Broadcast
 }
 
 /** The same as it was released, without the frames that came later. */
@@ -290,7 +294,7 @@ export function decodeServerFrame(bytes: Uint8Array): ServerFrame {
 }
 
 /** The same of every version. */
-export function decodeAnyServerFrame(bytes: Uint8Array): ServerFrame | LaterServerFrame {
+export function decodeAnyServerFrame(bytes: Uint8Array): ServerFrame | LaterServerFrame | EventFrame {
   return decode(bytes, (kind) => kind >= kinds.welcome || kind === kinds.ping || kind === kinds.pong) as ServerFrame
 }
 

@@ -3,6 +3,7 @@
  * its members in order. What a document is made of (changes, bundles, snapshots) travels as it is, see `docs/protocol/format.md`.
  */
 
+import type { Broadcast, EventFrame } from './event-frames.ts'
 import type { Role } from './roles.ts'
 
 /**
@@ -13,6 +14,7 @@ import type { Role } from './roles.ts'
  * 4: payloads of `update` and `changes` may be short bundles; `subscribe` says whether the client takes them. `auth` carries long credentials, and renews them. `access` says what the client may do, `list` asks which documents it may open, and `authors` says who made changes. `subscribe` may ask for a list of documents with some of their fields.
  * 5: the credential in `auth` may have 16 KiB instead of 8. A client may bring back what was lost as a history instead of a snapshot.
  *    A position in `subscribe` may come with a version vector, and `access` says whether the client has changes that the server lacks.
+ * 7: one-off events: `broadcast`, `event` and `dropped`.
  */
 export const protocolVersions = {
   oldest: 1,
@@ -23,6 +25,7 @@ export const protocolVersions = {
   longCredentials: 5,
   histories: 6,
   comparing: 6,
+  events: 7,
 } as const
 
 /** Required features: a bit that one side sets and the other does not know ends the connection. */
@@ -44,6 +47,7 @@ export const kinds = {
   upload: 0x09,
   auth: 0x0a,
   list: 0x0b,
+  broadcast: 0x0c,
   welcome: 0x41,
   subscribed: 0x42,
   update: 0x43,
@@ -57,6 +61,8 @@ export const kinds = {
   access: 0x4b,
   listed: 0x4c,
   authors: 0x4d,
+  event: 0x4e,
+  dropped: 0x4f,
 } as const
 
 /** Names the client. The first frame of a connection, due within `helloMsMax`. */
@@ -357,4 +363,4 @@ export interface Authors {
 
 /** What clients are sent that speak a later version than 3. Apart from the others, for programs that know only those. */
 export type LaterServerFrame = Access | Listed | Authors
-export type Frame = ClientFrame | ServerFrame | LaterServerFrame
+export type Frame = ClientFrame | ServerFrame | LaterServerFrame | Broadcast | EventFrame

@@ -4,9 +4,11 @@
  * renewed is forgotten.
  */
 import type { Budget } from './budget.ts'
+import type { SentEvent } from './event-frames.ts'
 import type { Peers } from './frames.ts'
 import { peerBytes, type SessionLimits } from './limits.ts'
 import type { Scheduler } from './link.ts'
+import { TokenBucket } from './token-bucket.ts'
 
 type Peer = Peers['peers'][number]
 
@@ -29,6 +31,8 @@ export interface PresenceWatcher {
   readonly session: string
   /** States of others that are new; an empty one is gone. */
   peers(peers: readonly Peer[]): void
+  /** A one-off event of somebody else. Absent for clients that do not know events. */
+  event?(event: SentEvent): void
 }
 
 const GONE = new Uint8Array(0)
@@ -42,6 +46,8 @@ export class PresenceBoard {
   /** When the budget allows the next update. */
   #nextTellMs = 0
   #toldMs = 0
+  /** Bytes that events may still send. */
+  #eventBytes: TokenBucket | undefined
 
   constructor(options: PresenceBoardOptions) {
     this.#options = options
@@ -70,6 +76,21 @@ export class PresenceBoard {
     if (known === undefined && taken === undefined) return
     if (this.#news.size === 0) this.#tellLater()
     this.#news.set(session, { session, node: known?.node ?? node, state: taken ?? GONE })
+  }
+
+  /**
+   * Passes a one-off event to all watchers but `from`, and keeps nothing of it. Returns 0, or the milliseconds until
+   * the document has room for events again: then nobody got it.
+   */
+  broadcast(event: SentEvent, from: string = event.session): number {
+    const { limits, scheduler } = this.#options
+    const { presenceBytesPerSecondMax: rate } = limits
+    this.#eventBytes ??= new TokenBucket(rate, rate, scheduler.nowMs())
+    const waitMs = this.#eventBytes.take(scheduler.nowMs())
+    if (waitMs > 0) return waitMs
+    this.#eventBytes.spend(this.#watchers.size * (event.payload.length + peerBytes))
+    for (const watcher of this.#watchers) if (watcher.session !== from) watcher.event?.(event)
+    return 0
   }
 
   #keep(session: string, node: string, state: Uint8Array): Uint8Array | undefined {

@@ -2,7 +2,9 @@
  * A document as the server has it, on the client's side: takes what others change, and sends the caller's changes. It lives across
  * connections. The caller stores its changes first, and has the only list of those that the server lacks.
  */
+
 import { CoreError, encodeBundle } from '@joinery/core'
+import type { EventFrame } from './event-frames.ts'
 import type {
   AccessState,
   AuthorName,
@@ -15,6 +17,7 @@ import type {
   Subscribed,
   Update,
 } from './frames.ts'
+import { protocolVersions } from './frames.ts'
 import { encodeHistory } from './history-payload.ts'
 import { recoveryBytesMax, vectorEntriesMax } from './limits.ts'
 import { LogPosition } from './log-position.ts'
@@ -139,6 +142,13 @@ export class RemoteDocument {
   present(state: Uint8Array): void {
     if (this.#session !== undefined && this.#handle > 0) {
       this.#session.send({ kind: 'presence', handle: this.#handle, state })
+    }
+  }
+
+  /** Sends a one-off event, if there is a connection to a server that takes events. `onEvent` gets the response. */
+  broadcast(id: string, payload: Uint8Array): void {
+    if (this.#handle > 0 && (this.#session?.welcome?.version ?? 0) >= protocolVersions.events) {
+      this.#session?.send({ kind: 'broadcast', handle: this.#handle, id, payload })
     }
   }
 
@@ -334,6 +344,10 @@ export class RemoteDocument {
 
   peers(peers: Peers['peers']): void {
     this.#events.onPeers?.(peers)
+  }
+
+  event(frame: EventFrame): void {
+    this.#events.onEvent?.(frame)
   }
 
   /** The server said whose changes are. */

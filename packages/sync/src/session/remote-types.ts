@@ -1,6 +1,7 @@
 /** What a `RemoteDocument` takes and tells. */
 import type { Actor, SchemaDoc, VersionVector } from '@joinery/core'
 import type { Packer } from './compression.ts'
+import type { EventFrame } from './event-frames.ts'
 import type {
   AccessState,
   AuthorName,
@@ -25,6 +26,8 @@ export interface DocumentSession {
   readonly packer: Packer | undefined
   /** Whether the server takes short bundles. */
   readonly shortens: boolean
+  /** The version of the protocol is in here. */
+  readonly welcome?: { readonly version: number } | undefined
   send(frame: Frame): void
   /** Sends a batch in parts, between which other frames may go. */
   upload(batch: Omit<Changes, 'kind' | 'payload'>, payload: Uint8Array): void
@@ -78,6 +81,8 @@ export interface FollowedEvents {
   /** The server said what may be done here. Until then, nothing is known to be forbidden. */
   onAccess?: (access: AccessState) => void
   onPeers?: (peers: Peers['peers']) => void
+  /** A one-off event has arrived, or the response to one that was sent from here. */
+  onEvent?: ((frame: EventFrame) => void) | undefined
   /** The server said whose the changes of some actors are. */
   onAuthors?: (authors: readonly AuthorName[]) => void
   /** The server does not take changes now. They are sent again by themselves. */
@@ -121,6 +126,7 @@ export interface Followed {
   acknowledged(batch: number): void
   refused(frame: Refused): void
   peers(peers: Peers['peers']): void
+  event?(frame: EventFrame): void
   permitted(access: AccessState): void
   named(authors: readonly AuthorName[]): void
 }

@@ -5,6 +5,7 @@
 import { Batches, type BatchOwner, type RefusedBatch } from './batches.ts'
 import type { Budget } from './budget.ts'
 import type { Packer } from './compression.ts'
+import type { Broadcast } from './event-frames.ts'
 import { encodeFrame, readClientFrame } from './frame-codec.ts'
 import { type ClientFrame, type Frame, features, type Hello, protocolVersions, type Subscribe } from './frames.ts'
 import { Greeting } from './greeting.ts'
@@ -93,8 +94,8 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     this.pending = pending
     this.following = subscriptions
     this.#heardMs = scheduler.nowMs()
-    const { oldest, comparing } = protocolVersions
-    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : comparing)
+    const { oldest, events } = protocolVersions
+    this.#greeting = new Greeting(limits, options.packer === undefined ? oldest : events)
     this.#subscriptions = new Subscriptions(this, this.#batches)
     this.#frames = new TokenBucket(limits.framesPerSecondMax, limits.framesBurstMax, this.#heardMs)
     this.#timer = scheduler.after(limits.helloMsMax, () =>
@@ -124,6 +125,10 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
 
   get tellsLacking(): boolean {
     return this.#greeting.version >= protocolVersions.comparing
+  }
+
+  get takesEvents(): boolean {
+    return this.#greeting.version >= protocolVersions.events
   }
 
   get hasEnded(): boolean {
@@ -176,7 +181,7 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
     }
   }
 
-  #take(frame: ClientFrame): void {
+  #take(frame: ClientFrame | Broadcast): void {
     const { principal } = this
     const { awaited } = this.#greeting
     if (awaited !== undefined && frame.kind !== awaited) {
@@ -204,6 +209,10 @@ export class ServerSession implements SubscriptionsOwner, BatchOwner {
         break
       case 'presence':
         this.#subscriptions.presence(frame, principal as Principal)
+        break
+      case 'broadcast':
+        if (!this.takesEvents) throw new SessionRefusal('malformed', 'events need version 7 of the protocol')
+        this.#subscriptions.broadcast(frame, principal as Principal)
         break
       case 'unsubscribe':
         this.#subscriptions.end(frame.handle)

@@ -4,6 +4,7 @@ import type { Batches } from './batches.ts'
 import type { Budget } from './budget.ts'
 import { Channel, type ChannelOwner } from './channel.ts'
 import type { Packer } from './compression.ts'
+import type { Broadcast } from './event-frames.ts'
 import type { Frame, Peers, Presence, Subscribe } from './frames.ts'
 import { listChannelsMax, type SessionLimits } from './limits.ts'
 import type { Scheduler } from './link.ts'
@@ -11,6 +12,7 @@ import { peersFrames } from './peers-frames.ts'
 import type { Opened, Principal, SessionHost } from './ports.ts'
 import type { PresenceWatcher } from './presence-board.ts'
 import { type RefusalCode, SessionRefusal } from './refusal.ts'
+import { SessionEvents } from './session-events.ts'
 import { TokenBucket } from './token-bucket.ts'
 
 /** What subscriptions ask of their session. */
@@ -33,6 +35,8 @@ export interface SubscriptionsOwner {
   readonly tellsAccess: boolean
   /** Whether the client is told that it has changes which the server has lost. */
   readonly tellsLacking: boolean
+  /** Whether the client knows one-off events. */
+  readonly takesEvents: boolean
   /** Bytes that were sent and have not left. */
   readonly waitingBytes: number
   send(frame: Frame): void
@@ -62,6 +66,7 @@ export class Subscriptions implements ChannelOwner {
   readonly #owner: SubscriptionsOwner
   readonly #batches: Batches
   readonly #requests: TokenBucket
+  readonly #events: SessionEvents
   readonly #open = new Map<number, Subscription>()
   /** Handles that were open. Once there are too many to remember, no handle counts as wrong. */
   readonly #ended = new Set<number>()
@@ -74,6 +79,7 @@ export class Subscriptions implements ChannelOwner {
     const { limits, scheduler } = owner
     this.#owner = owner
     this.#batches = batches
+    this.#events = new SessionEvents(owner)
     this.#requests = new TokenBucket(limits.subscribesPerSecondMax, limits.subscribesBurstMax, scheduler.nowMs())
   }
 
@@ -167,7 +173,11 @@ export class Subscriptions implements ChannelOwner {
     document.feed.flush()
     const channel = new Channel(document, request, this)
     channel.mayRecover = isLacking
-    const watcher: PresenceWatcher = { session: owner.name, peers: (peers) => this.#peers(handle, peers) }
+    const watcher: PresenceWatcher = {
+      session: owner.name,
+      peers: (peers) => this.#peers(handle, peers),
+      ...(owner.takesEvents && { event: (event) => this.#events.deliver(handle, event) }),
+    }
     owner.send({
       kind: 'subscribed',
       request: request.request,
@@ -213,6 +223,12 @@ export class Subscriptions implements ChannelOwner {
     // Readers see others, and are not seen.
     if (subscription === undefined || subscription.access?.isVisible === false) return
     subscription.channel.document.presence.set(name, principal.node, state.slice())
+  }
+
+  broadcast(frame: Broadcast, principal: Principal): void {
+    const open = this.#open.get(frame.handle)
+    const audience = open && { board: open.channel.document.presence, isVisible: open.access?.isVisible !== false }
+    this.#events.broadcast(frame, principal, audience)
   }
 
   /** Presence is the first thing that a slow reader goes without: what counts is the latest state. */

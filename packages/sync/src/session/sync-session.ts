@@ -5,6 +5,7 @@
 import { encodeUtf8 } from '@joinery/core'
 import { type BackoffRange, backoffMs, equalJitter } from '../backoff.ts'
 import type { Packer } from './compression.ts'
+import type { EventFrame } from './event-frames.ts'
 import { decodeAnyServerFrame, encodeFrame } from './frame-codec.ts'
 import {
   type Access,
@@ -73,7 +74,7 @@ const REOPEN_MS = 1_000
 /** How long a connection that is full is left alone. */
 const PART_WAIT_MS = 10
 
-type ForDocument = Update | Chunk | Synced | Ack | Peers | Access | Authors | Closed
+type ForDocument = Update | Chunk | Synced | Ack | Peers | Access | Authors | Closed | EventFrame
 
 export class SyncSession implements DocumentSession {
   readonly #options: SyncSessionOptions
@@ -83,7 +84,7 @@ export class SyncSession implements DocumentSession {
   readonly #packer: Packer | undefined
   #link: Link | undefined
   /** The newest version of the protocol that is offered. */
-  #newest: number = protocolVersions.comparing
+  #newest: number = protocolVersions.events
   #welcome: Welcome | undefined
   #goodbye: Goodbye | undefined
   #failures = 0
@@ -234,7 +235,7 @@ export class SyncSession implements DocumentSession {
     }
   }
 
-  #take(frame: ServerFrame | LaterServerFrame, size: number): void {
+  #take(frame: ServerFrame | LaterServerFrame | EventFrame, size: number): void {
     switch (frame.kind) {
       case 'welcome':
         this.#greeted(frame)
@@ -324,6 +325,10 @@ export class SyncSession implements DocumentSession {
         break
       case 'peers':
         document.peers(frame.peers)
+        break
+      case 'event':
+      case 'dropped':
+        document.event?.(frame)
         break
       case 'access':
         document.permitted(frame)

@@ -11,6 +11,7 @@ import {
   SessionRefusal,
   sessionLimits,
 } from '../../src/index.ts'
+import type { Broadcast } from '../../src/session/event-frames.ts'
 import { readClientFrame } from '../../src/session/frame-codec.ts'
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values)
@@ -35,7 +36,7 @@ const subscribed = {
   window: 65_536,
 } as const
 
-const fromClient: Readonly<Record<string, ClientFrame>> = {
+const fromClient: Readonly<Record<string, ClientFrame | Broadcast>> = {
   hello: {
     kind: 'hello',
     versions: [1, 2],
@@ -83,6 +84,7 @@ const fromClient: Readonly<Record<string, ClientFrame>> = {
   credit: { kind: 'credit', handle: 7, bytes: 1_000_000 },
   ping: { kind: 'ping', nonce: 42 },
   list: { kind: 'list' },
+  broadcast: { kind: 'broadcast', handle: 7, id: 'a1', payload: bytes(123, 125) },
 }
 
 const fromServer: Readonly<Record<string, ServerFrame>> = {
@@ -166,6 +168,23 @@ const fromServer: Readonly<Record<string, ServerFrame>> = {
       { actor: 'phone~AAAAAAAAAAAAAAAA', first: 12, who: 'user:anna' },
       { actor: 'server~AAAAAAAAAAAAAAAA', first: 300, who: '' },
     ],
+  } as unknown as ServerFrame,
+  event: {
+    kind: 'event',
+    handle: 7,
+    id: '',
+    session: 's2',
+    node: 'ben',
+    who: 'user:ben',
+    payload: bytes(123, 125),
+  } as unknown as ServerFrame,
+  dropped: {
+    kind: 'dropped',
+    handle: 7,
+    id: 'a1',
+    code: 'rate_limited',
+    message: 'too many',
+    retryAfterMs: 10,
   } as unknown as ServerFrame,
   goodbye: { kind: 'goodbye', code: 'shutting_down', message: 'the server stops', retryAfterMs: 0, windowMs: 5_000 },
   pong: { kind: 'pong', nonce: 42 },

@@ -1,0 +1,27 @@
+/** One-off events in a document. */
+import type { JsonValue } from '@joinery/core'
+import { useCallback, useEffect, useRef } from 'react'
+import type { LiveDoc } from '../document-types.ts'
+import { type DocumentEvents, documentEvents, type ReceivedEvent } from '../events.ts'
+import { isInert } from './inert.ts'
+
+/**
+ * Returns a function that sends an event to the others in the document, as `send` of `documentEvents` does. It stays
+ * the same while the document does.
+ *
+ * @param listener gets the events of others while the component is mounted. It may be a new function at each render.
+ */
+export function useEvents<E = JsonValue>(
+  doc: Pick<LiveDoc, 'id' | 'status' | 'onStatus'>,
+  listener?: (event: ReceivedEvent<E>) => void,
+): DocumentEvents<E>['send'] {
+  const latest = useRef(listener)
+  useEffect(() => {
+    latest.current = listener
+  })
+  useEffect(() => {
+    if (!isInert(doc)) return documentEvents<E>(doc).subscribe((event) => latest.current?.(event))
+    return undefined
+  }, [doc])
+  return useCallback(async (data) => !isInert(doc) && documentEvents<E>(doc).send(data), [doc])
+}

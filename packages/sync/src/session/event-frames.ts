@@ -1,0 +1,39 @@
+/** The frames of one-off events, such as reactions, which are passed on and never stored. Since version 7. */
+
+/** An event for the others in a document. The server responds with `event` or `dropped`. */
+export interface Broadcast {
+  readonly kind: 'broadcast'
+  readonly handle: number
+  /** Chosen by the client, to recognize the response. */
+  readonly id: string
+  readonly payload: Uint8Array
+}
+
+/** An event with its sender, as the server has verified it. */
+export interface SentEvent {
+  readonly session: string
+  readonly node: string
+  /** `user:ID` or `node:NAME`; empty if the credential names nobody. */
+  readonly who: string
+  readonly payload: Uint8Array
+}
+
+export interface Delivered extends SentEvent {
+  readonly kind: 'event'
+  readonly handle: number
+  /** The id of the `broadcast` for its sender, and empty for everybody else. */
+  readonly id: string
+}
+
+/** A `broadcast` was refused, and nobody gets it. */
+export interface Dropped {
+  readonly kind: 'dropped'
+  readonly handle: number
+  readonly id: string
+  readonly code: string
+  readonly message: string
+  readonly retryAfterMs: number
+}
+
+/** What a server sends about events. */
+export type EventFrame = Delivered | Dropped

@@ -1,0 +1,76 @@
+/** The one-off events of one connection: those that its client sends, and those that it gets. */
+import { encodeUtf8 } from '@joinery/core'
+import type { Broadcast, SentEvent } from './event-frames.ts'
+import type { Frame } from './frames.ts'
+import { eventsBurstMax, eventsPerSecondMax, type SessionLimits, textBytesMax } from './limits.ts'
+import type { Scheduler } from './link.ts'
+import type { Principal } from './ports.ts'
+import type { PresenceBoard } from './presence-board.ts'
+import { SessionRefusal } from './refusal.ts'
+import { TokenBucket } from './token-bucket.ts'
+
+export interface SessionEventsOwner {
+  readonly name: string
+  readonly limits: SessionLimits
+  readonly scheduler: Scheduler
+  readonly waitingBytes: number
+  send(frame: Frame): void
+}
+
+/** A document that the connection follows. */
+export interface Audience {
+  readonly board: PresenceBoard
+  /** Whether the client's role lets it show itself to others. */
+  readonly isVisible: boolean
+}
+
+export class SessionEvents {
+  readonly #owner: SessionEventsOwner
+  readonly #rate: TokenBucket
+
+  constructor(owner: SessionEventsOwner) {
+    this.#owner = owner
+    this.#rate = new TokenBucket(eventsPerSecondMax, eventsBurstMax, owner.scheduler.nowMs())
+  }
+
+  /** Passes an event on, and tells the client what became of it. A refusal does not end the connection. */
+  broadcast({ handle, id, payload }: Broadcast, { node, subject = '' }: Principal, audience?: Audience): void {
+    const owner = this.#owner
+    // A longer text would make the frame malformed for everybody who gets it.
+    const who = encodeUtf8(subject).length > textBytesMax ? '' : subject
+    const event = { session: owner.name, node, who, payload }
+    const refusal = this.#pass(event, audience)
+    if (refusal === undefined) owner.send({ kind: 'event', handle, id, ...event })
+    else {
+      const { code, message, retryAfterMs } = refusal
+      owner.send({ kind: 'dropped', handle, id, code, message, retryAfterMs })
+    }
+  }
+
+  /** Sends an event of somebody else. A slow reader misses it. */
+  deliver(handle: number, event: SentEvent): void {
+    const owner = this.#owner
+    if (owner.waitingBytes <= owner.limits.socketBytesMax) owner.send({ kind: 'event', handle, id: '', ...event })
+  }
+
+  #pass(event: SentEvent, audience: Audience | undefined): SessionRefusal | undefined {
+    const { limits, scheduler } = this.#owner
+    const { length } = event.payload
+    if (audience === undefined) return new SessionRefusal('unavailable', 'the document is not open on this connection')
+    if (!audience.isVisible) return new SessionRefusal('permission_denied', 'sending events needs the role commenter')
+    if (length > limits.presenceBytesMax) {
+      return new SessionRefusal(
+        'payload_too_large',
+        `an event has at most ${limits.presenceBytesMax} bytes, got ${length}`,
+      )
+    }
+    return (
+      tooMany(this.#rate.take(scheduler.nowMs()), `a client may send ${eventsPerSecondMax} events a second`) ??
+      tooMany(audience.board.broadcast(event), 'too many events are sent in this document')
+    )
+  }
+}
+
+function tooMany(retryAfterMs: number, message: string): SessionRefusal | undefined {
+  return retryAfterMs > 0 ? new SessionRefusal('rate_limited', message, { retryAfterMs }) : undefined
+}
