@@ -186,9 +186,9 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   select<T>(what: Path | ((root: RootFields<S>) => T), listener: (value: never) => void): () => void {
     const tell = listener as (value: unknown) => void
-    if (typeof what !== 'function') return this.#events.add(selectPath(() => this.#replica.doc, what, tell))
     this.#readers ??= new Readers(this)
-    return selectWith(this.#readers, what, tell)
+    if (typeof what === 'function') return selectWith(this.#readers, what, tell)
+    return selectPath(this.#readers, () => this.#replica.doc, what, tell)
   }
 
   get undo(): DocUndo {

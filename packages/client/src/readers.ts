@@ -1,6 +1,6 @@
 /** Those who read a document by selectors. A change costs nothing for those who have not read what changed, however many they are. */
 import type { FieldSpecs, Fields, Path, RootFields } from '@joinery/core'
-import { changedKeys, readWith, SHAPE } from '@joinery/core/internal'
+import { byRootField, readTools } from '@joinery/core/internal'
 import type { LiveDocEvent } from './document-types.ts'
 import { callSafely } from './listeners.ts'
 
@@ -8,6 +8,17 @@ import { callSafely } from './listeners.ts'
 export interface Readable<S extends FieldSpecs> {
   readonly root: Fields<S>
   subscribe(listener: (event: LiveDocEvent) => void): () => void
+}
+
+let tracker = byRootField
+
+/** Loads the code that tells single records apart. Until then, a selector depends on the root fields that it reads. */
+export async function narrowReads(): Promise<void> {
+  try {
+    tracker = (await import('@joinery/core/internal/narrow-reads')).byRecord(readTools)
+  } catch {
+    // Selectors have the same results, and only run more often. The next document tries again.
+  }
 }
 
 export class Readers<S extends FieldSpecs> {
@@ -18,12 +29,12 @@ export class Readers<S extends FieldSpecs> {
 
   constructor(doc: Readable<S>) {
     this.doc = doc
+    void narrowReads()
     doc.subscribe(({ origin, patches }) => {
       this.version += 1
       if (this.#listeners.size === 0) return
       const concerned = new Set<() => void>()
-      // Everybody depends on the shape of the root.
-      for (const key of origin === 'reset' ? [SHAPE] : changedKeys(doc.root, patches)) {
+      for (const key of origin === 'reset' ? this.#listeners.keys() : tracker.changed(doc.root, patches)) {
         for (const listener of this.#listeners.get(key) ?? []) concerned.add(listener)
       }
       for (const listener of concerned) callSafely(listener)
@@ -75,7 +86,7 @@ export class Reader<S extends FieldSpecs, T> {
     if (this.#at === undefined || (this.#listener === undefined && this.#at !== version)) {
       const keys = new Set<string>()
       try {
-        this.#value = this.#share(this.#value, readWith(doc.root as RootFields<S>, this.#selector, keys))
+        this.#value = this.#share(this.#value, tracker.read(doc.root as RootFields<S>, this.#selector, keys))
       } finally {
         if (this.#listener !== undefined) this.#readers.move(this.#onChange, this.#keys, keys)
         this.#keys = keys

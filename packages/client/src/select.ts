@@ -1,21 +1,27 @@
 /** Listens to a part of a document: by path, or by what a function reads. */
-import type { FieldSpecs, JsonValue, Patch, Path, RootFields, SchemaDoc } from '@joinery/core'
+import type { FieldSpecs, JsonValue, Path, RootFields, SchemaDoc } from '@joinery/core'
 import { isPlain } from '@joinery/core/internal'
-import type { LiveDocEvent } from './document-types.ts'
 import { Reader, type Readers } from './readers.ts'
 
-/** Takes events of the document, and calls back when the selected part changed. */
-export type Selection = (event: LiveDocEvent) => void
-
-/** Changes at a path, below it, or of everything above it. */
+/** Calls back with the value at a path when that has changed. */
 export function selectPath<S extends FieldSpecs>(
+  readers: Readers<S>,
   doc: () => SchemaDoc<S, JsonValue>,
   path: Path,
   listener: (value: JsonValue | undefined) => void,
-): Selection {
-  return ({ origin, patches }) => {
-    if (origin === 'reset' || patches.some((patch) => touches(patch, path))) listener(valueAt(doc(), path))
-  }
+): () => void {
+  const reader = new Reader(readers, path)
+  // As text, because the listener may change the value that it gets.
+  let last = JSON.stringify(valueAt(doc(), path))
+  reader.read()
+  return reader.subscribe(() => {
+    // The path may lead to another element now.
+    reader.read()
+    const value = valueAt(doc(), path)
+    const before = last
+    last = JSON.stringify(value)
+    if (last !== before) listener(value)
+  })
 }
 
 /** Calls back with what a function reads when that has changed, compared by value. */
@@ -44,16 +50,6 @@ export function shownIn(value: unknown): readonly unknown[] {
   if (typeof value !== 'object' || value === null) return NOTHING
   if ('toJSON' in value && typeof value.toJSON === 'function') return [value.toJSON()]
   return Array.isArray(value) || isPlain(value) ? Object.values(value).flatMap(shownIn) : NOTHING
-}
-
-/**
- * Whether a patch changes the value at a path: it is at the same place, above or below. Indices of a list shift with insertions and deletions
- * before them, so a patch of the list concerns all its elements.
- */
-function touches({ path: changed }: Patch, path: Path): boolean {
-  const shared = Math.min(changed.length, path.length)
-  for (let i = 0; i < shared; i += 1) if (String(changed[i]) !== String(path[i])) return false
-  return true
 }
 
 /** The value at a path of field names, map keys and list indices; undefined where there is none. */

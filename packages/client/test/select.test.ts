@@ -16,9 +16,11 @@ import {
 } from '@joinery/core'
 import { testActor } from '@joinery/testing'
 import fc from 'fast-check'
-import { expect, it } from 'vitest'
-import { type Readable, Reader, Readers } from '../src/readers.ts'
+import { beforeAll, expect, it } from 'vitest'
+import { narrowReads, type Readable, Reader, Readers } from '../src/readers.ts'
 import { selectWith } from '../src/select.ts'
+
+beforeAll(narrowReads)
 
 const schema = defineSchema({
   title: lww<string>(),

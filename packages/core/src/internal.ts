@@ -33,6 +33,7 @@ export {
   textPathOf,
 } from './engine-access.ts'
 export { hiddenValues } from './hidden-values.ts'
-export { changedKeys, SHAPE } from './reads/keys.ts'
-export { isPlain, readWith } from './reads/read-with.ts'
+export { isPlain } from './reads/is-plain.ts'
+export { readTools } from './reads/read-tools.ts'
+export { byRootField } from './reads/root-fields.ts'
 export { fromTree } from './rich/tree.ts'

@@ -5,6 +5,7 @@
  *
  * A schema is a lens, not a gate: fields that it does not know are kept and replicated all the same.
  */
+
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
@@ -12,6 +13,7 @@ import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import { type HandleOf, requireResettable, type Spec } from '../kernel/spec.ts'
 import type { Unless } from '../mistakes.ts'
+import { recordSpecs } from '../reads/record-specs.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
 import { DisableWinsFlag } from '../types/disable-wins-flag.ts'
 import { EnableWinsFlag } from '../types/enable-wins-flag.ts'
@@ -212,9 +214,6 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
     json: (container) => (container as Tree<StructFields<S>>)[$.bind](nodes).toJSON(),
   }
 }
-
-/** What `struct` has returned. Other types are stored as structs, too, but have handles of their own. @internal */
-export const recordSpecs: WeakSet<Spec> = new WeakSet()
 
 export interface StructOptions<S extends FieldSpecs> {
   /**

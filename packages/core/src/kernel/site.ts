@@ -10,11 +10,10 @@ import type { CausalContext } from '../causality/causal-context.ts'
 import type { HybridClock } from '../causality/hybrid-clock.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
-import type { Container } from './container.ts'
+import type { OnRead } from '../reads/root-fields.ts'
 import type { Copies } from './copies.ts'
 import type { Patch } from './patch.ts'
 import type { SharedEdits } from './shared-edits.ts'
-import type { Spec } from './spec.ts'
 
 const UNKNOWN = -1
 
@@ -69,11 +68,8 @@ export class Site {
   joint: SharedEdits | undefined
   /** Patches of the change in progress, where there are subscribers. */
   patches: Patch[] | undefined
-  /**
-   * Set while a selector runs. A record calls it when all of it is read, or one field: then it returns the result in
-   * place of the field's handle. @internal
-   */
-  onRead: ((record: Container, field?: Container, handle?: unknown, spec?: Spec) => unknown) | undefined
+  /** Set while a selector runs. @internal */
+  onRead: OnRead | undefined
   #mentioned: Set<number> | undefined
   #selves: Set<number> | undefined
   /** Time of the change in progress, once it was needed. */

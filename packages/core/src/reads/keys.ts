@@ -2,13 +2,10 @@
  * Names for the parts of a document that selectors read and patches change. Unlike a path, a key names an element of a
  * list or a node of a tree by its id. If two parts happen to have one key, a selector only runs more often.
  */
-import { findContainer } from '../document/find.ts'
 import type { Container } from '../kernel/container.ts'
-import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
-import type { Spec } from '../kernel/spec.ts'
-import type { Struct } from '../types/struct.ts'
-import * as tags from '../types/tag-numbers.ts'
+import type { ReadTools } from './read-tools.ts'
+import type { StoredRecord } from './root-fields.ts'
 
 /** Suffix of a key: anything in the part. */
 export const CONTENT = ''
@@ -20,41 +17,52 @@ export const MEMBERS = '//'
 /** A container, or a member of it that has no container. */
 export type Part = readonly [container: Container, step?: string | number | undefined]
 
-/** The handle of a record, or of the root. */
-export interface RecordHandle {
-  readonly [$.parts]: readonly [struct: Struct, spec: Spec]
-}
+export class Keys {
+  readonly #tools: ReadTools
 
-/** The key of a part, followed by those of the parts around it. */
-export function keysOf(...[container, step]: Part): string[] {
-  const { parent, step: own } = container[$.place]
-  const keys = parent === undefined ? [''] : keysOf(parent, own)
-  return step === undefined ? keys : [`${keys[0]}/${step}`, ...keys]
-}
-
-/** The part at a path, or the first one on the way that does not exist. */
-export function partAt(root: object, path: Path, next?: string | number): Part {
-  const [struct, spec] = (root as RecordHandle)[$.parts]
-  const found = findContainer(struct, path, spec)
-  if (found === undefined) return partAt(root, path.slice(0, -1), path.at(-1))
-  const { parent } = found[$.place]
-  return next === 'children' && parent?.[$.tag] === tags.tree ? [parent] : [found, next]
-}
-
-/**
- * The keys of what patches have changed. A later patch may have shifted an index, but then it has changed the shape of
- * the collection, which concerns everybody who has read something in it.
- */
-export function changedKeys(root: object, patches: readonly Patch[]): Set<string> {
-  const changed = new Set<string>()
-  for (const { path } of patches) {
-    const part = partAt(root, path)
-    const keys = keysOf(...part)
-    changed.add(keys[0] + SHAPE).add(keys[1] + MEMBERS)
-    for (const key of keys) changed.add(key + CONTENT)
-    for (let [at] = part, { parent } = at[$.place]; parent !== undefined; at = parent, { parent } = at[$.place]) {
-      if (at[$.tag] !== tags.struct) changed.add(keysOf(parent)[0] + MEMBERS)
-    }
+  constructor(tools: ReadTools) {
+    this.#tools = tools
   }
-  return changed
+
+  /** The key of a part, followed by those of the parts around it. */
+  of(...[container, step]: Part): string[] {
+    const { parent, step: own } = this.#tools.placeOf(container)
+    const keys = parent === undefined ? [''] : this.of(parent, own)
+    return step === undefined ? keys : [`${keys[0]}/${step}`, ...keys]
+  }
+
+  /** The part at a path, or the first one on the way that does not exist. */
+  partAt(root: object, path: Path, next?: string | number): Part {
+    const { findContainer, placeOf, recordOf, tagOf, tags } = this.#tools
+    const [struct, spec] = recordOf(root) as StoredRecord
+    const found = findContainer(struct, path, spec)
+    if (found === undefined) return this.partAt(root, path.slice(0, -1), path.at(-1))
+    const { parent } = placeOf(found)
+    return next === 'children' && parent !== undefined && tagOf(parent) === tags.tree ? [parent] : [found, next]
+  }
+
+  /**
+   * The keys of what patches have changed. A later patch may have shifted an index, but then it has changed the shape
+   * of the collection, which concerns everybody who has read something in it.
+   */
+  changed(root: object, patches: readonly Patch[]): Set<string> {
+    const changed = new Set<string>()
+    for (const { path } of patches) {
+      const part = this.partAt(root, path)
+      const keys = this.of(...part)
+      changed.add(keys[0] + SHAPE).add(keys[1] + MEMBERS)
+      for (const key of keys) changed.add(key + CONTENT)
+      this.#addMisfits(part[0], changed)
+    }
+    return changed
+  }
+
+  /** A collection of records may have elements of other types, which do not report what is read of them. */
+  #addMisfits(container: Container, changed: Set<string>): void {
+    const { placeOf, tagOf, tags } = this.#tools
+    const { parent } = placeOf(container)
+    if (parent === undefined) return
+    if (tagOf(container) !== tags.struct && tagOf(parent) !== tags.struct) changed.add(this.of(parent)[0] + MEMBERS)
+    this.#addMisfits(parent, changed)
+  }
 }

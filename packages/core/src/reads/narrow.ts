@@ -1,0 +1,142 @@
+/**
+ * Notes which records and fields a selector reads. Records report that themselves. Lists, trees and maps are handed out
+ * as views, which tell reading one element or the order from reading everything.
+ */
+
+import type { Container } from '../kernel/container.ts'
+import type { Spec } from '../kernel/spec.ts'
+import type { Rga } from '../types/rga.ts'
+import { CONTENT, Keys, MEMBERS, type Part, SHAPE } from './keys.ts'
+import type { ReadTools } from './read-tools.ts'
+import type { ReadTracker } from './root-fields.ts'
+
+/** With more keys, a selector reads much of the document: noting whole root fields is then cheaper. */
+const KEYS_MAX = 128
+/** Members of collections that read one element. */
+const ONE = /^(get|byId|has)$/
+/** Members that return ids or positions, and read nothing inside a record. */
+const ORDER = /^(length|size|keys|idAt|indexOf)$/
+/** Members that hand out elements, and read nothing inside a record. */
+const ELEMENTS = /^(values|entries|at|slice|map|filter|find|findIndex|forEach|some|every|children|parent|pathTo)$/
+
+export function byRecord(tools: ReadTools): ReadTracker {
+  const names = new Keys(tools)
+  return {
+    read(root, selector, keys) {
+      const reads = new Reads(tools, names, keys)
+      if (typeof selector !== 'function') return reads.note(CONTENT, ...names.partAt(root, selector)) as never
+      return tools.observe(
+        root,
+        () => reads.unwrap(selector(root)) as never,
+        keys,
+        (record, field, handle, spec) => (field ? reads.handOut(handle, field, spec) : reads.note(CONTENT, record)),
+      )
+    },
+    changed: (root, patches) => names.changed(root, patches),
+  }
+}
+
+/** One run of a selector. */
+class Reads {
+  readonly #tools: ReadTools
+  readonly #names: Keys
+  readonly #keys: Set<string>
+  readonly #views = new Map<Container, object>()
+  readonly #collections = new Map<unknown, Container>()
+  /** What the selector has got hold of, and may have put where its result cannot be searched. */
+  readonly #held = new Set<Container>()
+  /** Collections of which it has used more than single elements. */
+  readonly #listed = new Set<Container>()
+
+  constructor(tools: ReadTools, names: Keys, keys: Set<string>) {
+    this.#tools = tools
+    this.#names = names
+    this.#keys = keys
+  }
+
+  /** The selector depends on an aspect of a part, and so on the shape of everything around it. */
+  note(aspect: string, ...[container, step]: Part): void {
+    if (this.#keys.size > KEYS_MAX) {
+      this.#keys.add(this.#tools.rootKeyOf(container))
+      return
+    }
+    const way = this.#names.of(container, step)
+    this.#keys.add(way[0] + aspect)
+    for (const key of way) this.#keys.add(key + SHAPE)
+  }
+
+  /** What the selector gets for the handle of a container. */
+  handOut(handle: unknown, container: Container, spec: Spec | undefined): unknown {
+    const { recordOf, tagOf, tags } = this.#tools
+    const isCollection = handle === container && [tags.rga, tags.tree, tags.ormap].includes(tagOf(container))
+    this.note(isCollection || (this.#isRecordSpec(spec) && recordOf(handle)) ? SHAPE : CONTENT, container)
+    this.#held.add(container)
+    return isCollection ? (this.#views.get(container) ?? this.#viewOf(container, spec?.inner?.[0])) : handle
+  }
+
+  #viewOf(collection: Container, elements: Spec | undefined): object {
+    const { tagOf, tags } = this.#tools
+    // An edit inside a record can hide or show its key, if the record requires fields.
+    const spec = tagOf(collection) === tags.ormap && 'required' in (elements ?? {}) ? undefined : elements
+    const view = new Proxy(collection, { get: (_, name) => this.#member(collection, name, spec) })
+    this.#views.set(collection, view)
+    this.#collections.set(view, collection)
+    return view
+  }
+
+  #member(collection: Container, key: string | symbol, elements: Spec | undefined): unknown {
+    const name = key === Symbol.iterator ? 'values' : String(key)
+    const member: unknown = Reflect.get(collection, key)
+    const method = typeof member === 'function' && (member.bind(collection) as (id: string) => unknown)
+    if (method && ONE.test(name)) {
+      return (id: string) => {
+        const isListId = name === 'byId' && this.#tools.tagOf(collection) === this.#tools.tags.rga
+        const step = isListId ? ((collection as Rga).indexOf(id) ?? -1) : id
+        return this.#element(collection, step, method(id), elements)
+      }
+    }
+    const isShallow = this.#isRecordSpec(elements) && (ORDER.test(name) || ELEMENTS.test(name))
+    this.note(isShallow ? MEMBERS : CONTENT, collection)
+    this.#listed.add(collection)
+    this.#held.add(collection)
+    return method || member
+  }
+
+  #element(collection: Container, step: string | number, result: unknown, spec: Spec | undefined): unknown {
+    if (!this.#listed.has(collection)) this.#held.delete(collection)
+    const element = this.#tools.childOf(collection, step)
+    if (element !== undefined) return this.handOut(result, element, spec)
+    this.note(CONTENT, collection, step)
+    return result
+  }
+
+  /** Notes the live parts in a result, and replaces views with their collections. */
+  unwrap(value: unknown): unknown {
+    if (Object(value) !== value) return value
+    const collection = this.#collections.get(value)
+    const live = collection ?? this.#tools.recordOf(value)?.[0]
+    if (live !== undefined) this.note(CONTENT, live)
+    else if (Array.isArray(value) || this.#tools.isPlain(value)) this.#unwrapMembers(value)
+    else if (!isHandle(value)) {
+      for (const container of this.#held) this.note(CONTENT, container)
+      this.#held.clear()
+    }
+    return collection ?? value
+  }
+
+  #isRecordSpec(spec: Spec | undefined): boolean {
+    return spec !== undefined && this.#tools.recordSpecs.has(spec)
+  }
+
+  #unwrapMembers(value: object): void {
+    for (const [key, each] of Object.entries(value)) {
+      const unwrapped = this.unwrap(each)
+      if (!Object.is(unwrapped, each)) Reflect.set(value, key, unwrapped)
+    }
+  }
+}
+
+/** Whether a value is a live field. Reading it has been noted already. */
+function isHandle(value: unknown): boolean {
+  return Object(value)[Symbol.toStringTag] === 'Joinery'
+}

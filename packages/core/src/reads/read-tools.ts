@@ -1,0 +1,36 @@
+/**
+ * What `narrow.ts` needs of the rest of core. Pages load that module on demand, and it is passed this instead of
+ * importing it: a bundler would move the shared modules into a chunk of their own, which weighs as much as it saves.
+ */
+import { findContainer } from '../document/find.ts'
+import { childOf, placeOf, tagOf } from '../engine-access.ts'
+import { ormap, rga, struct, tree } from '../types/tag-numbers.ts'
+import { isPlain } from './is-plain.ts'
+import { recordSpecs } from './record-specs.ts'
+import { observe, recordOf, rootKeyOf } from './root-fields.ts'
+
+export interface ReadTools {
+  readonly childOf: typeof childOf
+  readonly findContainer: typeof findContainer
+  readonly isPlain: typeof isPlain
+  readonly observe: typeof observe
+  readonly placeOf: typeof placeOf
+  readonly recordOf: typeof recordOf
+  readonly recordSpecs: typeof recordSpecs
+  readonly rootKeyOf: typeof rootKeyOf
+  readonly tagOf: typeof tagOf
+  readonly tags: Readonly<Record<'ormap' | 'rga' | 'struct' | 'tree', number>>
+}
+
+export const readTools: ReadTools = {
+  childOf,
+  findContainer,
+  isPlain,
+  observe,
+  placeOf,
+  recordOf,
+  recordSpecs,
+  rootKeyOf,
+  tagOf,
+  tags: { ormap, rga, struct, tree },
+}
