@@ -17,6 +17,7 @@ import { openPlatformSocket } from '@joinery/transport/websocket'
 import type { Client, ClientOptions, ClientStatus, ForgetOptions } from './client-types.ts'
 import { Connections, type ConnectionsOptions } from './connection/connections.ts'
 import { DeviceUser } from './connection/device-user.ts'
+import { onlyAs } from './connection/only-as.ts'
 import { ServerClock } from './connection/server-clock.ts'
 import type { ClientContext, DocumentRequests } from './context.ts'
 import type { OpenDoc, OpenOptions } from './document-types.ts'
@@ -176,10 +177,10 @@ class LiveClient implements Client {
     this.#documents.removed.tell(id, true)
   }
 
-  /** Sends a request beside the sessions. */
+  /** Sends a request beside the sessions. Every HTTP request of the client and its features goes through here. */
   async #request<A>(send: (requests: DocumentRequests, options: DocumentRequestOptions) => Promise<A>): Promise<A> {
     const { url, tenant, nodeId, fetch = systemFetch } = this.#options
-    const { auth } = this.#connections
+    const { auth, subject } = this.#connections
     const requests = await loadLater(() => import('@joinery/http-client/document-requests'))
     const attempt = (): Promise<A> =>
       send(requests, {
@@ -187,7 +188,7 @@ class LiveClient implements Client {
         tenant,
         nodeId,
         apiKey: this.#connections.key === '' ? undefined : this.#connections.key,
-        fetch,
+        fetch: subject ? onlyAs(subject, fetch) : fetch,
         host: this.#host,
         requestTimeoutMs: this.#limits.deleteTimeoutMs,
       })

@@ -83,7 +83,7 @@ export class Connection {
   /** Sends a renewed token. One that is too long for this session needs another connection, which may report why. */
   #replace(credential: string): void {
     const { session, onKey } = this.#options
-    if (bytesOf(credential) > session.credentialBytesMax) this.#again()
+    if (bytesOf(credential) > session.credentialBytesMax) this.again()
     else {
       onKey(credential)
       session.send({ kind: 'auth', credential })
@@ -121,7 +121,7 @@ export class Connection {
   /** Tries now instead of waiting, and checks whether an open connection still works. */
   now(): void {
     if (this.#closed) return
-    if (this.#socket === undefined || this.#cancelRetry !== undefined || this.#isFinal) this.#again()
+    if (this.#socket === undefined || this.#cancelRetry !== undefined || this.#isFinal) this.again()
     else this.#socket.retryNow()
   }
 
@@ -136,7 +136,8 @@ export class Connection {
     this.#socket?.close()
   }
 
-  #again(): void {
+  /** Ends the present connection, and makes another. */
+  again(): void {
     this.#cancelRetry?.()
     this.#cancelRetry = undefined
     this.#socket?.close()
@@ -150,7 +151,7 @@ export class Connection {
     const waitMs = this.#attempts === 0 ? 0 : connectWaitMs(this.#options, this.#attempts)
     this.#attempts += 1
     this.#cancelRetry?.()
-    this.#cancelRetry = host.setTimer(waitMs, () => this.#again())
+    this.#cancelRetry = host.setTimer(waitMs, () => this.again())
   }
 
   async #connect(): Promise<void> {

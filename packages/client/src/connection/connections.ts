@@ -16,7 +16,7 @@ export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant'
   readonly subject: string | undefined
   /** The server sent its time, microseconds since 1970. */
   readonly onTime: (micros: number) => void
-  /** The server said who the client is. */
+  /** The server said who a client without a `subject` is. Nothing was sent in that name yet. */
   readonly onSubject: (subject: string) => void
   readonly onChange: () => void
   /** The server says which documents the client may open. */
@@ -43,6 +43,8 @@ export class Connections {
   })
   /** The key that was used last. */
   key = ''
+  /** Whom the client is for: its `user`, or else whom the server named last for the first connection. */
+  subject: string | undefined
 
   constructor(options: ConnectionsOptions) {
     const onChange = (): void => {
@@ -52,6 +54,7 @@ export class Connections {
     this.#options = { ...options, onChange }
     this.#scheduler = schedulerOf(options.host)
     const { auth } = options
+    this.subject = options.subject
     this.credentials = new Credentials(this.#options)
     this.auth = typeof auth === 'function' ? () => this.credentials.ask(auth) : auth
     this.first = this.#open()
@@ -75,15 +78,24 @@ export class Connections {
     for (const { connection } of this.#lines) connection.close()
   }
 
+  /** Only the first connection can change the person. The others follow it, so that all are of one person. */
+  #subjectFor(line: number, named: string): string | undefined {
+    if (line === 0 && this.#options.subject === undefined && named !== this.subject) {
+      this.subject = named
+      for (const { connection } of this.#lines.slice(1)) connection.again()
+      this.#options.onSubject(named)
+    }
+    return this.subject
+  }
+
   #open(): Line {
-    const { url, tenant, nodeId, compression, host, limits, openSocket, onTime, onSubject, onChange, onListed } =
-      this.#options
+    const { url, tenant, nodeId, compression, host, limits, openSocket, onTime, onChange, onListed } = this.#options
     const scheduler = this.#scheduler
     const number = this.#lines.length
     const session: SyncSession = new SyncSession({
       tenant,
       node: nodeId,
-      subject: this.#options.subject,
+      subject: (named) => this.#subjectFor(number, named),
       credential: () => this.key,
       agent: 'joinery-client/0.1.0',
       scheduler,
@@ -91,9 +103,8 @@ export class Connections {
       ...(compression && { packer: compression }),
       retry: { minMs: limits.connectRetryMsMin, maxMs: limits.connectRetryMsMax },
       onStatus: () => {
-        const { serverMicros, subject } = session.welcome ?? {}
+        const { serverMicros } = session.welcome ?? {}
         if (serverMicros !== undefined) onTime(serverMicros)
-        if (subject !== undefined) onSubject(subject)
         connection.changed()
       },
       onListed,

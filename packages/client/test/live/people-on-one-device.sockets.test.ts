@@ -4,7 +4,7 @@ import { memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { expect, onTestFinished, test } from 'vitest'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
 import { openFiles } from '../../src/files.ts'
-import type { ClientOptions } from '../../src/index.ts'
+import { type ClientOptions, nameVersion, readVersion } from '../../src/index.ts'
 import { startProxy } from '../support/proxy.ts'
 
 const schema = defineSchema({ tags: orSet<string>() })
@@ -114,6 +114,40 @@ test('a file is not sent with the cookie of the next person', async () => {
   expect(new Set(statuses)).toEqual(new Set([401]))
   session.who = 'ann'
   await files.saved()
+})
+
+test.each([{ user: 'ann' }, {}])('no request is served with the cookie of the next person: %o', async (options) => {
+  const { at, session, visit, stored } = await start()
+  const bens = at.client('ben').open('bens', schema)
+  await bens.ready
+  bens.change(({ tags }) => tags.add('secret'))
+  await bens.saved()
+  await at.call('ben', 'PUT', 'docs/bens/access/user:ben', { role: 'owner' })
+  const { client, doc } = await visit(options)
+  doc.change(({ tags }) => tags.add('first'))
+  await doc.saved()
+  const other = client.open('bens', schema)
+  session.who = 'ben'
+  for (const request of [
+    () => other.history(),
+    () => readVersion(other, 1),
+    () => nameVersion(doc, 'by Ann', { version: 1 }),
+    () => client.delete('bens'),
+  ]) {
+    await expect(request()).rejects.toMatchObject({ problem: { code: 'UNAUTHENTICATED' } })
+  }
+  expect(await stored('bens')).toEqual(['secret'])
+  session.who = 'ann'
+  expect((await doc.history()).entries).toHaveLength(1)
+})
+
+test.each(['auth0|Zoë; (1), 100%', 'backend'])('requests are served for %s', async (who) => {
+  const { session, visit } = await start()
+  session.who = who
+  const { doc } = await visit({ user: who })
+  doc.change(({ tags }) => tags.add('first'))
+  await doc.saved()
+  expect((await doc.history()).entries).toHaveLength(1)
 })
 
 test("the presence of one person is not sent in the next one's session", async () => {

@@ -1,8 +1,11 @@
 /**
- * Formats of answers that a caller understands, as parameters of `Accept`. Older servers ignore them, and pages may send them to any origin.
+ * Parameters of `Accept`: the formats of answers that a caller understands, and whom a request is for.
+ * Older servers ignore them, and pages may send them to any origin.
  */
+import { unescape as percentDecoded } from 'node:querystring'
 import { setImmediate as turn } from 'node:timers/promises'
 import { eachId } from '../documents/ids.ts'
+import { ServerError } from '../errors.ts'
 import type { IdRun } from '../types.ts'
 
 export interface Accepted {
@@ -16,6 +19,14 @@ export function acceptedBy(accept = ''): Accepted {
   const parameters = accept.split(/[;,]/).map((part) => part.trim())
   const version = parameters.map((part) => /^changes=(\d{1,15})$/.exec(part)?.[1]).find((found) => found !== undefined)
   return { idRuns: parameters.includes('ids=runs'), changesFrom: version === undefined ? undefined : Number(version) }
+}
+
+/** `by=SUBJECT`, percent-encoded: the only person for whom the sender makes the request. Throws `UNAUTHENTICATED`. */
+export function requireSender(accept = '', subject: string | undefined): void {
+  const by = /;\s*by=([^;,\s]+)/.exec(accept)?.[1]
+  // Ordinary keys do not say who uses them.
+  if (by === undefined || !subject || percentDecoded(by) === subject) return
+  throw new ServerError('UNAUTHENTICATED', `${subject} is signed in, but this request is for another person`)
 }
 
 /** Ids written at a time. Other requests are served in between. */

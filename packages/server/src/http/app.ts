@@ -51,6 +51,7 @@ export interface App {
 
 /** Headers of the API beside those that every host reads. */
 const HEADERS = [
+  'Accept',
   'Authorization',
   'X-Tenant-ID',
   'X-Node-ID',

@@ -6,6 +6,7 @@ import type { Sender } from '../access/access.ts'
 import { viewerOf } from '../console/viewer.ts'
 import { ServerError } from '../errors.ts'
 import type { Caller, Idempotency } from '../types.ts'
+import { requireSender } from './accepted.ts'
 import type { AppOptions, ResolvedOptions } from './context.ts'
 
 type HttpContext = Context<HttpEnv>
@@ -22,6 +23,7 @@ export async function callerOf(c: HttpContext, { access, limits }: ResolvedOptio
   if (node === undefined) throw new ServerError('HEADER_MISSING', 'X-Node-ID is missing')
   const { key: keyId, subject } = admitted
   state.about = { tenant: admitted.tenant, node, ...(keyId !== undefined && { keyId }), ...(subject && { subject }) }
+  requireSender(c.req.header('accept'), subject)
   return { ...admitted, node }
 }
 

@@ -49,8 +49,11 @@ export interface SyncSessionOptions {
   readonly retry?: { readonly minMs: number; readonly maxMs: number }
   /** The connection is there, has gone, or is refused. */
   readonly onStatus?: () => void
-  /** The only person whom the session is for. A welcome for somebody else ends it like a rejected credential. */
-  readonly subject?: string | undefined
+  /**
+   * The only person whom the session is for. A welcome for somebody else ends it like a rejected credential.
+   * A function is called with the person whom a welcome names, before any document is subscribed to.
+   */
+  readonly subject?: string | ((named: string) => string | undefined) | undefined
   /** Told which documents the client may open, after it has sent `list`. */
   readonly onListed?: (listed: Listed) => void
   /** Told of frames that should not be, before the connection is ended. */
@@ -357,7 +360,8 @@ export class SyncSession implements DocumentSession {
       this.#link?.drop()
       return
     }
-    const { subject } = this.#options
+    let { subject } = this.#options
+    if (typeof subject === 'function') subject = welcome.subject === undefined ? undefined : subject(welcome.subject)
     if (subject !== undefined && welcome.subject && welcome.subject !== subject) {
       const message = `${welcome.subject} is signed in, but this client is for ${subject}`
       this.#goodbye = { kind: 'goodbye', code: 'unauthenticated', message, retryAfterMs: 0, windowMs: 0 }
