@@ -15,9 +15,9 @@ import type { Claim, Decoder as DecoderOf, Encoder as EncoderOf, Frame } from '.
 import type { Apply, Encodable } from './contract.ts'
 import type { CounterState } from './counter-state.ts'
 import { encodeDelta, encodeState, joinEncoded } from './frame.ts'
-import { Handle } from './handle.ts'
 import * as $ from './members.ts'
 import type { Patch, Path } from './patch.ts'
+import { RetiredMembers } from './retired.ts'
 import { Site } from './site.ts'
 
 /** A container that holds others. */
@@ -107,7 +107,7 @@ export type Decoder = DecoderOf<ContainerSite>
 /** The claim of a block without dots. */
 const NOTHING: Claim = { has: () => false, covers: () => false }
 
-export abstract class Container extends Handle implements Encodable {
+export abstract class Container extends RetiredMembers implements Encodable {
   /** @internal */
   readonly [$.place]: Place
   /** How many containers the site had made before. @internal */

@@ -1,6 +1,7 @@
 /** What the two flags share: dotted boolean writes. They differ in which of two concurrent ones wins. */
 import type { Actor } from '../causality/actor.ts'
 import type { Place } from './container.ts'
+import * as $ from './members.ts'
 import { Register } from './register.ts'
 import type { RegisterState } from './register-state.ts'
 
@@ -13,16 +14,16 @@ export abstract class Flag extends Register {
   abstract get value(): boolean
 
   enable(): void {
-    this.write(true)
+    this[$.write](true)
   }
 
   disable(): void {
-    this.write(false)
+    this[$.write](false)
   }
 
   /** Enables or disables the flag. */
   set(value: boolean): void {
-    this.write(Boolean(value))
+    this[$.write](Boolean(value))
   }
 
   toJSON(): boolean {

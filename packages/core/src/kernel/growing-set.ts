@@ -17,14 +17,20 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
     this[$.requireAddable]?.(value)
     this[$.touch]()
     this[$.place].site.mark()
-    this.insert(value, true)
+    this[$.insert](value, true)
   }
 
   /** Refuses elements that cannot be added. @internal */
   protected [$.requireAddable]?(elem: T): void
 
-  /** @param local whether the next delta must list the element. */
-  protected insert(elem: T, local: boolean): void {
+  /** @deprecated Not part of the public API. */
+  declare protected insert: (elem: JsonValue, local: boolean) => void
+
+  /**
+   * @param local whether the next delta must list the element.
+   * @internal
+   */
+  protected [$.insert](elem: T, local: boolean): void {
     const key = valueKey(elem)
     if (this[$.elems].has(key)) return
     this[$.elems].add(key, elem, local)
@@ -97,7 +103,7 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
   [$.read](input: Decoder): Apply {
     const elems = readElems<T>(input)
     return () => {
-      for (const elem of elems) this.insert(elem, false)
+      for (const elem of elems) this[$.insert](elem, false)
     }
   }
 

@@ -50,11 +50,14 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   override [$.find](step: string | number): Container | undefined {
     const index = Number(step)
     const item = Number.isInteger(index) && index >= 0 && index < this.length ? this.#items.get(index) : null
-    return item instanceof Nested ? this.child(this[$.dotAt](index), item) : undefined
+    return item instanceof Nested ? this[$.child](this[$.dotAt](index), item) : undefined
   }
 
-  /** The container of an element, made now if nothing was written in it yet. */
-  protected child(dot: number, { tag }: Nested): Container | undefined {
+  /** @deprecated Not part of the public API. */
+  declare protected child: (dot: number, item: Nested) => Container | undefined
+
+  /** The container of an element, made now if nothing was written in it yet. @internal */
+  protected [$.child](dot: number, { tag }: Nested): Container | undefined {
     const known = this.#children.get(dot)
     if (known?.[$.tag] === tag) return known
     const child = this[$.place].site.types?.(tag, this[$.placeOf](dot, false))
@@ -158,7 +161,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   }
 
   #childJson(dot: number, item: Nested): JsonValue {
-    const child = this.child(dot, item)
+    const child = this[$.child](dot, item)
     return child === undefined ? null : jsonBy(this[$.elements], child)
   }
 
@@ -216,7 +219,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
     const first = this[$.insertBehindSlot](behind, items, items.length)
     for (const [i, { 1: value, 2: shared }] of (copied as CopiedItem[]).entries()) {
       if (value === undefined || value === null) continue
-      const child = this.child(first + i, items[i] as Nested)
+      const child = this[$.child](first + i, items[i] as Nested)
       child?.[$.paste](value)
       if (shared && child !== undefined) markSharedEdit(child)
     }

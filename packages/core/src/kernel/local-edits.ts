@@ -147,9 +147,9 @@ export abstract class LocalEdits<C> extends ElementIds {
     const { site } = this[$.place]
     site.mark()
     this.#noteDeleted(position, count)
-    this.#forgets ??= (actor, counter, size) => this.forget(actor, counter, size)
+    this.#forgets ??= (actor, counter, size) => this[$.forget](actor, counter, size)
     this[$.sequence].delete(position, count, this.#forgets)
-    this.cut(position, count)
+    this[$.cut](position, count)
   }
 
   /** Deletes an element if it shows. Answers whether it did. @internal */
@@ -169,10 +169,14 @@ export abstract class LocalEdits<C> extends ElementIds {
     this[$.place].site.mark()
     this.#noteDeleted(this[$.sequence].positionOf(dotActor(slot), dotCounter(slot)), 1)
     this[$.hide](dotActor(slot), dotCounter(slot), 1)
-    this.forget(dotActor(slot), dotCounter(slot), 1)
+    this[$.forget](dotActor(slot), dotCounter(slot), 1)
   }
 
-  protected cut(position: number, count: number): void {
+  /** @deprecated Not part of the public API. */
+  declare protected cut: (position: number, count: number) => void
+
+  /** @internal */
+  protected [$.cut](position: number, count: number): void {
     this[$.deleteContent](position, count)
     if (this[$.place].site.patches !== undefined) this.#tellDelete(position, count)
   }
@@ -181,22 +185,25 @@ export abstract class LocalEdits<C> extends ElementIds {
     emit(this, (path) => ({ type: 'delete', path, index, count }))
   }
 
-  /** Records deleted ids that the next delta must list. */
-  protected forget(actor: number, counter: number, count: number): void {
+  /** @deprecated Not part of the public API. */
+  declare protected forget: (actor: number, counter: number, count: number) => void
+
+  /** Records deleted ids that the next delta must list. @internal */
+  protected [$.forget](actor: number, counter: number, count: number): void {
     if (actor !== SELF || !isPrivate(this[$.place].site, counter))
       this[$.gone] = added(this[$.gone], { actor, counter, count })
   }
 
   /** Hides ids and deletes their content. @internal */
   protected [$.hide](actor: number, counter: number, count: number): void {
-    this.#cuts ??= (position, size) => this.cut(position, size)
+    this.#cuts ??= (position, size) => this[$.cut](position, size)
     this[$.sequence].remove(actor, counter, count, this.#cuts)
   }
 
   /** Hides the id at a position, whose element gets another slot. @internal */
   protected [$.takeOut](position: number): void {
     this[$.sequence].delete(position, 1, () => {})
-    this.cut(position, 1)
+    this[$.cut](position, 1)
   }
 
   /** Deletes the element with an id. Answers whether it was there. Throws `CORE_POSITION_INVALID` for an unknown id. */

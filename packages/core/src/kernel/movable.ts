@@ -145,14 +145,15 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     return this.#moves.size === 0 ? dot : this.#moves.slotOf(dot)
   }
 
-  protected override forget(actor: number, counter: number, count: number): void {
+  /** @internal */
+  protected override [$.forget](actor: number, counter: number, count: number): void {
     if (this.#moves.size === 0) {
-      super.forget(actor, counter, count)
+      super[$.forget](actor, counter, count)
       return
     }
     for (let i = 0; i < count; i += 1) {
       const element = this.#moves.elementOf(packDot(actor, counter + i))
-      super.forget(dotActor(element), dotCounter(element), 1)
+      super[$.forget](dotActor(element), dotCounter(element), 1)
       if (this.#moves.isMoved(element)) {
         this.#moves.markDeleted(element)
         this.#newlyDeleted = added(this.#newlyDeleted, element)
@@ -239,12 +240,13 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     return arranged
   }
 
-  protected override put(entry: Entry<readonly Item[]>): void {
+  /** @internal */
+  protected override [$.put](entry: Entry<readonly Item[]>): void {
     const { run } = entry
     const move = this.#moves.at(packDot(run.actor, run.counter))
     if (move !== undefined) this.#putMove(entry, move)
     else if (run.deleted && this.#carried !== undefined) this.#putMoved(run, this.#carried)
-    else super.put(entry)
+    else super[$.put](entry)
   }
 
   /**
@@ -257,11 +259,11 @@ export abstract class Movable extends Ordered<readonly Item[]> {
       const item = carried.get(element)
       if (item === undefined || this.#moves.isDeleted(element)) continue
       const at = dotCounter(element) - run.counter
-      if (at > from) super.put({ run: sliceRun(run, from, at), content: [] })
-      super.put({ run: { ...sliceRun(run, at, at + 1), deleted: false, offset: 0 }, content: [item] })
+      if (at > from) super[$.put]({ run: sliceRun(run, from, at), content: [] })
+      super[$.put]({ run: { ...sliceRun(run, at, at + 1), deleted: false, offset: 0 }, content: [item] })
       from = at + 1
     }
-    if (from < run.count) super.put({ run: sliceRun(run, from, run.count), content: [] })
+    if (from < run.count) super[$.put]({ run: sliceRun(run, from, run.count), content: [] })
   }
 
   /** @internal */
@@ -287,7 +289,7 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     const wins = this.#moves.wins(this[$.place].site, move)
     const isDeleted = this.#moves.isDeleted(element)
     if (!wins || isDeleted || run.deleted) {
-      super.put({ run: { ...run, deleted: true }, content })
+      super[$.put]({ run: { ...run, deleted: true }, content })
       // The place of a deleted element matters, too, and must not depend on the order of arrival.
       if (wins && isDeleted) this.#moves.settle(move)
       return
@@ -303,7 +305,7 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     const slot = this.#moves.slotOf(element)
     this[$.hide](dotActor(slot), dotCounter(slot), 1)
     this.#moves.settle(move)
-    super.put({ run: { ...run, offset: 0 }, content: [item] })
+    super[$.put]({ run: { ...run, offset: 0 }, content: [item] })
   }
 
   /** @internal */

@@ -237,7 +237,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     const content = this[$.readContent](input, shown - 1)
     const run = readSingle(input, shown - 1)
     if (run === undefined || !reader.endsInZeros(this[$.emptyTail])) return false
-    this.put({ run, content })
+    this[$.put]({ run, content })
     return true
   }
 
@@ -262,7 +262,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
       for (const entry of this[$.arrange](entries)) {
         // The ids of a change are new, as a change is applied only once.
         if (standalone) this.#integrate(entry)
-        else this.put(entry)
+        else this[$.put](entry)
       }
       for (const ids of gone) this.#delete(ids)
       if (waiting.length > 0 || this.#waiting.length > 0) this.#release(waiting)
@@ -330,7 +330,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   #integrate(entry: Entry<C>): void {
     const { run, content } = entry
     piecesOf(this[$.sequence], run, (known, from, to) => {
-      if (!known) this.put({ run: sliceRun(run, from, to), content })
+      if (!known) this[$.put]({ run: sliceRun(run, from, to), content })
       else if (run.deleted) this[$.joinDeleted](run.actor, run.counter + from, to - from)
     })
   }
@@ -361,13 +361,16 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     return parentActor >= 0 && !this[$.sequence].has(parentActor, parentCounter)
   }
 
-  /** Takes in a run of new ids. */
-  protected put(entry: Entry<C>): void {
+  /** @deprecated Not part of the public API. */
+  declare protected put: (entry: Entry<C>) => void
+
+  /** Takes in a run of new ids. @internal */
+  protected [$.put](entry: Entry<C>): void {
     const { run, content } = entry
     if (this[$.lacksParent](run)) {
       // An actor whose counters are all used was retired with everything it wrote. Children of that become children of the root.
       if (this[$.place].site.context?.prefix(run.placement.parentActor) === dotCounterMax) {
-        this.put({ run: { ...run, placement: ROOT }, content })
+        this[$.put]({ run: { ...run, placement: ROOT }, content })
         return
       }
       this[$.place].site.mentioned.add(run.placement.parentActor)

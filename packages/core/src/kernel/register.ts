@@ -54,7 +54,11 @@ export abstract class Register extends CausalContainer {
     return Object.assign(new DotWrites(), winner, { rest })
   }
 
-  protected write(value: JsonValue, stamp?: Stamp): void {
+  /** @deprecated Not part of the public API. */
+  declare protected write: (value: JsonValue, stamp?: Stamp) => void
+
+  /** @internal */
+  protected [$.write](value: JsonValue, stamp?: Stamp): void {
     const normal = normalizeJson(value)
     if (stamp !== undefined) checkStamp(stamp)
     this[$.touch]()
@@ -84,7 +88,7 @@ export abstract class Register extends CausalContainer {
   override [$.revert]([does, value, ...needs]: Inverse): void {
     if (does === 'write') this.#takeBack(value as JsonValue, ...(needs as [JsonValue[], boolean, number?]))
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
-    else this.#seeing(0, () => this.write(value as JsonValue))
+    else this.#seeing(0, () => this[$.write](value as JsonValue))
   }
 
   /**
@@ -126,7 +130,7 @@ export abstract class Register extends CausalContainer {
     const { parent } = this[$.place]
     if (this.#keep === 'winner') {
       noteInverse(this, 'rewrite', this[$.copy]())
-      unrecorded(this, () => this.write(null, { replica: UNWRITTEN }))
+      unrecorded(this, () => this[$.write](null, { replica: UNWRITTEN }))
     } else if (parent?.[$.removeChild] === undefined) this.observedReset()
     else parent[$.removeChild](this)
   }
@@ -136,7 +140,7 @@ export abstract class Register extends CausalContainer {
     if (winner === undefined) return
     this[$.touch]()
     if (this[$.place].site.inverses !== undefined) this[$.noteWrite](winner, others.length)
-    unrecorded(this, () => this.write(winner))
+    unrecorded(this, () => this[$.write](winner))
     for (const value of others) this.#state.add(this[$.place].site, value)
     if (others.length > 0) emitValue(this)
   }

@@ -4,11 +4,15 @@ import { refuse } from '../errors.ts'
 import { CausalContainer } from '../kernel/causal-container.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
+import { retired } from '../kernel/retired.ts'
 import * as limits from '../limits.ts'
 import { depthOf, type TreeNode, type TreeShape } from '../types/tree-shape.ts'
 import type { TreeEdits } from './edits.ts'
 import type { TreeJson } from './json.ts'
 import type { TreeNodes } from './nodes.ts'
+
+// Operations of earlier releases that the engine no longer has.
+for (const name of ['addRecord', 'conceal', 'markDeleted', 'putAnywhere']) retired(name)
 
 export abstract class TreeOperations extends CausalContainer {
   /** @internal */
@@ -38,11 +42,6 @@ export abstract class TreeOperations extends CausalContainer {
     return this[$.nodes].slotOf(id)?.child
   }
 
-  /** Adds the content of a node that is not present yet. @internal */
-  protected [$.addRecord](id: string, record: Container): void {
-    this[$.nodes].addRecord(id, record)
-  }
-
   protected isPresent(id: string): boolean {
     return this[$.nodes].layout.isPresent(id)
   }
@@ -52,10 +51,8 @@ export abstract class TreeOperations extends CausalContainer {
     return !this.isPresent(id) && this[$.nodes].places.isDeleted(id)
   }
 
-  /** Records that a node was deleted itself, or is there again. */
-  protected markDeleted(id: string, isDeleted: boolean): void {
-    this[$.nodes].places.markDeleted(id, isDeleted)
-  }
+  /** @deprecated Not part of the public API. */
+  declare protected markDeleted: (id: string, isDeleted: boolean) => void
 
   /** Refuses a parent that is too deep for another node below it. @internal */
   protected [$.checkDepth](parent: TreeNode): void {
@@ -77,21 +74,9 @@ export abstract class TreeOperations extends CausalContainer {
     this[$.edits].move(node, parent, before, former)
   }
 
-  /** Puts a node below another one, whatever else is known of it. Only within `settling`. @internal */
-  protected [$.putAnywhere](id: string, parent: TreeNode, before?: TreeNode): void {
-    const nodes = this[$.nodes]
-    nodes.put(id, parent.id, nodes.newSlot(parent, before))
-    nodes.layout.noteChanged(id)
-  }
-
   /** Writes again where nodes stand that gave way to concurrent moves. @internal */
   protected [$.confirmPlaces](): void {
     this[$.nodes].confirmPlaces()
-  }
-
-  /** Removes the presence of a node, and keeps its content. Only within `settling`. @internal */
-  protected [$.conceal](id: string): void {
-    this[$.nodes].conceal(id)
   }
 
   /** Removes the content and the places of one node or several. @internal */

@@ -35,7 +35,7 @@ export class LwwRegister<T extends JsonValue = JsonValue> extends Register {
    * Throws `CORE_VALUE_INVALID` for what is not JSON.
    */
   set(value: T, stamp?: Stamp): void {
-    this.write(value, stamp)
+    this[$.write](value, stamp)
   }
 
   /** The winning value; undefined while nothing was ever written, and after undo of the first write. */

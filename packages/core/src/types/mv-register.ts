@@ -31,7 +31,7 @@ export class MvRegister<T extends JsonValue = JsonValue> extends Register {
 
   /** Replaces all values that are known here. O(concurrent values). Throws `CORE_VALUE_INVALID`. */
   set(value: T, stamp?: Stamp): void {
-    this.write(value, stamp)
+    this[$.write](value, stamp)
   }
 
   /** All values that no write has replaced, the one with the largest timestamp first; empty while nothing was ever written. */

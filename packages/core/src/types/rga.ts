@@ -192,7 +192,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     if (!Number.isInteger(index) || index < 0 || index >= this.length) return undefined
     const item = this.items.get(index)
     if (!(item instanceof Nested)) return item as E
-    const child = this.child(this[$.dotAt](index), item)
+    const child = this[$.child](this[$.dotAt](index), item)
     if (child === undefined) return undefined
     return this[$.elements]?.tag === item.tag ? this[$.elements].handle(child) : (child as E)
   }

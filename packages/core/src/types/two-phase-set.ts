@@ -55,8 +55,9 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     if (this[$.elems].delete(key)) emit(this, (path) => ({ type: 'remove', path, elem }))
   }
 
-  protected override insert(elem: T, local: boolean): void {
-    if (!this.wasRemoved(elem)) super.insert(elem, local)
+  /** @internal */
+  protected override [$.insert](elem: T, local: boolean): void {
+    if (!this.wasRemoved(elem)) super[$.insert](elem, local)
   }
 
   /** True for an element that was in the set and never can be again. */

@@ -1,6 +1,6 @@
 /** One value of every type that applications can hold, and the members that it offers. */
 import * as core from '../../src/index.ts'
-import * as keys from '../../src/kernel/members.ts'
+import { RetiredMembers } from '../../src/kernel/retired.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { readSource } from '../source-tables.ts'
 
@@ -110,12 +110,15 @@ export const listed = new Map(
     }),
 )
 
-/** The names that members of the engine keep because a release had them: at run time, and in the declarations. */
-const KEPT = new Set<unknown>([
-  ...Object.values<unknown>(keys).filter((key) => typeof key === 'string'),
-  ...'child children cut forget insert inserted isBottom isPresent items markDeleted observer'.split(' '),
-  ...'parts plain presence put slots state units values view write'.split(' '),
-])
+/** Members of the engine that the declarations of a release need. They only read. */
+const KEPT = new Set(
+  'children inserted isBottom isPresent items observer parts plain presence slots state units values view'.split(' '),
+)
+
+/** The names that refuse every call, unless a type has a public member of that name. */
+export const retiredNames = Object.getOwnPropertyNames(RetiredMembers.prototype).filter(
+  (name) => name !== 'constructor',
+)
 
 /**
  * The names that an object has, itself or by inheritance, except those of all objects and the kept names of the engine.
@@ -124,7 +127,7 @@ const KEPT = new Set<unknown>([
 export function membersOf(object: object, section: string): string[] {
   const names = new Set<string>()
   for (let at = object; at !== Object.prototype; at = Object.getPrototypeOf(at)) {
-    for (const name of Object.getOwnPropertyNames(at)) names.add(name)
+    if (at !== RetiredMembers.prototype) for (const name of Object.getOwnPropertyNames(at)) names.add(name)
   }
   names.delete('constructor')
   return [...names].filter((name) => !KEPT.has(name) || listed.get(section)?.includes(name)).sort()
