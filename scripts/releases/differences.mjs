@@ -88,6 +88,10 @@ export const differences = {
   ],
   '6d19412f': [
     {
+      reason: 'Clients offer newer versions of the protocol.',
+      tests: { 'sync/test/session/recovery': /is offered less by who cannot inflate/ },
+    },
+    {
       reason: 'What the first release accepted is accepted again.',
       tests: {
         'cli/test/keys.processes': /(create|list) makes no store/,

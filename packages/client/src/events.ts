@@ -19,7 +19,10 @@ import type { Sendable } from './presence-types.ts'
 export interface ReceivedEvent<E = JsonValue> {
   /** What the sender passed to `send`. It is not checked against the type. */
   readonly data: E
-  /** The sender, as the server verified: `user:ID`, or `node:NAME` for a device with a key of its own. Otherwise undefined. */
+  /**
+   * The sender, as the server verified: `user:ID`, or `node:NAME` for a device with a key of its own. Otherwise
+   * undefined.
+   */
   readonly who: string | undefined
   /** Name of the sender's device. */
   readonly node: string

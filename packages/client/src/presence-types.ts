@@ -1,7 +1,10 @@
 /** Presence: what the clients in a document show each other, such as cursors. It is not stored. */
 import type { JsonValue } from '@joinery/core'
 
-/** `T` if it survives `JSON.stringify`, and otherwise a type that `T` does not fit. Unlike `JsonValue`, it takes interfaces. */
+/**
+ * `T` if it survives `JSON.stringify`, and otherwise a type that `T` does not fit. Unlike `JsonValue`, it takes
+ * interfaces.
+ */
 export type Sendable<T> = T extends JsonValue | undefined
   ? T
   : T extends NotJson
