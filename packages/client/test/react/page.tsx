@@ -188,7 +188,14 @@ const Item = memo(function Item({ item }: { readonly item: { readonly fields: { 
 /** Documents whose title begins with what is typed, without opening them. */
 function Listed({ id }: { readonly id: string }): ReactElement {
   const [start, setStart] = useState('a')
-  const { items, isLive } = useCollection(id, { schema, fields: ['title'], where: { title: { startsWith: start } } })
+  const { items, isLive } = useCollection(id, {
+    schema,
+    fields: ['title'],
+    where: { title: { startsWith: start } },
+    sort: 'title',
+    locale: 'de',
+    limit: 2,
+  })
   return (
     <>
       <button type="button" id="start" onClick={() => setStart('b')} />
