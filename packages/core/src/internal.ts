@@ -2,6 +2,7 @@
 
 export { truncate } from './codec/truncate.ts'
 export { toWellFormed } from './codec/utf8.ts'
+export { writtenFields } from './document/change-fields.ts'
 export { matchElements, unmoved } from './document/json/match-elements.ts'
 export { sawAllInsertions, sawElement, sawValue } from './document/json/seen.ts'
 export {
@@ -33,6 +34,7 @@ export {
   textPathOf,
 } from './engine-access.ts'
 export { hiddenValues } from './hidden-values.ts'
+export { dotCounterMax } from './limits.ts'
 export { isPlain } from './reads/is-plain.ts'
 export { readTools } from './reads/read-tools.ts'
 export { byRootField } from './reads/root-fields.ts'

@@ -14,11 +14,16 @@ export interface FieldName {
 export function changedFields(
   change: Pick<Change, 'bytes' | 'payloadAt'> & Partial<Pick<Change, 'header'>>,
 ): readonly FieldName[] {
-  const fields = readFieldNames(new Reader(change.bytes, change.payloadAt))
+  const fields = writtenFields(change)
   // The mark that retires a field has no content, but changes what the field shows.
   const retired = change.header && retirementBy(change.header.actor)
   if (retired === undefined) return fields
   return [...fields, { name: retired.path[0] as string, tag: retired.path.length === 1 ? retired.to : 0 }]
+}
+
+/** The same without a field that the change only retires. */
+export function writtenFields({ bytes, payloadAt }: Pick<Change, 'bytes' | 'payloadAt'>): readonly FieldName[] {
+  return readFieldNames(new Reader(bytes, payloadAt))
 }
 
 /** Reads the names of the fields in the block of a root, to its end. */

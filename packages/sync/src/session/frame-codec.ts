@@ -2,7 +2,9 @@
  * Writes and reads frames, by one layout of each: its members in the order in which they travel. Reading trusts nothing: every length is checked
  * before anything is allocated.
  */
-import { CoreError, limits, Reader, Writer } from '@joinery/core'
+import { CoreError, Reader, Writer } from '@joinery/core'
+// Not `limits` of the index: bundlers would keep that whole object.
+import { dotCounterMax } from '@joinery/core/internal'
 import type { Broadcast, EventFrame } from './event-frames.ts'
 import {
   type AckLevel,
@@ -123,7 +125,7 @@ const versions: Field<readonly [number, number]> = {
   },
 }
 
-const counter = numberUpTo(limits.dotCounterMax)
+const counter = numberUpTo(dotCounterMax)
 const vectorEntry: Field<readonly [string, number]> = {
   read: (reader, frame) => [text.read(reader, frame), counter.read(reader, frame)],
   write(writer, [actor, last]) {
