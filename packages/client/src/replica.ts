@@ -20,6 +20,7 @@ import { adoptedState, emptyState, retimedState } from './recovery/rebuild.ts'
 import { actionFor } from './recovery/refusal-policy.ts'
 import { closedError, refusedError } from './recovery/refused-error.ts'
 import type { Refused } from './recovery/settle.ts'
+import { settleTools } from './recovery/settle-tools.ts'
 import type { DocReplica, OpenStorage, ServerContact } from './storage-provider.ts'
 import { Subscription } from './subscription.ts'
 
@@ -74,7 +75,13 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
       onAccess: (access) => this.#permitted(access),
     })
     const { onStatus } = options
-    this.#refused = { copy: this.#copy, parked: this.#parked, subscription: this.#subscription, onStatus }
+    this.#refused = {
+      copy: this.#copy,
+      parked: this.#parked,
+      subscription: this.#subscription,
+      onStatus,
+      tools: settleTools,
+    }
     this.loaded = this.#load(handover)
   }
 

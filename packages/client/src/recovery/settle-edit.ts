@@ -2,25 +2,29 @@
  * Rebuilds a document without one of its pending edits, or with one before all others. What was made after that edit is kept. Where it builds on the
  * edit, as an item that stands after one that is gone, it is made again.
  */
-import { CoreError, changedFields, type FieldSpecs, openChange, type Patch } from '@joinery/core'
+import type { FieldSpecs, Patch } from '@joinery/core'
 import { type Difference, RepeatedEdits, stepsIn } from '@joinery/core/repeat'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { type LocalChange, localChange, splitSeed } from '../local/pending-changes.ts'
-import { type RebuiltState, storedVersion } from '../local/replica-state.ts'
-import { buildingOn, countedIn, leaveOut, placeOf, type Replay, replayOn } from './building-on.ts'
-import { storedState } from './rebuild.ts'
+import type { LocalChange } from '../local/pending-changes.ts'
+import type { RebuiltState } from '../local/replica-state.ts'
+import type { Replay } from './building-on.ts'
+import type { SettleTools } from './settle-tools.ts'
 
 /**
  * The document as the server has it, under another actor, and with the pending edits except one. Undefined where the history does not reach back so
  * far: the server has to say first what there is.
  */
-export function withoutEdit<S extends FieldSpecs>(copy: LocalCopy<S>, index: number): RebuiltState<S> | undefined {
-  const { stored, isPossible, base, edits } = new Rebuilding(copy)
+export function withoutEdit<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  index: number,
+  tools: SettleTools,
+): RebuiltState<S> | undefined {
+  const { stored, isPossible, base, edits } = new Rebuilding(copy, tools)
   if (!isPossible) return undefined
   if (edits.length === 1) return stored
-  const building = new Set(buildingOn(copy, base, edits, new Set([index])))
+  const building = new Set(tools.buildingOn(copy, base, edits, new Set([index])))
   for (;;) {
-    const rebuilding = new Rebuilding(copy)
+    const rebuilding = new Rebuilding(copy, tools)
     const changed = rebuilding.replay((i) => i === index, building)
     if (changed.length === 0) return rebuilding.state
     for (const each of changed) building.add(each)
@@ -28,8 +32,12 @@ export function withoutEdit<S extends FieldSpecs>(copy: LocalCopy<S>, index: num
 }
 
 /** The same with all pending edits, one of them first. Undefined where that edits what others have made. */
-export function withEditFirst<S extends FieldSpecs>(copy: LocalCopy<S>, index: number): RebuiltState<S> | undefined {
-  const rebuilding = new Rebuilding(copy)
+export function withEditFirst<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  index: number,
+  tools: SettleTools,
+): RebuiltState<S> | undefined {
+  const rebuilding = new Rebuilding(copy, tools)
   if (!rebuilding.isPossible) return undefined
   rebuilding.replay((i) => i !== index)
   if (!rebuilding.isComplete || rebuilding.state.pending.length === rebuilding.seed.length) return undefined
@@ -52,14 +60,17 @@ class Rebuilding<S extends FieldSpecs> {
   /** Whether the history reaches back so far. */
   readonly isPossible: boolean
   readonly #copy: LocalCopy<S>
+  readonly #tools: SettleTools
   readonly #now: Replay<S>
   readonly #again = new RepeatedEdits()
   readonly #pending: LocalChange[] = []
   #lastMicros = 0
   #hasFailed = false
 
-  constructor(copy: LocalCopy<S>) {
+  constructor(copy: LocalCopy<S>, tools: SettleTools) {
+    const { splitSeed, storedState, storedVersion } = tools
     this.#copy = copy
+    this.#tools = tools
     const [seed, edits] = splitSeed(copy.state.pending)
     this.seed = seed
     this.edits = edits
@@ -71,7 +82,8 @@ class Rebuilding<S extends FieldSpecs> {
 
   #load(actor = this.#copy.drawActor()): Replay<S> {
     const { incarnation } = this.#copy.state.doc
-    return replayOn(this.base.length > 0 ? this.#copy.load(this.base, actor) : this.#copy.blank(actor, incarnation))
+    const doc = this.base.length > 0 ? this.#copy.load(this.base, actor) : this.#copy.blank(actor, incarnation)
+    return this.#tools.replayOn(doc)
   }
 
   get state(): RebuiltState<S> {
@@ -90,14 +102,20 @@ class Rebuilding<S extends FieldSpecs> {
    * @param building those that cannot stay as they are, by default all. They are made again.
    */
   replay(isLeftOut: (index: number) => boolean, building?: ReadonlySet<number>): readonly number[] {
+    const tools = this.#tools
     const [before, after, scratch] = [this.#load(), this.#load(), this.#load()]
     const effects = this.edits.map(({ bytes }) => {
       const patches = scratch.apply(bytes) ?? []
       const { doc } = scratch
-      return { patches, text: textOf(patches), counted: countedIn(doc, patches), steps: stepsIn(doc, patches) }
+      return {
+        patches,
+        text: textOf(patches, tools),
+        counted: tools.countedIn(doc, patches),
+        steps: stepsIn(doc, patches),
+      }
     })
     const counters = new Set<string>()
-    const written = building && leaveOut(this.edits, building).values()
+    const written = building && tools.leaveOut(this.edits, building).values()
     const changed: number[] = []
     let waiting: LocalChange[] = []
     let steps: ReadonlySet<string> | undefined
@@ -121,10 +139,10 @@ class Rebuilding<S extends FieldSpecs> {
       } else before.apply(edit.bytes)
       if (bytes !== undefined) {
         const shown = this.#now.apply(bytes)
-        this.#pending.push(localChange(bytes, edit.order, 'made'))
+        this.#pending.push(tools.localChange(bytes, edit.order, 'made'))
         // Sums of a counter contain what was counted before.
         const isCounted = counted.some((place) => counters.has(place))
-        if (shown !== undefined && effectOf(shown) === effectOf(patches) && !isCounted) continue
+        if (shown !== undefined && effectOf(shown, tools) === effectOf(patches, tools) && !isCounted) continue
         changed.push(i)
       }
       for (const place of counted) counters.add(place)
@@ -134,7 +152,8 @@ class Rebuilding<S extends FieldSpecs> {
   }
 
   #repeat(difference: Omit<Difference, 'fields'>, edits: readonly LocalChange[]): void {
-    const fields = new Set(edits.flatMap(fieldsOf))
+    const { CoreError, localChange, openChange } = this.#tools
+    const fields = new Set(edits.flatMap((edit) => fieldsOf(edit, this.#tools)))
     const { order, timeMicros, bytes: last } = edits.at(-1) as LocalChange
     const { message } = openChange(last).header
     // The time decides between writes, so it stays as long as the order does.
@@ -152,12 +171,12 @@ class Rebuilding<S extends FieldSpecs> {
 }
 
 /** Names of the root fields that an edit changes. */
-function fieldsOf({ bytes }: LocalChange): string[] {
-  return changedFields(openChange(bytes)).map(({ name }) => name)
+function fieldsOf({ bytes }: LocalChange, { writtenFields, openChange }: SettleTools): string[] {
+  return writtenFields(openChange(bytes)).map(({ name }) => name)
 }
 
 /** The text that an edit types in; undefined for other edits. */
-function textOf(patches: readonly Patch[]): string | undefined {
+function textOf(patches: readonly Patch[], { placeOf }: SettleTools): string | undefined {
   const isTyping = (patch: Patch): boolean =>
     patch.type === 'delete' || (patch.type === 'insert' && typeof patch.value === 'string')
   const places = new Set(patches.map(({ path }) => placeOf(path)))
@@ -165,6 +184,6 @@ function textOf(patches: readonly Patch[]): string | undefined {
 }
 
 /** What an edit changed, without values and indices. */
-function effectOf(patches: readonly Patch[]): string {
+function effectOf(patches: readonly Patch[], { placeOf }: SettleTools): string {
   return patches.map(({ type, path }) => type + placeOf(path)).join()
 }

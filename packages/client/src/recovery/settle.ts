@@ -3,18 +3,18 @@ import type { FieldSpecs } from '@joinery/core'
 import { refuse } from '@joinery/http-client/common'
 import type { SessionRefusal } from '@joinery/sync'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { editIdOf, splitSeed } from '../local/pending-changes.ts'
 import type { RebuiltState } from '../local/replica-state.ts'
 import type { Subscription } from '../subscription.ts'
 import type { ParkedEdits } from './parked-edits.ts'
-import { storedState } from './rebuild.ts'
 import { withEditFirst, withoutEdit } from './settle-edit.ts'
+import type { SettleTools } from './settle-tools.ts'
 
 export interface Refused<S extends FieldSpecs> {
   readonly copy: LocalCopy<S>
   readonly parked: ParkedEdits<S>
   readonly subscription: Subscription<S>
   readonly onStatus: () => void
+  readonly tools: SettleTools
 }
 
 /** @param id of one edit; by default all parked edits and the first one that waits. */
@@ -22,7 +22,7 @@ export async function discard<S extends FieldSpecs>(refused: Refused<S>, id?: st
   const { copy, parked, subscription, onStatus } = refused
   const { refusal } = copy.state
   const hadParked = parked.remove(id)
-  const index = id === undefined ? 0 : placeOf(copy, id)
+  const index = id === undefined ? 0 : placeOf(refused, id)
   const isWaiting = refusal !== undefined && copy.state.pending.length > 0 && index >= 0
   if (id !== undefined && !hadParked && !isWaiting) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
   const replaced = isWaiting ? subscription.replace(without(refused, index, refusal, id)) : undefined
@@ -32,19 +32,19 @@ export async function discard<S extends FieldSpecs>(refused: Refused<S>, id?: st
 }
 
 function without<S extends FieldSpecs>(
-  { copy, parked }: Refused<S>,
+  { copy, parked, tools }: Refused<S>,
   index: number,
   refusal: SessionRefusal,
   id: string | undefined,
 ): RebuiltState<S> {
   // Where the document itself is refused, so is everything that was changed in it.
-  if (id === undefined && !copy.state.remote?.followable) return storedState(copy)
-  const rebuilt = withoutEdit(copy, index)
+  if (id === undefined && !copy.state.remote?.followable) return tools.storedState(copy)
+  const rebuilt = withoutEdit(copy, index, tools)
   if (rebuilt !== undefined) return rebuilt
   const edits = parked.take(refusal)
   const dropped = edits[index]?.id
   parked.remove(dropped)
-  return { ...storedState(copy), parked: edits.filter((edit) => edit.id !== dropped) }
+  return { ...tools.storedState(copy), parked: edits.filter((edit) => edit.id !== dropped) }
 }
 
 /**
@@ -52,12 +52,12 @@ function without<S extends FieldSpecs>(
  * one or edits what others have made.
  */
 export async function retryFirst<S extends FieldSpecs>(refused: Refused<S>, id: string): Promise<boolean> {
-  const { copy, subscription, onStatus } = refused
-  const index = placeOf(copy, id)
+  const { copy, subscription, onStatus, tools } = refused
+  const index = placeOf(refused, id)
   if (index < 0) refuse('CLIENT_ARGUMENT', `no edit with the id "${id}" can be sent again`)
-  const rebuilt = index === 0 ? undefined : withEditFirst(copy, index)
+  const rebuilt = index === 0 ? undefined : withEditFirst(copy, index, tools)
   if (rebuilt === undefined) return false
-  const first = splitSeed(rebuilt.pending)[1][0]
+  const first = tools.splitSeed(rebuilt.pending)[1][0]
   const replaced = subscription.replace(rebuilt)
   onStatus()
   await Promise.all([replaced, copy.waiters.until(first?.order)])
@@ -65,6 +65,6 @@ export async function retryFirst<S extends FieldSpecs>(refused: Refused<S>, id: 
 }
 
 /** The place of an edit among those that the server has not stored; -1 for others. */
-function placeOf<S extends FieldSpecs>(copy: LocalCopy<S>, id: string): number {
-  return splitSeed(copy.state.pending)[1].findIndex((edit) => editIdOf(edit) === id)
+function placeOf<S extends FieldSpecs>({ copy, tools }: Refused<S>, id: string): number {
+  return tools.splitSeed(copy.state.pending)[1].findIndex((edit) => tools.editIdOf(edit) === id)
 }

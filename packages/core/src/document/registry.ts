@@ -1,6 +1,7 @@
 /** All types of this build by their number, for documents and tools that know no schema. */
 import type { Container, Place } from '../kernel/container.ts'
-import { requireResettable, type Spec, specIn } from '../kernel/spec.ts'
+import { requireResettable, type Spec } from '../kernel/spec.ts'
+import { specIn } from '../kernel/spec-in.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
 import { GCounter } from '../types/g-counter.ts'
 import { GSet } from '../types/g-set.ts'

@@ -57,12 +57,6 @@ export function typesOf(spec: Spec | undefined): TypeTable {
   return (tag, place) => (tag === spec?.tag ? spec.create(place) : undefined)
 }
 
-/** The specification of a type by its number. `create` throws `CORE_SCHEMA_INVALID` where the table does not have it. */
-export function specIn(types: TypeTable | undefined, tag: number): Spec<Container> {
-  const create = (place: Place): Container => types?.(tag, place) ?? refuse('CORE_SCHEMA_INVALID', 'unknown type')
-  return { tag, resettable: true, create, handle: (made) => made }
-}
-
 /** The handle of a specification. */
 export type HandleOf<S> = S extends Spec<infer H> ? H : never
 

@@ -11,7 +11,7 @@ import {
   markSharedEdit,
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
-import { specIn } from '../kernel/spec.ts'
+import { specIn } from '../kernel/spec-in.ts'
 import { after, compareWrites, type Write } from '../kernel/writes.ts'
 import { KeyedValues } from '../types/keyed-values.ts'
 import { NOTHING } from '../types/presences.ts'

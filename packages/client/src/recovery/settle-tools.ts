@@ -1,0 +1,42 @@
+/**
+ * What `settle.ts` shares with the rest of a page. It is loaded on demand, so it is passed these instead of importing them
+ * (see "Code that loads on demand" in docs/architecture.md).
+ */
+import { CoreError, openChange } from '@joinery/core'
+import { writtenFields } from '@joinery/core/internal'
+import { editIdOf, localChange, splitSeed } from '../local/pending-changes.ts'
+import { storedVersion } from '../local/replica-state.ts'
+import { buildingOn, countedIn, leaveOut, placeOf, replayOn } from './building-on.ts'
+import { storedState } from './rebuild.ts'
+
+export interface SettleTools {
+  readonly CoreError: typeof CoreError
+  readonly buildingOn: typeof buildingOn
+  readonly countedIn: typeof countedIn
+  readonly editIdOf: typeof editIdOf
+  readonly leaveOut: typeof leaveOut
+  readonly localChange: typeof localChange
+  readonly openChange: typeof openChange
+  readonly placeOf: typeof placeOf
+  readonly replayOn: typeof replayOn
+  readonly splitSeed: typeof splitSeed
+  readonly storedState: typeof storedState
+  readonly storedVersion: typeof storedVersion
+  readonly writtenFields: typeof writtenFields
+}
+
+export const settleTools: SettleTools = {
+  CoreError,
+  buildingOn,
+  countedIn,
+  editIdOf,
+  leaveOut,
+  localChange,
+  openChange,
+  placeOf,
+  replayOn,
+  splitSeed,
+  storedState,
+  storedVersion,
+  writtenFields,
+}
