@@ -2,21 +2,28 @@
 import { CoreError, type FieldSpecs, type VersionVector } from '@joinery/core'
 import { partsAt } from '@joinery/core/internal'
 import { protocolVersions, type StoredThere, type SyncSession } from '@joinery/sync'
-import { baseOf, type ReplicaState, storedVersion } from '../local/replica-state.ts'
+import type { LocalCopy } from '../local/local-copy.ts'
+import { baseOf, storedVersion } from '../local/replica-state.ts'
+
+type Copy<S extends FieldSpecs> = Pick<LocalCopy<S>, 'state' | 'access'>
 
 export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
-  readonly #copy: { readonly state: ReplicaState<S> }
+  readonly #copy: Copy<S>
   readonly #session: Pick<SyncSession, 'storeId' | 'welcome'>
   /** The store that does not take it from this client. */
   refusedBy: string | undefined
 
-  constructor(copy: { readonly state: ReplicaState<S> }, session: Pick<SyncSession, 'storeId' | 'welcome'>) {
+  constructor(copy: Copy<S>, session: Pick<SyncSession, 'storeId' | 'welcome'>) {
     this.#copy = copy
     this.#session = session
   }
 
   version(): VersionVector {
     return storedVersion(this.#copy.state)
+  }
+
+  owns(): boolean {
+    return this.#copy.access?.role === 'owner'
   }
 
   snapshot(): Uint8Array | undefined {

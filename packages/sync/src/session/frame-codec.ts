@@ -136,8 +136,15 @@ const vectorEntry: Field<readonly [string, number]> = {
 
 const position = { storeId: text, incarnation: text, version: number }
 const entries = list(vectorEntry, 2, vectorEntriesMax)
-const ways = [record({}), record(position), record({ incarnation: text, entries }), record({ ...position, entries })]
-const wayNames: readonly From['by'][] = ['nothing', 'position', 'vector', 'position']
+const vector = { incarnation: text, entries }
+const ways = [
+  record({}),
+  record(position),
+  record(vector),
+  record({ ...position, entries }),
+  record({ ...vector, owns: flag }),
+]
+const wayNames: readonly From['by'][] = ['nothing', 'position', 'vector', 'position', 'vector']
 
 const from: Field<From> = {
   read(reader) {
@@ -146,7 +153,8 @@ const from: Field<From> = {
     return { by, ...ways[way]?.read(reader, {}) } as From
   },
   write(writer, value, frame) {
-    const way = value.by === 'position' && value.entries ? 3 : wayNames.indexOf(value.by)
+    const isLater = value.by === 'position' ? value.entries : value.by === 'vector' && value.owns !== undefined
+    const way = isLater ? wayNames.lastIndexOf(value.by) : wayNames.indexOf(value.by)
     const field = ways[way] as Field<object>
     writer.byte(way)
     field.write(writer, value, frame)

@@ -26,6 +26,7 @@ export const protocolVersions = {
   histories: 6,
   comparing: 6,
   events: 7,
+  owning: 7,
 } as const
 
 /** Required features: a bit that one side sets and the other does not know ends the connection. */
@@ -115,7 +116,13 @@ export type From =
       /** The version vector, which shows whether the log is still the one that the client has read. Since version 6. */
       readonly entries?: readonly (readonly [string, number])[]
     }
-  | { readonly by: 'vector'; readonly incarnation: string; readonly entries: readonly (readonly [string, number])[] }
+  | {
+      readonly by: 'vector'
+      readonly incarnation: string
+      readonly entries: readonly (readonly [string, number])[]
+      /** Whether the last role that the client was told is `owner`. Since version 7. */
+      readonly owns?: boolean | undefined
+    }
 
 /** Part of a transfer that arrived before the connection was lost. */
 export interface Resume {

@@ -153,7 +153,7 @@ export class RemoteDocument {
   }
 
   /** What to ask for over a new connection. */
-  request(number: number, storeId: string, compares?: boolean): Subscribe {
+  request(number: number, storeId: string, version = 0): Subscribe {
     const { id, type, actor, windowBytes = WINDOW_BYTES } = this.options
     return {
       kind: 'subscribe',
@@ -162,12 +162,12 @@ export class RemoteDocument {
       type,
       actor: actor.id,
       window: windowBytes,
-      from: this.#from(storeId, compares),
+      from: this.#from(storeId, version),
       resume: this.#receiver.resume,
     }
   }
 
-  #from(storeId: string, compares?: boolean): From {
+  #from(storeId: string, version: number): From {
     const position = this.#log.at(storeId)
     if (this.#doc === undefined) {
       if (position === undefined) this.#partial.take()
@@ -175,8 +175,9 @@ export class RemoteDocument {
     }
     const entries = [...(this.options.stored?.version() ?? this.#doc.version()).entries()]
     if (entries.length > vectorEntriesMax) return position ?? { by: 'nothing' }
-    if (position === undefined) return { by: 'vector', incarnation: this.#doc.incarnation, entries }
-    return compares ? { ...position, entries } : position
+    if (position !== undefined) return version >= protocolVersions.comparing ? { ...position, entries } : position
+    const owns = version >= protocolVersions.owning ? this.options.stored?.owns?.() : undefined
+    return { by: 'vector', incarnation: this.#doc.incarnation, entries, owns }
   }
 
   /** The server follows. Answers false when it has to be asked again, for all of the document. */

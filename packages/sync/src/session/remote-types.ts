@@ -73,6 +73,8 @@ export interface StoredThere {
   snapshot(): Uint8Array | undefined
   /** The same as parts to load, if there is no snapshot because the document has unknown types. Protocol version 6. */
   history?(): readonly Uint8Array[] | undefined
+  /** Whether the last role that the server gave is `owner`. Protocol version 7. */
+  owns?(): boolean
 }
 
 export interface FollowedEvents {
@@ -110,7 +112,7 @@ export interface Followed {
   /** Whether something waits to be sent. */
   readonly hasUnsent?: boolean
   /** @param compares whether the server takes a version vector with a position. */
-  request(number: number, storeId: string, compares?: boolean): Subscribe
+  request(number: number, storeId: string, version?: number): Subscribe
   /** The server follows. Answers false when it has to be asked again. */
   begin(session: DocumentSession, frame: Subscribed): boolean
   /** The connection has gone, or it is not followed over it any more. */

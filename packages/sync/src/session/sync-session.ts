@@ -395,7 +395,7 @@ export class SyncSession implements DocumentSession {
     this.#requestNumber += 1
     this.#requests.set(this.#requestNumber, document)
     const version = this.#welcome?.version ?? 0
-    const request = document.request(this.#requestNumber, this.storeId, version >= protocolVersions.comparing)
+    const request = document.request(this.#requestNumber, this.storeId, version)
     const isAsked = version >= protocolVersions.recovering
     this.send({
       ...request,

@@ -260,6 +260,13 @@ describe('damaged frames', () => {
     )
   })
 
+  it.each([true, false, undefined])('a vector says whether its client owned the document: %s', (owns) => {
+    const from = { by: 'vector', incarnation: 'life', entries: [], owns } as const
+    const frame = encodeFrame({ ...subscribe, from, resume: undefined })
+    expect(hex(frame)).toContain(owns === undefined ? '02046c6966650000' : `04046c696665000${Number(owns)}00`)
+    expect(readClientFrame(frame)).toEqual({ ...subscribe, from })
+  })
+
   it('a vector that announces more than there is costs nothing', () => {
     const frame = encodeFrame(fromClient['subscribe from a vector'] as Frame)
     const at = hex(frame).indexOf('046c69666502') / 2 + 5
