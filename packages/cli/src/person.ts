@@ -15,6 +15,7 @@ interface PersonPage {
 interface PersonDocument {
   readonly id: string
   readonly role: string
+  readonly suspendedRole?: string
   readonly wrote: boolean
   readonly firstChange?: string
   readonly lastChange?: string
@@ -44,9 +45,10 @@ function linesOf({ rules, keys, documents }: PersonPage, isFirst: boolean): stri
   return [
     ...(isFirst ? rules.map((rule) => row('rule', rule.documents, rule.role)) : []),
     ...(isFirst ? keys.map(({ id, revokedAt }) => `key\t${id}\t${revokedAt === undefined ? 'valid' : 'revoked'}`) : []),
-    ...documents.map(({ id, role, wrote, firstChange, lastChange }) => {
+    ...documents.map(({ id, role, suspendedRole, wrote, firstChange, lastChange }) => {
       const times = firstChange === undefined ? '' : ` ${firstChange} to ${lastChange}`
-      return row('document', id, `${role}`, ...(wrote ? [`wrote${times}`] : []))
+      const shown = suspendedRole === undefined ? role : `${role} (suspended: ${suspendedRole})`
+      return row('document', id, shown, ...(wrote ? [`wrote${times}`] : []))
     }),
   ]
 }

@@ -9,6 +9,8 @@ export interface PersonDocument {
   readonly type: DocumentType
   /** The role that the document grants them by name. */
   readonly role: Role
+  /** The role that counts again when a document that was closed after a restore is reopened. */
+  readonly suspendedRole?: Role
   /** Open invitations that they have made. */
   readonly invitations: number
   readonly wrote: boolean

@@ -38,7 +38,8 @@ export async function findPerson(
     if (head === undefined || head.deleted) continue
     const { isInHistory: _, ...traces } = await tracesOf(store, head, who)
     const wrote = traces.wrote || (await keptVersions?.mentions(head.key, who)) === true
-    if (wrote || traces.role !== 'none' || traces.invitations > 0) documents.push({ id, type, ...traces, wrote })
+    const hasRole = traces.role !== 'none' || traces.suspendedRole !== undefined
+    if (wrote || hasRole || traces.invitations > 0) documents.push({ id, type, ...traces, wrote })
     changes += head.version - head.compactedVersion
     if (changes > CHANGES_MAX) return { ...named, documents, cursor: cursorAfter(id) }
   }

@@ -5,6 +5,7 @@ import { othersTurn } from './others-turn.ts'
 
 export interface Traces {
   readonly role: Role
+  readonly suspendedRole?: Role
   /** Open invitations that they have made. */
   readonly invitations: number
   readonly wrote: boolean
@@ -18,7 +19,7 @@ export interface Traces {
 const PAGE = 1_000
 
 export async function tracesOf(store: Store, head: DocumentHead, who: string): Promise<Traces> {
-  const { access = {}, invitations = [], base } = documentAttributes(head)
+  const { access = {}, suspended = {}, invitations = [], base } = documentAttributes(head)
   // Most entries do not contain the name and need not be parsed.
   const quoted = JSON.stringify(who)
   let isInLog = false
@@ -41,6 +42,7 @@ export async function tracesOf(store: Store, head: DocumentHead, who: string): P
   const isInSnapshot = snapshot?.attributes.includes(quoted) === true
   return {
     role: Object.hasOwn(access, who) ? (access[who] as Role) : 'none',
+    ...(Object.hasOwn(suspended, who) && { suspendedRole: suspended[who] as Role }),
     invitations: invitations.filter(({ by }) => by === who).length,
     wrote: isInSnapshot || firstChange !== undefined,
     ...(firstChange !== undefined && { firstChange }),

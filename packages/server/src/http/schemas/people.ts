@@ -24,6 +24,7 @@ const document = z.strictObject({
   id: z.string(),
   type: documentType,
   role: z.enum(roles).openapi({ description: 'The role that the document grants them by name.' }),
+  suspendedRole: z.enum(roles).optional().openapi({ description: 'Of a document that was closed after a restore.' }),
   invitations: count.openapi({ description: 'Open invitations that they have made.' }),
   wrote: z.boolean(),
   firstChange: time.optional().openapi({ description: 'Of those that the history still has.' }),
