@@ -1,6 +1,6 @@
 /** Makes edits of a tree again: nodes that were created, moved and deleted. */
 import type { Container } from '../kernel/container.ts'
-import * as $ from '../kernel/members.ts'
+import * as $ from '../kernel/repeat-keys.ts'
 import type { Tree } from './tree.ts'
 
 interface Row {
