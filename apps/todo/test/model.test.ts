@@ -222,3 +222,7 @@ it('refused edits are shown by what was typed', () => {
   const words = wordsIn(edits).map(({ text }) => text)
   expect(words.map((text) => text.split(' ').sort().join(' '))).toEqual(['Cake sweet', 'leeks with', 'Good idea'])
 })
+
+it('does not cut a long tag inside an emoji', () => {
+  expect(parseTag(`${'a'.repeat(39)}😀`)).toBe('a'.repeat(39))
+})

@@ -34,6 +34,7 @@ test('the main entry imports nothing of Node', () => {
     '@joinery/sync',
     '@joinery/sync/backoff',
     '@joinery/core/internal',
+    '@joinery/core/internal/narrow-reads',
     '@joinery/http-client/internal',
     '@joinery/sync/internal',
     '@joinery/transport/websocket',
