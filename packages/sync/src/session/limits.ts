@@ -57,7 +57,10 @@ export interface SessionLimits {
   readonly presenceBytesMax: number
   /** Presence that is not renewed is forgotten after this time. */
   readonly presenceMsMax: number
-  /** What presence of one document may send to all its followers together. Beyond it updates are merged for longer. One-off events may send as much again, and are refused beyond it. */
+  /**
+   * What presence of one document may send to all its followers together. Beyond it updates are merged for longer. One-
+   * off events may send as much again, and are refused beyond it.
+   */
   readonly presenceBytesPerSecondMax: number
   /** States of presence that are kept, over all documents. Beyond it a new one is ignored. */
   readonly presenceTotalBytesMax: number
@@ -120,7 +123,10 @@ export const renewalFrames = 1_000
 export const listFrames = 1_000
 /** One-off events that one connection may send at once. Each has at most `presenceBytesMax` bytes. */
 export const eventsBurstMax = 200
-/** The same in the long run: more than people click, and room for a pointer. Beyond it an event is refused with `rate_limited`. */
+/**
+ * The same in the long run: more than people click, and room for a pointer. Beyond it an event is refused with
+ * `rate_limited`.
+ */
 export const eventsPerSecondMax = 100
 /** Payloads shorter than this travel as they are: deflating them costs both sides more than it saves. */
 export const deflateBytesMin = 1_024
