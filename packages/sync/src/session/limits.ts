@@ -58,8 +58,8 @@ export interface SessionLimits {
   /** Presence that is not renewed is forgotten after this time. */
   readonly presenceMsMax: number
   /**
-   * What presence of one document may send to all its followers together. Beyond it updates are merged for longer. One-
-   * off events may send as much again, and are refused beyond it.
+   * What presence of one document may send to all its followers together. Beyond it updates are merged for longer.
+   * One-off events may send as much again, and are refused beyond it.
    */
   readonly presenceBytesPerSecondMax: number
   /** States of presence that are kept, over all documents. Beyond it a new one is ignored. */
