@@ -145,6 +145,34 @@ describe('identity', () => {
     await expectRenamed(path, storeId)
   })
 
+  test('an older copy of the whole directory reports the missing writes, even if its fence has the same inode', async () => {
+    const { path, storeId } = await closedStore()
+    cpSync(path, `${path}.backup`, { recursive: true })
+    await visit(path, (store) => write(store, 1))
+    rmSync(join(path, databaseName), { recursive: true })
+    cpSync(join(`${path}.backup`, databaseName), join(path, databaseName), { recursive: true })
+    writeFileSync(join(path, 'fence'), readFileSync(join(`${path}.backup`, 'fence')))
+    await expectRenamed(path, storeId)
+    expect(await visit(path)).toMatchObject({ missingSteps: 1 })
+  })
+
+  test('the fence beside the directory may be missing or impossible to write, and replaces no other file', async () => {
+    const { path, storeId } = await closedStore()
+    const outer = `${path}.joinery-fence`
+    for (const replace of [() => {}, () => mkdirSync(outer), () => writeFileSync(outer, 'notes')]) {
+      rmSync(outer, { recursive: true })
+      replace()
+      expect(await visit(path, (store) => write(store, 1))).toEqual({ storeId, continuous: true })
+    }
+    expect(readFileSync(outer, 'utf8')).toBe('notes')
+  })
+
+  test('a new store in the place of a removed one misses nothing', async () => {
+    const { path } = await closedStore()
+    rmSync(path, { recursive: true })
+    expect(await visit(path)).not.toHaveProperty('missingSteps')
+  })
+
   test('a copy of the whole directory takes a new identity, the original keeps its own', async () => {
     const { path, storeId } = await closedStore()
     const copy = newPath()

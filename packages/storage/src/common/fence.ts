@@ -10,7 +10,17 @@
  *      0         8              24        32        40         48
  *      | JNRYFNC1 | token (16)   | inode   | count   | ~count   |      big-endian
  */
-import { closeSync, fstatSync, fsyncSync, openSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs'
+import {
+  closeSync,
+  fstatSync,
+  fsyncSync,
+  lstatSync,
+  openSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  writeSync,
+} from 'node:fs'
 import { dirname } from 'node:path'
 import { syncDirectory } from './directory.ts'
 
@@ -61,6 +71,14 @@ export function transactionsAhead(path: string, { token, transactions }: FenceSt
   }
 }
 
+/** Whether a fence may be created at this path without destroying another file. A crash may have left it empty. */
+export function isFenceOrAbsent(path: string): boolean {
+  const found = lstatSync(path, { throwIfNoEntry: false })
+  if (found === undefined) return true
+  if (!found.isFile() || found.size > recordBytes) return false
+  return found.size === 0 || readFileSync(path).subarray(0, 8).equals(magic)
+}
+
 /** The count is written twice because a loss of power may tear the write. */
 function isRecord(record: Buffer): boolean {
   if (record.length !== recordBytes || !record.subarray(0, 8).equals(magic)) return false
@@ -83,12 +101,17 @@ export function createFence(path: string, { token, transactions }: FenceState): 
   magic.copy(record)
   record.set(token, 8)
   record.writeBigUInt64BE(inodeOf(file), 24)
-  writeSync(file, record, 0, recordBytes, 0)
   const fence = fenceOver(file, path)
-  fence.advance(transactions)
-  fsyncSync(file)
-  syncDirectory(dirname(path))
-  return fence
+  try {
+    writeSync(file, record, 0, recordBytes, 0)
+    fence.advance(transactions)
+    fsyncSync(file)
+    syncDirectory(dirname(path))
+    return fence
+  } catch (error) {
+    fence.close()
+    throw error
+  }
 }
 
 function inodeOf(file: number): bigint {

@@ -19,6 +19,8 @@ export interface Established {
 export interface IdentityOptions {
   readonly mark: StoreMark
   readonly fencePath: string
+  /** Another fence, which counts only if it is ahead of the data. */
+  readonly outerFencePath?: string
   readonly random: RandomBytes
   /** The content of `missingStepsValue`. */
   readonly notedMissing: string | undefined
@@ -27,7 +29,7 @@ export interface IdentityOptions {
 /** The identity, if the fence vouches for the data; `undefined` means that the store needs a new mark. */
 export function continueIdentity(options: IdentityOptions): Established | undefined {
   const { mark, fencePath } = options
-  const fence = continueFence(fencePath, mark)
+  const fence = stepsAhead(options) > 0 ? undefined : continueFence(fencePath, mark)
   return fence && { fence, mark, identity: identityOf(mark, true, missingSteps(options)) }
 }
 
@@ -35,10 +37,16 @@ export function continueIdentity(options: IdentityOptions): Established | undefi
  * How many acknowledged transactions the data lacks. The fence shows a loss only until the mark is replaced, so the
  * number is stored in the same transaction as the new mark.
  */
-export function missingSteps({ mark, fencePath, notedMissing }: IdentityOptions): number {
+export function missingSteps(options: IdentityOptions): number {
+  const { notedMissing } = options
   // Even a damaged note shows that something is missing.
   const noted = notedMissing === undefined ? 0 : Math.max(1, Number.parseInt(notedMissing, 10) || 0)
-  return noted + transactionsAhead(fencePath, mark)
+  return noted + stepsAhead(options)
+}
+
+function stepsAhead({ mark, fencePath, outerFencePath }: IdentityOptions): number {
+  const outer = outerFencePath === undefined ? 0 : transactionsAhead(outerFencePath, mark)
+  return Math.max(outer, transactionsAhead(fencePath, mark))
 }
 
 function identityOf({ storeId }: StoreMark, continuous: boolean, missing: number): StoreIdentity {

@@ -18,6 +18,7 @@ import { type Database, openDatabase, requireUnlocked } from './database.ts'
 import { type InspectOptions, inspect } from './inspect.ts'
 import { markKey, valueKey } from './keys.ts'
 import type { LevelLimits } from './limits.ts'
+import { outerFencePath, withOuterFence } from './outer-fence.ts'
 import { decodeStore, decodeValue, encodeStore, encodeValue, format, type StoreRecord } from './records.ts'
 
 export interface OpenedStore {
@@ -64,10 +65,12 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
     const options = {
       mark: record,
       fencePath,
+      outerFencePath: outerFencePath(directory),
       random,
       notedMissing: noted && decodeValue(missingStepsValue, noted).value,
     }
-    const established = continueIdentity(options) ?? (await establish(database, options, record))
+    const inner = continueIdentity(options) ?? (await establish(database, options, record))
+    const established = withOuterFence(inner, directory)
     const driveCache = process.platform === 'darwin' ? driveCacheOf(databasePath) : undefined
     return { database, established, lastPosition: record.lastPosition, driveCache }
   } catch (error) {
