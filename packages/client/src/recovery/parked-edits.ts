@@ -73,7 +73,8 @@ export class ParkedEdits<S extends FieldSpecs> {
     const copy: ParkedEdit = {
       id: this.#copy.drawName(),
       code: 'incarnation_mismatch',
-      message: 'a restored server has another document with this id; the previous content is in doc.refused',
+      message:
+        'a restored server has a document that cannot be merged with this one; the previous content is in doc.refused',
       madeAtMs: storedAtMs ?? Math.floor(state.actor.clock.wallMicros() / 1000),
       patches: [],
       value: state.doc.toJSON() as JsonValue,

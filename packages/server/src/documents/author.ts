@@ -3,7 +3,6 @@ import {
   type Change,
   type Doc,
   isMigration,
-  isMigrationActor,
   isReservedActor,
   isSeed,
   isSnapshot,
@@ -13,6 +12,7 @@ import {
 import { type AuthorBoard, type LogEntry, type Principal, SessionRefusal } from '@joinery/sync'
 import { type Arrivals, SERVER } from './arrivals.ts'
 import { authorNameOf } from './attributes.ts'
+import { hasRivalMigration } from './lost-migrations.ts'
 
 /**
  * Refuses a change that is not the sender's, before anything is said of the actor's history: nobody is told `forked` because of somebody else.
@@ -40,10 +40,7 @@ export function bindAuthor({ header: { actor } }: Change, { subject }: Principal
 
 /** Refuses a migration that the document has taken already, with another outcome: what both add would be there twice. */
 export function checkMigration({ header: { actor } }: Change, doc: Doc): void {
-  if (!isMigrationActor(actor)) return
-  for (const [known] of doc.version().entries()) {
-    if (replicaOf(known) === replicaOf(actor)) throw new SessionRefusal('forked', 'the document has been migrated')
-  }
+  if (hasRivalMigration(doc, [actor])) throw new SessionRefusal('forked', 'the document has been migrated')
 }
 
 /** Takes note of who made the changes of these entries. */

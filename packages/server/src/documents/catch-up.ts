@@ -14,6 +14,7 @@ import {
   type Store,
 } from '@joinery/sync'
 import type { FoundDocument, LoadedDocument } from './loaded-document.ts'
+import { isMigratedAgain } from './lost-migrations.ts'
 import { actorOf } from './session-refusal.ts'
 import { isShortTail, readBundle, readStoredState } from './stored-state.ts'
 import type { Transfers } from './transfer-cache.ts'
@@ -67,6 +68,9 @@ export class CatchUps {
     if (from.by === 'nothing') return this.#snapshot(found, 0)
     if (from.incarnation !== head.incarnation) {
       throw new SessionRefusal('incarnation_mismatch', 'the document has another incarnation now')
+    }
+    if (await isMigratedAgain(from, found)) {
+      throw new SessionRefusal('incarnation_mismatch', 'the document has been migrated again')
     }
     if (from.by === 'vector') return (await this.#sinceVector(from, found)) ?? this.#snapshot(found, 0)
     if (from.storeId !== this.#store.identity.storeId || from.version > head.version) return this.#snapshot(found, 0)

@@ -18,6 +18,7 @@ import { CatchUps } from './catch-up.ts'
 import { Inbox, type InboxOptions } from './inbox.ts'
 import { LiveAccess } from './live-access.ts'
 import type { FoundDocument } from './loaded-document.ts'
+import { ClaimedMigrations } from './lost-migrations.ts'
 import type { Peers } from './peers.ts'
 import { RecoveryTurn } from './recovery.ts'
 import { asSessionRefusal } from './session-refusal.ts'
@@ -52,6 +53,7 @@ export class LiveDocument implements HostedDocument {
   readonly authors: AuthorBoard = new AuthorBoard()
   readonly catchUps: CatchUps
   readonly recovery: RecoveryTurn = new RecoveryTurn()
+  readonly migrations: ClaimedMigrations = new ClaimedMigrations()
   incarnation: string
   /** Created for the first client that follows the document over HTTP. */
   values: ValueStream | undefined
@@ -131,8 +133,18 @@ export class LiveDocument implements HostedDocument {
     this.access.update(head)
     this.incarnation = incarnation
     nameAuthors(this.authors, stored)
-    if (this.feed.head !== version - stored.length) this.feed.jump(version)
+    if (this.feed.head !== version - stored.length || this.migrations.isRivalledBy(stored)) this.#skipTo(version)
     else this.feed.add(stored.map(({ change }, i) => ({ change, source: sources?.[i] })))
+  }
+
+  /** A follower with a lost migration must not catch up with another one, so it has its copy compared again. */
+  #skipTo(version: number): void {
+    if (!this.migrations.isEmpty) {
+      this.migrations.clear()
+      this.feed.end('unavailable', 'the document may have been migrated again: subscribe again')
+      this.values = undefined
+    }
+    this.feed.jump(version)
   }
 
   #end(version: number): void {
@@ -160,7 +172,7 @@ export class LiveDocument implements HostedDocument {
     if (!deleted) this.access.update(head)
     if (version === this.feed.head) return
     if (this.incarnation !== '' && (deleted || incarnation !== this.incarnation)) this.#end(version)
-    else this.feed.jump(version)
+    else this.#skipTo(version)
     this.incarnation = deleted ? '' : incarnation
   }
 

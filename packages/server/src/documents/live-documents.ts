@@ -25,6 +25,7 @@ import { labelOf, nameOf } from './document-name.ts'
 import type { LiveDocument } from './live-document.ts'
 import type { FoundDocument } from './loaded-document.ts'
 import { whenBack } from './lost-changes.ts'
+import { isMigratedAgain, MIGRATED_AGAIN } from './lost-migrations.ts'
 import { isLostIncarnation, outlivesDeletion } from './predecessors.ts'
 import type { DocumentRegistry } from './registry.ts'
 import { actorOf, asSessionRefusal } from './session-refusal.ts'
@@ -141,6 +142,7 @@ export class LiveDocuments implements SessionDocuments {
     if (found?.head.deleted) return this.#followDeleted(found.head, from)
     const actual = found === undefined ? type : documentAttributes(found.head).type
     if (actual !== type) throw new SessionRefusal('schema_mismatch', `the document is of type "${actual}"`)
+    if (found !== undefined && (await isMigratedAgain(from, found))) return this.#followMigrated(found.head)
     // Documents that are only read are compacted, too.
     if (found !== undefined && found.opened === undefined) compactor.consider(found.head)
     const document = registry.follow(key, found?.head)
@@ -171,6 +173,14 @@ export class LiveDocuments implements SessionDocuments {
     this.#reportIncarnation(head.key)
     const document = registry.follow(head.key, head)
     return { document, ...UNKNOWN, isLacking: false, isLost: true, deletedIncarnation: head.incarnation }
+  }
+
+  /** Tells a client to set its copy aside, as if the document had another incarnation. */
+  #followMigrated(head: DocumentHead): Opened {
+    this.#report(head.key, 'a migration', 'the document was migrated again: see doc.refused on the device')
+    const document = this.#options.registry.follow(head.key, head)
+    const refusal = new SessionRefusal('schema_mismatch', 'the document was migrated again after a restore')
+    return { document, ...UNKNOWN, isLacking: false, isLost: true, unmergeable: { as: MIGRATED_AGAIN, refusal } }
   }
 
   #reportIncarnation(key: DocumentKey): void {
@@ -204,6 +214,7 @@ export class LiveDocuments implements SessionDocuments {
       const { retryAfterMs } = this.limits
       throw new SessionRefusal('rate_limited', 'another client is bringing back what was lost here', { retryAfterMs })
     }
+    document.migrations.add(from)
     if (!mayRecover) this.#report(document.key, 'changes', "only an owner's device brings back changes of others")
     const { registry, onWarning } = this.#options
     return { isLacking: mayRecover, whenBack: (onBack) => whenBack({ document, from, registry, onWarning }, onBack) }

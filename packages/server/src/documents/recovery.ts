@@ -9,6 +9,7 @@ import { ROOT_FIELD, SessionRefusal } from '@joinery/sync'
 import type { DocumentType } from '../types.ts'
 import { type Arrivals, SERVER } from './arrivals.ts'
 import type { Arrived } from './attributes.ts'
+import { hasRivalMigration } from './lost-migrations.ts'
 
 /** How long to wait for a client that was asked to bring something back. */
 const TURN_MS = 5_000
@@ -78,6 +79,8 @@ export function recover(doc: Doc, snapshot: Uint8Array, { type, timeMaxMicros }:
     const known = doc.known(actor)
     if (last > known) arrived.push([actor, known + 1, last])
   }
+  const authors = arrived.map(([actor]) => actor)
+  if (hasRivalMigration(doc, authors)) throw new SessionRefusal('forked', 'the document has been migrated again')
   // Reading the snapshot costs as much as loading the document.
   if (arrived.length > 0) doc.apply(snapshot, { timeMaxMicros })
   return arrived

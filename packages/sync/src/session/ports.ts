@@ -1,8 +1,10 @@
 /** What a server session needs from its host: documents. */
+
 import type { AuthorBoard } from './author-board.ts'
 import type { Feed } from './feed.ts'
 import type { AccessState, From, Hello, Known, Listed, Subscribe } from './frames.ts'
 import type { PresenceBoard } from './presence-board.ts'
+import type { SessionRefusal } from './refusal.ts'
 import type { Role } from './roles.ts'
 
 /** The client at the other end, as the host knows it. */
@@ -102,6 +104,11 @@ export interface Opened extends Known {
   readonly isPositionVoid?: boolean
   /** Set where the document is deleted and the client has a lost incarnation: the one that was deleted last. */
   readonly deletedIncarnation?: string
+  /**
+   * Set if the client's copy cannot be merged although the incarnation is the same. The client is told of the
+   * incarnation `as`, so that it sets its copy aside. One that would drop the copy instead gets the refusal.
+   */
+  readonly unmergeable?: { readonly as: string; readonly refusal: SessionRefusal }
   /** The client has another incarnation, which was never deleted here. It is told so, but cannot bring it back. */
   readonly isLost?: boolean
   /**

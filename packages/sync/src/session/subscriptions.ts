@@ -157,8 +157,10 @@ export class Subscriptions implements ChannelOwner {
     const { handle } = document
     // Earlier clients would drop their copy if they were told of another incarnation.
     const isDeleted = deletedIncarnation !== undefined && !owner.tellsLacking
+    const unmergeable = owner.tellsLacking ? undefined : opened.unmergeable?.refusal
     const revoked =
-      this.#opening.get(request) ?? (isDeleted ? new SessionRefusal('deleted', 'the document was deleted') : undefined)
+      this.#opening.get(request) ??
+      (isDeleted ? new SessionRefusal('deleted', 'the document was deleted') : unmergeable)
     this.#opening.delete(request)
     if (revoked !== undefined || owner.hasEnded || this.#open.has(handle)) {
       document.release()
@@ -182,7 +184,7 @@ export class Subscriptions implements ChannelOwner {
       kind: 'subscribed',
       request: request.request,
       handle,
-      incarnation: deletedIncarnation ?? document.incarnation,
+      incarnation: deletedIncarnation ?? opened.unmergeable?.as ?? document.incarnation,
       version: isPositionVoid ? 0 : document.feed.version,
       known,
       knownCheck,

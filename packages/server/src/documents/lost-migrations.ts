@@ -1,0 +1,66 @@
+/**
+ * Migrations that a client has and this server has lost. If the document is then migrated again from another state,
+ * the two cannot be merged: what both add would be there twice. The server's stays, and the client sets its copy aside.
+ */
+import { type ActorId, type Doc, isMigrationActor, isSnapshot, openChange, replicaOf } from '@joinery/core'
+import type { From, LogEntry } from '@joinery/sync'
+import { arrivedWith } from './attributes.ts'
+import type { FoundDocument } from './loaded-document.ts'
+import { actorOf } from './session-refusal.ts'
+
+/** Named as the server's incarnation to a client that has to set its copy aside. No document has it. */
+export const MIGRATED_AGAIN = 'joinery:migrated-again'
+
+const CLAIMS_MAX = 1_000
+
+const areRivals = (one: ActorId, other: ActorId): boolean => one !== other && replicaOf(one) === replicaOf(other)
+
+/** Whether one of these authors is a migration that the document lacks, and has taken with another outcome. */
+export function hasRivalMigration(doc: Doc, authors: readonly ActorId[]): boolean {
+  const lacking = authors.filter((actor) => isMigrationActor(actor) && doc.known(actor) === 0)
+  if (lacking.length === 0) return false
+  const taken = new Set([...doc.version().entries()].map(([actor]) => replicaOf(actor)))
+  return lacking.some((actor) => taken.has(replicaOf(actor)))
+}
+
+/** The migrations in a client's version vector. A position is only accepted if the server has all that led to it. */
+function migrationsOf(from: From): ActorId[] {
+  if (from.by !== 'vector') return []
+  return from.entries.flatMap(([actor, counter]) => (counter > 0 ? [actorOf(actor)] : [])).filter(isMigrationActor)
+}
+
+/** Whether a client's copy of the same incarnation cannot be merged with the document. */
+export async function isMigratedAgain(from: From, { head, opened, load }: FoundDocument): Promise<boolean> {
+  const migrations = migrationsOf(from)
+  if (migrations.length === 0 || from.by === 'nothing' || from.incarnation !== head.incarnation) return false
+  const { doc } = opened ?? (await load()) ?? {}
+  return doc !== undefined && hasRivalMigration(doc, migrations)
+}
+
+/** The migrations of those followers of a document that have lost changes. They must not be sent a rival. */
+export class ClaimedMigrations {
+  readonly #actors = new Set<ActorId>()
+
+  get isEmpty(): boolean {
+    return this.#actors.size === 0
+  }
+
+  add(from: From): void {
+    for (const actor of migrationsOf(from)) if (this.#actors.size < CLAIMS_MAX) this.#actors.add(actor)
+  }
+
+  clear(): void {
+    this.#actors.clear()
+  }
+
+  isRivalledBy(entries: readonly LogEntry[]): boolean {
+    if (this.isEmpty) return false
+    const arrived = entries.flatMap(authorsOf).filter(isMigrationActor)
+    return arrived.some((actor) => [...this.#actors].some((claimed) => areRivals(actor, claimed)))
+  }
+}
+
+function authorsOf(entry: LogEntry): ActorId[] {
+  if (isSnapshot(entry.change)) return arrivedWith(entry).map(([actor]) => actor)
+  return [openChange(entry.change).header.actor]
+}

@@ -1,0 +1,94 @@
+/** A restore loses a migration, and a device that never had it migrates the document again. */
+import { Doc, defineMigration, defineSchema, lww, SchemaDoc, text } from '@joinery/core'
+import { newActor } from '@joinery/core/system'
+import { describe, expect, it } from 'vitest'
+import { recover } from '../../src/documents/recovery.ts'
+import { type Site, startSite } from '../permissions/set-back-site.ts'
+
+const before = defineSchema({ notes: lww<string>() })
+const schema = defineSchema({ notes: text() })
+const toText = defineMigration({ name: 'text', from: before, to: schema }, ({ notes }, old) => {
+  notes.insert(0, old.notes.value ?? '')
+})
+
+async function setNotes(site: Site, value: string): Promise<void> {
+  const { client, close } = site.connect('ann')
+  const doc = client.open('plan', before)
+  await doc.loaded
+  doc.change(({ notes }) => notes.set(value))
+  await doc.saved()
+  await close()
+}
+
+async function open(site: Site, who: string) {
+  const { client, close } = site.connect(who)
+  const doc = client.open('plan', schema, { migrations: [toText] })
+  await doc.ready
+  const sign = async (): Promise<void> => {
+    await doc.loaded
+    doc.change(({ notes }) => notes.insert(notes.length, ` ${who}`))
+    await doc.saved()
+  }
+  return { doc, close, sign, shown: () => doc.toJSON().notes, aside: () => doc.refused.list.map(({ value }) => value) }
+}
+
+/** Ben has a migration that the backup lacks. */
+async function migratedAfterBackup(role: string, edited?: string): Promise<Site> {
+  const site = await startSite()
+  await setNotes(site, 'hello')
+  for (const [user, given] of Object.entries({ ann: 'owner', ben: role, cid: 'writer' })) await site.grant(user, given)
+  await site.backUp()
+  if (edited !== undefined) await setNotes(site, edited)
+  const ben = await open(site, 'ben')
+  await ben.sign()
+  await ben.close()
+  return site
+}
+
+const stored = async (site: Site) => (await site.call('backend', 'GET', 'docs/plan')).json.value.notes
+
+describe.each(['new id', 'same id'] as const)('after a restore with the %s', (how) => {
+  it.each(['owner', 'writer'])('the copy of a device with another migration is set aside (%s)', async (role) => {
+    const site = await migratedAfterBackup(role, 'goodbye')
+    await site.restore(how)
+    await (await open(site, 'cid')).sign()
+    const ben = await open(site, 'ben')
+    await expect.poll(ben.shown).toBe('hello cid')
+    expect(ben.aside()).toEqual([{ notes: 'goodbye ben' }])
+    expect(site.logged()).toContain('a device has a migration')
+    await ben.doc.refused.discard()
+    await ben.sign()
+    expect(await stored(site)).toBe('hello cid ben')
+  })
+
+  it('the same migration of the same state merges', async () => {
+    const site = await migratedAfterBackup('owner')
+    await site.restore(how)
+    await (await open(site, 'cid')).sign()
+    const ben = await open(site, 'ben')
+    await expect.poll(() => stored(site)).toMatch(/^hello (ben cid|cid ben)$/)
+    expect(ben.aside()).toEqual([])
+  })
+})
+
+it('a connected device that cannot bring its migration back is not sent another one', async () => {
+  const site = await migratedAfterBackup('writer', 'goodbye')
+  await site.restore('new id')
+  const ben = await open(site, 'ben')
+  await expect.poll(() => site.logged()).toContain('a device has changes')
+  await (await open(site, 'cid')).sign()
+  await expect.poll(ben.shown).toBe('hello cid')
+  expect(ben.aside()).toEqual([{ notes: 'goodbye ben' }])
+})
+
+it('a snapshot with another migration is refused, and changes nothing', () => {
+  const old = new SchemaDoc({ schema: before, actor: newActor('ann'), incarnation: 'one' })
+  const [here, there] = ['hello', 'goodbye'].map((value) => {
+    old.change(({ notes }) => notes.set(value))
+    return Doc.load([old.snapshot(), toText.change(old.snapshot())], { actor: newActor('server') })
+  }) as [Doc, Doc]
+  const unchanged = here.snapshot()
+  const rules = { type: 'doc', timeMaxMicros: Number.MAX_SAFE_INTEGER } as const
+  expect(() => recover(here, there.snapshot(), rules)).toThrow('migrated again')
+  expect(here.snapshot()).toEqual(unchanged)
+})
