@@ -1,12 +1,13 @@
 /** Compacts the history in a store that no server has open. */
 import { type Actor, actorId, HybridClock, replicaId } from '@joinery/core'
-import { type DocumentKey, requireFinished, type Store } from '@joinery/sync'
+import { requireFinished, type Store } from '@joinery/sync'
 import type { Folded, FoldOptions } from './document-service.ts'
 import { Compactor } from './documents/compactor.ts'
 import { foldAll } from './documents/fold-all.ts'
 import { serviceLimits } from './documents/limits.ts'
 import { DocumentLoader } from './documents/loaded-document.ts'
-import { clearCheckpoints, retrying } from './features/history/keeper.ts'
+import { Keeper } from './features/history/keeper.ts'
+import { historyLimits } from './features/history/limits.ts'
 import { Slots } from './features/history/slots.ts'
 
 /** Compacts one document after the other. Throws errors of the store. */
@@ -18,16 +19,28 @@ export async function foldStore(
   const { nowMs } = options
   // Documents are only read, so this actor makes no changes.
   const actor: Actor = { id: actorId(replicaId('compaction'), new Uint8Array(12)), clock: new HybridClock(nowMs) }
+  const loader = new DocumentLoader(store, actor)
+  const keptVersions = new Keeper({
+    store,
+    loader,
+    nowMs,
+    slots: new Slots({ store, nowMs }),
+    limits: historyLimits,
+    takesCheckpoints: false,
+    hasRoom: async () => false,
+    onWarning: (_, cause) => {
+      throw cause
+    },
+  })
   const compactor = new Compactor({
     store,
-    loader: new DocumentLoader(store, actor),
+    loader,
+    keptVersions,
     limits: serviceLimits,
     nowMs,
     onDone: () => {},
     onFailed: () => {},
     onWarning: undefined,
   })
-  const slots = new Slots({ store, nowMs })
-  const keptVersions = { discardUnnamed: (key: DocumentKey) => retrying(() => clearCheckpoints(slots, key)) }
   return foldAll({ store, compactor, keptVersions }, options)
 }

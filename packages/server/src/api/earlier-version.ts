@@ -36,7 +36,8 @@ export async function documentAt(
   head: DocumentHead,
   version: number,
 ): Promise<Doc | undefined> {
-  const kept = version < head.compactedVersion ? await keptVersions?.at(head, version) : undefined
+  const isInLog = version > head.compactedVersion && version <= head.version
+  const kept = isInLog ? undefined : await keptVersions?.at(head, version)
   if (kept !== undefined) return kept
   checkVersion(head, version)
   // Another server may have compacted the log since the head was read.

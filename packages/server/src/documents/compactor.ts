@@ -184,7 +184,8 @@ export class Compactor {
       version < head.snapshotVersion ? await store.snapshot(key) : await this.#snapshotAt(head, version, erased)
     if (snapshot === undefined) return false
     const keepAfter = kept === 'all' ? head.compactedVersion : version
-    if (isBackground && kept !== 'all' && kept > 0) await keptVersions?.beforeCut(head, keepAfter, snapshot)
+    if (kept !== 'all')
+      await keptVersions?.beforeCut({ head, keepAfter, snapshot, isAutomatic: isBackground === true && kept > 0 })
     await store.compact(key, snapshot, keepAfter)
     onDone(key, snapshot, keepAfter)
     return true

@@ -2,13 +2,22 @@
 import type { Doc } from '@joinery/core'
 import type { DocumentHead, DocumentKey, StoredSnapshot } from '@joinery/sync'
 
+/** A compaction that is about to happen. */
+export interface Cut {
+  readonly head: DocumentHead
+  readonly keepAfter: number
+  readonly snapshot: StoredSnapshot
+  /** Nobody has asked for the history to be removed. */
+  readonly isAutomatic: boolean
+}
+
 export interface KeptVersions {
   /** A kept version of the head's incarnation, for reading; undefined if there is none. */
   at(head: DocumentHead, version: number): Promise<Doc | undefined>
   /** All kept versions of the head's incarnation. Throws if one cannot be read. */
   all(head: DocumentHead): AsyncIterable<Doc>
-  /** Called before a background compaction cuts the log up to `keepAfter`. Reports its failures, and never rejects. */
-  beforeCut(head: DocumentHead, keepAfter: number, snapshot: StoredSnapshot): Promise<void>
+  /** Called before a compaction cuts the log up to `keepAfter`. Reports its failures, and never rejects. */
+  beforeCut(cut: Cut): Promise<void>
   /** Removes the versions that have no name. */
   discardUnnamed(key: DocumentKey): Promise<void>
   /** Whether a kept version names a subject. */

@@ -48,6 +48,11 @@ export class RunActors {
     this.renew()
   }
 
+  /** Changes whenever the store may have been set back. */
+  get run(): Actor | undefined {
+    return this.#current
+  }
+
   /** Begins another run, for documents that are loaded from now on. */
   renew(): void {
     const { id, clock } = this.#stored

@@ -12,6 +12,7 @@ import {
   MvRegister,
   OrMap,
   Rga,
+  replicaOf,
   Struct,
   Text,
   Tree,
@@ -26,12 +27,21 @@ import { refuse, type WriteContext } from './context.ts'
 import { specFor, typeOf } from './types.ts'
 import { clear } from './write.ts'
 
-/** Call it inside `doc.change`. Throws `PRECONDITION_FAILED` for a version before a migration. */
+/** Call it inside `doc.change`. Throws `PRECONDITION_FAILED` for a version with other migrations. */
 export function restoreDocument(doc: Doc, earlier: Doc, context: WriteContext): void {
-  if (doc.chain().some(({ actor }) => isMigrationActor(actor) && earlier.known(actor) === 0)) {
+  if (hasMigrationBeyond(earlier, doc)) {
+    refuse('PRECONDITION_FAILED', 'this version has a migration that the document has lost: migrate the document first')
+  }
+  if (hasMigrationBeyond(doc, earlier)) {
     refuse('PRECONDITION_FAILED', 'the document was migrated after this version, and would not be migrated again')
   }
   mapErrors(() => restoreFields(doc.find([]) as Struct, earlier.find([]) as Struct, context))
+}
+
+/** Compares names: after a restore from a backup, a migration may have been made again. */
+function hasMigrationBeyond(doc: Doc, other: Doc): boolean {
+  const authors = new Set(other.chain().map(({ actor }) => replicaOf(actor)))
+  return doc.chain().some(({ actor }) => isMigrationActor(actor) && !authors.has(replicaOf(actor)))
 }
 
 function restore(target: Container, source: Container, context: WriteContext): void {

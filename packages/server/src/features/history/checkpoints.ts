@@ -1,10 +1,13 @@
 /** Takes checkpoints from the part of a log that a compaction is about to cut, and thins out the stored ones. */
-import { type DocumentHead, type LogEntry, readLog, type Store, type StoredSnapshot } from '@joinery/sync'
-import { authorOf, documentAttributes } from '../../documents/attributes.ts'
+import { type DocumentHead, readLog, type Store } from '@joinery/sync'
+import { documentAttributes } from '../../documents/attributes.ts'
+import type { Cut } from '../../documents/kept-versions.ts'
 import type { DocumentLoader, LoadedDocument } from '../../documents/loaded-document.ts'
 import { othersTurn } from '../../documents/others-turn.ts'
 import type { VersionAuthor } from '../../versions.ts'
 import type { HistoryLimits } from './limits.ts'
+import { isLost } from './lost-versions.ts'
+import { originOf } from './origin.ts'
 import { isCheckpoint, type Slot, type Slots, slotsOf } from './slots.ts'
 import { type Checkpoint, hasAuthor, isSamePeriod, MINUTE_MS, thin } from './thinning.ts'
 
@@ -18,13 +21,6 @@ export interface CheckpointOptions {
   readonly hasRoom: (tenant: string, bytes: number) => Promise<boolean>
 }
 
-/** A compaction that is about to happen. */
-export interface Cut {
-  readonly head: DocumentHead
-  readonly keepAfter: number
-  readonly snapshot: StoredSnapshot
-}
-
 const PAGE = 1_000
 
 /** Returns whether it stored any. Throws `STORE_CONFLICT` if another server does the same. */
@@ -34,6 +30,7 @@ export async function takeCheckpoints(options: CheckpointOptions, cut: Cut): Pro
   const stored = slotsOf(await slots.read(head.key), head)
     .filter(isCheckpoint)
     .map(({ kept }) => kept)
+    .filter((kept) => !isLost(kept))
     .sort((a, b) => a.version - b.version)
   const newest = stored.at(-1)
   const candidates = await candidatesOf(options.store, cut, newest?.version ?? 0)
@@ -84,11 +81,6 @@ async function candidatesOf(store: Store, { head, keepAfter, snapshot }: Cut, af
   return candidates
 }
 
-export function originOf(entry: LogEntry): { readonly author: VersionAuthor; readonly atMs: number } {
-  const { author: who, node, time } = authorOf(entry)
-  return { author: { ...(who !== undefined && { who }), node }, atMs: Date.parse(time) }
-}
-
 /** Removes the checkpoints that are no longer wanted. Throws `STORE_CONFLICT`. */
 export async function thinStored(
   { slots, limits, nowMs }: CheckpointOptions,
@@ -96,7 +88,10 @@ export async function thinStored(
   stored: readonly Slot<Checkpoint>[],
 ): Promise<void> {
   const all = stored.map((slot) => ({ ...slot.kept, slot }))
-  const wanted = thin(all, nowMs(), limits)
+  // A checkpoint of the present log does not stand in for a lost one.
+  const wanted = [all.filter(isLost), all.filter((kept) => !isLost(kept))].flatMap((some) =>
+    thin(some, nowMs(), limits),
+  )
   for (const { slot, ...kept } of wanted) {
     if (kept.authors.some((author) => !hasAuthor(slot.kept.authors, author))) await slots.describe(slot, kept)
   }

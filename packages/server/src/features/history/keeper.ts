@@ -1,14 +1,15 @@
 /** Keeps the versions of documents in step with compaction, deletion, erasure and time. */
 import type { Doc } from '@joinery/core'
 import { readHeads } from '@joinery/storage/archive'
-import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
+import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
 import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { labelOf, nameOf } from '../../documents/document-name.ts'
-import type { KeptVersions } from '../../documents/kept-versions.ts'
+import type { Cut, KeptVersions } from '../../documents/kept-versions.ts'
 import { isConflict } from '../../documents/other-servers.ts'
 import { othersTurn } from '../../documents/others-turn.ts'
 import { type CheckpointOptions, takeCheckpoints, thinStored } from './checkpoints.ts'
+import { readNumbered, renumber } from './lost-versions.ts'
 import { isCheckpoint, isClear, isNamed, type Slot, type Slots, slotsOf } from './slots.ts'
 
 export interface KeeperOptions extends CheckpointOptions {
@@ -22,7 +23,7 @@ const ATTEMPTS_MAX = 30
 const TENANTS_PAGE = 100
 
 /** Repeats a task while another server changes the same slots. */
-export async function retrying<A>(task: () => Promise<A>): Promise<A> {
+async function retrying<A>(task: () => Promise<A>): Promise<A> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       return await task()
@@ -33,7 +34,7 @@ export async function retrying<A>(task: () => Promise<A>): Promise<A> {
 }
 
 /** Throws `STORE_CONFLICT`. */
-export async function clearCheckpoints(slots: Slots, key: DocumentKey): Promise<void> {
+async function clearCheckpoints(slots: Slots, key: DocumentKey): Promise<void> {
   const { used, free } = await slots.read(key)
   const heads = [...used.filter(isCheckpoint).map(({ head }) => head), ...free.filter((head) => !isClear(head))]
   for (const head of heads) await slots.clear(key, head)
@@ -57,14 +58,14 @@ export class Keeper implements KeptVersions {
   at(head: DocumentHead, version: number): Promise<Doc | undefined> {
     const { slots } = this.#options
     return retrying(async () => {
-      const slot = slotsOf(await slots.read(head.key), head).find(({ kept }) => kept.version === version)
+      const slot = slotsOf(await readNumbered(this.#options, head), head).find(({ kept }) => kept.version === version)
       return slot && slots.load(slot)
     })
   }
 
   async *all(head: DocumentHead): AsyncGenerator<Doc> {
     const { slots } = this.#options
-    const shelf = await slots.read(head.key)
+    const shelf = await readNumbered(this.#options, head)
     if (shelf.damage.length > 0) throw shelf.damage[0]
     for (const slot of slotsOf(shelf, head)) {
       // Thinning may have removed it, or left it in another slot.
@@ -77,12 +78,13 @@ export class Keeper implements KeptVersions {
     }
   }
 
-  async beforeCut(head: DocumentHead, keepAfter: number, snapshot: StoredSnapshot): Promise<void> {
-    if (!this.#options.takesCheckpoints) return
-    const { key } = head
+  async beforeCut(cut: Cut): Promise<void> {
+    const { key } = cut.head
     try {
       await this.writing(key, async () => {
-        if (await takeCheckpoints(this.#options, { head, keepAfter, snapshot })) await this.prune(key)
+        await renumber(this.#options, cut.head)
+        if (!cut.isAutomatic || !this.#options.takesCheckpoints) return
+        if (await takeCheckpoints(this.#options, cut)) await this.prune(key)
       })
     } catch (cause) {
       // The compaction goes on, because a log that is never cut would fill the disk.
@@ -128,7 +130,9 @@ export class Keeper implements KeptVersions {
       if (owner.deleted || head.incarnation !== owner.incarnation) await slots.end(key, head)
       else if (shelf.free.includes(head) && !isClear(head)) await slots.clear(key, head)
     }
-    if (!owner.deleted) await thinStored(this.#options, owner, slotsOf(shelf, owner).filter(isCheckpoint))
+    if (owner.deleted) return
+    const numbered = await renumber(this.#options, owner)
+    await thinStored(this.#options, owner, slotsOf(numbered, owner).filter(isCheckpoint))
   }
 
   async #pruneOrWarn(key: DocumentKey): Promise<void> {

@@ -12,9 +12,10 @@ import type { Quotas } from '../../quotas/open-quotas.ts'
 import { quotaErrorOf } from '../../quotas/refusals.ts'
 import type { Caller, DocumentState, Operation } from '../../types.ts'
 import type { DocumentVersions, KeptVersion, NameRequest, VersionRequest, VersionsAnswer } from '../../versions.ts'
-import { originOf } from './checkpoints.ts'
 import type { Keeper } from './keeper.ts'
 import type { HistoryLimits } from './limits.ts'
+import { isLost, readNumbered, renumber } from './lost-versions.ts'
+import { originOf } from './origin.ts'
 import { isNamed, type Kept, type Named, type Shelf, type Slot, type Slots, slotsOf } from './slots.ts'
 import { bytesOf } from './thinning.ts'
 
@@ -37,14 +38,12 @@ export class NamedVersions implements DocumentVersions {
   }
 
   list(caller: Caller, id: string): Promise<VersionsAnswer> {
-    const { store, slots } = this.#options
+    const { store } = this.#options
     return readStored(this.#options, caller, id, async (head) => {
       const byVersion = new Map<number, KeptVersion>()
-      for (const { kept } of slotsOf(await slots.read(head.key), head)) {
-        byVersion.set(kept.version, shown(kept, byVersion.get(kept.version)))
-      }
-      const versions = [...byVersion.values()].sort((a, b) => b.version - a.version)
-      return { ...stateOf(head, store.identity.storeId), versions }
+      const all = slotsOf(await readNumbered(this.#options, head), head).map(({ kept }) => kept)
+      for (const kept of newestFirst(all)) byVersion.set(kept.version, shown(kept, byVersion.get(kept.version)))
+      return { ...stateOf(head, store.identity.storeId), versions: [...byVersion.values()] }
     })
   }
 
@@ -76,7 +75,7 @@ export class NamedVersions implements DocumentVersions {
     const { keeper, slots } = this.#options
     const head = await this.#permitted(caller, id, request, { type: 'delete_version' })
     await keeper.writing(head.key, async () => {
-      for (const slot of slotsOf(await slots.read(head.key), head).filter(isNamed)) {
+      for (const slot of slotsOf(await renumber(this.#options, head), head).filter(isNamed)) {
         if (slot.kept.version === request.version) await slots.clear(head.key, slot.head)
       }
     })
@@ -107,7 +106,7 @@ export class NamedVersions implements DocumentVersions {
   /** A named version has a slot of its own, even if it is a checkpoint, so that thinning never touches a name. */
   async #store(head: DocumentHead, naming: Omit<Named, 'atMs' | 'bytes'>): Promise<Named> {
     const { slots } = this.#options
-    const shelf = await slots.read(head.key)
+    const shelf = await renumber(this.#options, head)
     const same = slotsOf(shelf, head).filter(({ kept }) => kept.version === naming.version)
     const existing = same.filter(isNamed)
     for (const slot of existing) await slots.describe(slot, { ...slot.kept, ...naming })
@@ -145,6 +144,12 @@ export class NamedVersions implements DocumentVersions {
     const excess = await quotas?.excess(head.key.tenant, { documents: 0, bytes })
     if (excess !== undefined) throw quotaErrorOf(excess)
   }
+}
+
+/** The number of a lost version does not say how old it is. */
+function newestFirst(all: readonly Kept[]): Kept[] {
+  const byNumber = all.toSorted((a, b) => b.version - a.version)
+  return all.some(isLost) ? byNumber.sort((a, b) => b.atMs - a.atMs) : byNumber
 }
 
 /** @param other what is known of the same version from another slot. */

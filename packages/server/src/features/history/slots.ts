@@ -64,7 +64,7 @@ export const isCheckpoint = (slot: Slot): slot is Slot<Checkpoint> => !isNamed(s
 
 /** The slots with versions of the incarnation that a head names. */
 export function slotsOf({ used }: Shelf, head: DocumentHead): readonly Slot[] {
-  return used.filter((slot) => slot.head.incarnation === head.incarnation && slot.kept.version <= head.version)
+  return used.filter((slot) => slot.head.incarnation === head.incarnation)
 }
 
 const reader = () => ({ id: actorId(replicaId('reader'), new Uint8Array(12)), clock: new HybridClock(() => 0) })
