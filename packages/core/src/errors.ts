@@ -45,7 +45,7 @@ export type CoreErrorCode =
 /** The error of this package. `code` is stable, the message is for people. */
 export class CoreError extends Error {
   override readonly name = 'CoreError'
-  readonly code: CoreErrorCode
+  declare readonly code: CoreErrorCode
 
   constructor(code: CoreErrorCode, message: string, options?: ErrorOptions) {
     super(message, options)

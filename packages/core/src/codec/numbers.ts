@@ -12,7 +12,7 @@ export function readSigned(reader: Reader): number {
   return value % 2 === 1 ? -(value + 1) / 2 : value / 2
 }
 
-const float = new DataView(new ArrayBuffer(8))
+const float = /* @__PURE__ */ new DataView(/* @__PURE__ */ new ArrayBuffer(8))
 
 /** Four bytes, least significant first. */
 export function writeUint32(writer: Writer, value: number): void {

@@ -11,9 +11,9 @@ export function plainBytes(bytes: Uint8Array): Uint8Array {
 }
 
 export class Reader {
-  bytes: Uint8Array
-  at: number
-  end: number
+  declare bytes: Uint8Array
+  declare at: number
+  declare end: number
 
   constructor(bytes: Uint8Array, from = 0, to: number = bytes.length) {
     this.bytes = plainBytes(bytes)

@@ -36,7 +36,7 @@ export function putVarint(bytes: Uint8Array, from: number, value: number): numbe
 }
 
 export class Writer {
-  bytes: Uint8Array
+  declare bytes: Uint8Array
   length = 0
 
   /** An empty writer. `release` makes it available again. */

@@ -32,13 +32,13 @@ interface Outcome {
 }
 
 export class Replica {
-  readonly site: ContainerSite
-  readonly past: Past
-  readonly root: Struct
-  readonly history: History
+  declare readonly site: ContainerSite
+  declare readonly past: Past
+  declare readonly root: Struct
+  declare readonly history: History
   readonly events: Events = new Events()
   readonly buffer: CausalBuffer = new CausalBuffer()
-  incarnation: string
+  declare incarnation: string
   /** Tasks to run before another state replaces this one. They may make containers that the new state fills. */
   readonly beforeReload: (() => void)[] = []
   /** Whether there are containers of types that this build does not know. A snapshot would lose them, so the changes must be kept. */

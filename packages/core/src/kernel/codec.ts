@@ -10,10 +10,10 @@ import { SELF, type Site } from './site.ts'
 
 /** @typeParam S the site of what is written. */
 export class Encoder<S extends Site = Site> {
-  readonly writer: Writer
-  readonly site: S
+  declare readonly writer: Writer
+  declare readonly site: S
   /** Actor indices in the order of their references. */
-  readonly table: number[]
+  declare readonly table: number[]
   readonly #references: number[]
   /** A table that was found to be equal to this one. */
   #alike: readonly number[] | undefined
@@ -91,14 +91,14 @@ export interface Frame {
 
 /** @typeParam S the site of what is read. */
 export class Decoder<S extends Site = Site> implements Frame {
-  readonly reader: Reader
-  readonly site: S
-  actors: readonly number[]
-  readonly context: CausalContext | undefined
-  readonly claim: Claim
-  time: number
-  author: number | undefined
-  ownLast: number
+  declare readonly reader: Reader
+  declare readonly site: S
+  declare actors: readonly number[]
+  declare readonly context: CausalContext | undefined
+  declare readonly claim: Claim
+  declare time: number
+  declare author: number | undefined
+  declare ownLast: number
   /**
    * Whether everything that the author of the change had seen is known here. Then the change can refer to no other dots. An early change is
    * checked without that, and again when it is applied.
@@ -111,8 +111,8 @@ export class Decoder<S extends Site = Site> implements Frame {
   /** Depth of the part being read. */
   depth = 0
   /** Where the part being read ends. */
-  partEnd: number
-  readonly lazy: boolean
+  declare partEnd: number
+  declare readonly lazy: boolean
   /** `ALL_PASSED` where the whole block may stay unread; see `lazy-container.ts`. The name and type are released. */
   selfContained: Map<number, boolean> | undefined
 

@@ -109,9 +109,9 @@ const NOTHING: Claim = { has: () => false, covers: () => false }
 
 export abstract class Container extends RetiredMembers implements Encodable {
   /** @internal */
-  readonly [$.place]: Place
+  declare readonly [$.place]: Place
   /** How many containers the site had made before. @internal */
-  readonly [$.born]: number
+  declare readonly [$.born]: number
 
   constructor(at: Actor | Place) {
     super()

@@ -16,7 +16,7 @@ const OWN: readonly number[] = [SELF]
 
 /** @typeParam S the site of the counter. */
 export class CounterState<S extends Site = Site, E extends Entry = Entry> {
-  protected readonly site: S
+  declare protected readonly site: S
   /** The total of the local actor. */
   #mine = 0
   /** The totals of other actors. A map, as a document may have thousands of actors, or of counters. */

@@ -26,9 +26,9 @@ function newState(place: Place): State {
 
 export abstract class Counter extends Container {
   /** @internal */
-  protected readonly [$.up]: State
+  declare protected readonly [$.up]: State
   /** The same state as `up` where the counter only goes up. @internal */
-  protected readonly [$.down]: State
+  declare protected readonly [$.down]: State
   readonly #states: readonly State[]
 
   /** @param directions 1 for a counter that only goes up, 2 for one that also goes down. */

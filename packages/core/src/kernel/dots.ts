@@ -83,8 +83,8 @@ export function readDots(input: Decoder): number[] {
 
 /** The dots of one change. */
 export class Interval implements Claim {
-  from: number
-  to: number
+  declare from: number
+  declare to: number
 
   constructor(from: number, to: number) {
     this.from = from

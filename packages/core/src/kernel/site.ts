@@ -22,12 +22,12 @@ export const SELF = 0
 
 export class Site {
   readonly actors: ActorTable = new ActorTable()
-  readonly clock: HybridClock
+  declare readonly clock: HybridClock
   /**
    * The dots that are known; absent where no container merges by causality. Of the local actor it has the dots of finished changes;
    * `settle` adds those of the change in progress.
    */
-  context: CausalContext | undefined
+  declare context: CausalContext | undefined
   /**
    * Actors that a state may refer to although none of their dots is known, as in early removals and transfers. The encoded table of actors
    * needs them, too.
@@ -45,8 +45,8 @@ export class Site {
   /** Number of the change in progress. Containers compare it to know whether they were touched in it. */
   stamp = 1
   /** Whether mutators may run: in a document only during `change`. */
-  open: boolean
-  readonly standalone: boolean
+  declare open: boolean
+  declare readonly standalone: boolean
   /** The latest time that is accepted in what is read. */
   timeMax: number = Number.POSITIVE_INFINITY
   /** How many containers were made so far. */

@@ -25,9 +25,9 @@ const NO_SLOT = -1
 export type CompareActors = (a: number, b: number) => number
 
 export class FugueTree {
-  readonly spans: Spans
-  readonly order: OrderTree
-  readonly ids: IdIndex
+  declare readonly spans: Spans
+  declare readonly order: OrderTree
+  declare readonly ids: IdIndex
   readonly #compareActors: CompareActors
   readonly #groups: number[][] = []
   /** The index among siblings that `place` has found, for the `register` that follows. */
