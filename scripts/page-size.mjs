@@ -1,7 +1,8 @@
 /**
  * What pages load first, minified and gzipped, with everything that it imports. Code that loads later, when it is first used, does not count.
- * Fails above the limits.
+ * The last page is the README's: one file, including that code. Fails above the limits.
  */
+import { weigh } from '../bench/lib/weigh.mjs'
 import { firstLoad } from './first-load.mjs'
 
 const sdk = `
@@ -18,8 +19,19 @@ const pages = [
   },
 ]
 
-for (const { name, limitBytes, contents } of pages) {
-  const bytes = await firstLoad(contents)
-  console.log(`  ${name}, loaded first\n  Size limit: ${limitBytes} B\n  Size:       ${bytes} B\n`)
+const TYPICAL_LIMIT_BYTES = 128_800
+const typical = `
+  export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from '../packages/core/dist/index.js'
+  export { createClient } from '../packages/client/dist/index.js'
+  export { browserStorage } from '../packages/client/dist/browser.js'
+`
+
+/** @param {string} name @param {number} limitBytes @param {number} bytes */
+function report(name, limitBytes, bytes) {
+  console.log(`  ${name}\n  Size limit: ${limitBytes} B\n  Size:       ${bytes} B\n`)
   if (bytes > limitBytes) process.exitCode = 1
 }
+
+for (const { name, limitBytes, contents } of pages)
+  report(`${name}, loaded first`, limitBytes, await firstLoad(contents))
+report('a typical page, without splitting', TYPICAL_LIMIT_BYTES, (await weigh(typical)).gzip)

@@ -43,12 +43,12 @@ test('the drivers of PostgreSQL and NATS come with it', () => {
 
 test('what the packages export only for each other cannot be imported', () => {
   const program = `
-    for (const name of ['internal', 'server/internal', 'storage/internal', 'sync/internal']) {
+    for (const name of ['internal', 'server/internal', 'storage/internal', 'sync/internal', 'sync/internal/store']) {
       await import('joinery/' + name).catch(({ code }) => console.log(code))
     }
     const server = await import('joinery/server')
     console.log('markFiles' in server, 'claimFiles' in server)`
-  expect(node(program)).toBe(`${'ERR_PACKAGE_PATH_NOT_EXPORTED\n'.repeat(4)}false true\n`)
+  expect(node(program)).toBe(`${'ERR_PACKAGE_PATH_NOT_EXPORTED\n'.repeat(5)}false true\n`)
 })
 
 test('in Node it exports run beside the library', () => {
