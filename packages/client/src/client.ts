@@ -19,7 +19,7 @@ import { Connections, type ConnectionsOptions } from './connection/connections.t
 import { DeviceUser } from './connection/device-user.ts'
 import { onlyAs } from './connection/only-as.ts'
 import { ServerClock } from './connection/server-clock.ts'
-import type { ClientContext, DocumentRequests } from './context.ts'
+import { type ClientContext, type DocumentRequests, ofPresentPerson } from './context.ts'
 import type { OpenDoc, OpenOptions } from './document-types.ts'
 import { Documents } from './documents.ts'
 import { drawActor, onNetwork } from './host.ts'
@@ -75,7 +75,7 @@ class LiveClient implements Client {
     this.#limits = { ...defaultLiveLimits, ...options.limits }
     const clock = new ServerClock(this.#host, this.#limits)
     const subject = options.user === undefined ? undefined : `user:${options.user}`
-    const user = new DeviceUser(tenant, subject, (write) => this.#persist(write))
+    const user = this.#deviceUser(subject)
     this.#user = user
     this.#storage = new StorageManager({
       storage,
@@ -98,17 +98,20 @@ class LiveClient implements Client {
       openSocket: this.#openSocket(),
       onTime: (micros) => clock.observe(micros),
       subject,
-      onSubject: (named) => subject === undefined && user.is(named) && this.#documents.changeUser(),
+      onSubject: (named) => user.is(named),
       onChange: () => this.#touch(true),
       onListed: (listed) => this.#listed.tell(listed),
     })
     this.#context = {
       tenant,
+      get turn() {
+        return user.turn
+      },
       get scope() {
-        return user.scope
+        return user.scopeOf(this.turn)
       },
       get person() {
-        return user.person
+        return this.turn.person
       },
       storageName: (storage as StorageProvider | undefined)?.name,
       nodeId,
@@ -127,10 +130,7 @@ class LiveClient implements Client {
       tabs: this.#storage.tabs,
       writeAhead: this.#storage.writeAhead,
       shelf: () => this.#storage.shelf(),
-      onStorageError: (error) => {
-        this.#storage.failed(error)
-        if (this.#closed !== undefined) this.#abandon()
-      },
+      onStorageError: (error) => this.#storageFailed(error),
     }
     this.#documents = new Documents({
       context: this.#context,
@@ -152,15 +152,22 @@ class LiveClient implements Client {
     this.#endNetwork = onNetwork(() => this.connectNow())
   }
 
-  #persist(write: () => Promise<void>): Promise<void> {
-    return retryUntil(() => this.#closed !== undefined, write, this.#context)
+  #deviceUser(subject: string | undefined): DeviceUser {
+    return new DeviceUser({
+      tenant: this.#options.tenant,
+      subject,
+      persist: (write) => retryUntil(() => this.#closed !== undefined, write, this.#context),
+      lock: () => this.#storage.tabs?.lock?.('users'),
+      onTurn: () => this.#documents.changeUser(),
+    })
   }
 
-  /** Tabs share each connection of a tenant; a fragment of the address tells which. */
+  /** Tabs share each connection of a tenant and `user`; a fragment of the address tells which. */
   #openSocket(): ConnectionsOptions['openSocket'] {
-    const { openSocket, tenant } = this.#options
+    const { openSocket, tenant, user } = this.#options
+    const name = encodeURI(user === undefined ? tenant : `${tenant}\n${user}`)
     const shared = this.#storage.tabs?.shareSocket(openSocket ?? openPlatformSocket, () => this.#host.nowMs())
-    if (shared !== undefined) return (url, connection) => shared(`${url}#${connection}/${encodeURI(tenant)}`)
+    if (shared !== undefined) return (url, connection) => shared(`${url}#${connection}/${name}`)
     return openSocket && ((url) => openSocket(url))
   }
 
@@ -204,10 +211,11 @@ class LiveClient implements Client {
   }
 
   async forget(id: string, options?: ForgetOptions): Promise<void> {
+    const context = ofPresentPerson(this.#context)
     await this.#documents.remove(id, async () => {
       const storage = await this.#storage.storage
       try {
-        if (storage !== undefined) await forgetDocument(storage, this.#context, id, options)
+        if (storage !== undefined) await forgetDocument(storage, context, id, options)
       } catch (error) {
         throw storageError(error)
       }
@@ -251,6 +259,11 @@ class LiveClient implements Client {
     this.#abandon()
     await ended
     await this.#storage.close()
+  }
+
+  #storageFailed(error: unknown): void {
+    this.#storage.failed(error)
+    if (this.#closed !== undefined) this.#abandon()
   }
 
   /** Closing does not wait for a storage that fails, which `status` has reported. */

@@ -6,6 +6,7 @@ import type { DocumentRequestOptions, HistoryPage, HistoryQuery } from '@joinery
 import type { Peers, SyncSession } from '@joinery/sync'
 import type { EventFrame } from '@joinery/sync/internal'
 import type { ClientOptions } from './client-types.ts'
+import type { Turn } from './connection/device-user.ts'
 import type { ServerClock } from './connection/server-clock.ts'
 import type { LiveDocEvent } from './document-types.ts'
 import type { LiveLimits } from './limits.ts'
@@ -25,6 +26,7 @@ export interface EditObserver {
 export interface ClientContext {
   edits?: EditObserver
   readonly tenant: string
+  readonly turn: Turn
   /** Names what the storage has of this tenant for the person who uses the device now. */
   readonly scope: string
   /** Who uses the device, as the server said last; undefined until it has named anybody. */
@@ -54,6 +56,11 @@ export interface ClientContext {
   readonly shelf: () => Promise<Shelf | undefined>
   /** The storage failed; undefined when it works again. */
   readonly onStorageError: (error: unknown) => void
+}
+
+/** A context whose `turn`, `scope` and `person` stay with the present person when somebody else signs in. */
+export function ofPresentPerson(context: ClientContext): ClientContext {
+  return Object.create(context, { turn: { value: context.turn } })
 }
 
 export interface ReplicaOptions<S extends FieldSpecs> {

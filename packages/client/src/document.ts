@@ -28,7 +28,7 @@ import { PresenceState } from './presence.ts'
 import type { DocPresence } from './presence-types.ts'
 import { Readers } from './readers.ts'
 import { refusedError } from './recovery/refused-error.ts'
-import { Replica } from './replica.ts'
+import { Replicas } from './replicas.ts'
 import { selectPath, selectWith } from './select.ts'
 import type { DocReplica, OpenStorage } from './storage-provider.ts'
 import { UndoHistory } from './undo.ts'
@@ -78,7 +78,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   readonly #access: DocumentAccess
   readonly #options: LiveDocumentOptions<S>
   readonly #parts: DocumentParts
-  readonly #replica: DocReplica<S>
+  readonly #replicas: Replicas<S>
   readonly #events = new Listeners<[LiveDocEvent]>()
   #readers: Readers<S> | undefined
   readonly #status: Watched<DocStatus>
@@ -88,6 +88,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   readonly #endHide: () => void
   readonly #loaded = new Loaded()
   #migrator: MigrationState | undefined
+  #migrations: readonly Migration[] | undefined
   #loadError: ClientError | undefined
   #known = false
   #error: { readonly of: unknown; readonly is: ClientError } | undefined
@@ -108,7 +109,8 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       onPeers: (peers) => this.#presence.heard(peers),
       onEvent: (frame) => this.#parts.onEvent?.(frame),
     }
-    this.#replica = options.context.tabs?.replica<S>(replica) ?? new Replica(replica)
+    const replicas = new Replicas(replica, (error) => this.#switched(error))
+    this.#replicas = replicas
     this.#access = new DocumentAccess(() => this.#replica.access)
     this.access = facadeOf(this.#access, ['role', 'reason', 'mayWrite', 'subscribe'])
     this.presence = this.#presence.facade
@@ -118,7 +120,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     const doc = (): DocReplica<S>['doc'] => this.#replica.doc
     this.#undoHistory = new UndoHistory({
       get name() {
-        return undoName(context.scope, id)
+        return undoName(replicas.context.scope, id)
       },
       host,
       limits,
@@ -127,7 +129,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       isByTime: context.undoGrouping === 'time',
     })
     this.#endHide = onHide(() => void this.#undoHistory.flush())
-    this.ready = this.#replica.loaded.then(() => this.#undoHistory.resume())
+    this.ready = replicas.loaded().then(() => this.#undoHistory.resume())
     this.ready.then(
       () => this.#lookForServer(),
       (error: unknown) => {
@@ -138,8 +140,17 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.refused = this.#refusedEdits()
     this.#undo = this.#undoSteps()
     this.facade = facadeOf(this as LiveDocument<S>, MEMBERS)
-    this.#parts = { ...options, replica: this.#replica } as unknown as DocumentParts
+    this.#parts = {
+      ...options,
+      get replica() {
+        return replicas.shown
+      },
+    } as unknown as DocumentParts
     exposeDocument(this.facade, this.#parts)
+  }
+
+  get #replica(): DocReplica<S> {
+    return this.#replicas.shown
   }
 
   get id(): string {
@@ -207,12 +218,12 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   async saved(): Promise<void> {
     // Loading tells which edits of earlier times are still to be sent.
-    if (!this.isReady) await this.#replica.loaded
+    if (!this.isReady) await this.#replicas.loaded()
     return this.#replica.saved()
   }
 
-  durable(): Promise<void> {
-    return this.#replica.durable()
+  async durable(): Promise<void> {
+    await Promise.all([this.#replicas.former, this.#replica.durable()])
   }
 
   history(query: HistoryQuery = {}): Promise<HistoryPage> {
@@ -235,7 +246,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#migrator?.close()
     this.#loaded.settle(new ClientError('CLIENT_CLOSED', 'the document was closed'))
     await this.#undoHistory.flush()
-    await this.#replica.close()
+    await this.#replicas.close()
   }
 
   /** For files, which belong to one incarnation. */
@@ -244,12 +255,13 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   }
 
   sow(seed: Seed): void {
-    this.#replica.sow?.(seed)
+    this.#replicas.sow(seed)
   }
 
   /** Takes migrations, unless it was opened with some before. */
   migrate(migrations: readonly Migration[]): void {
     if (this.#migrator !== undefined) return
+    this.#migrations = migrations
     const { id, context, types = typesOfMigrations(migrations) } = this.#options
     const onStatus = (): void => this.touch()
     this.#migrator = loadMigrator({ id, context, types, migrations, replica: this.#replica, onStatus }, (loaded) => {
@@ -259,18 +271,31 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   }
 
   /** The storage was taken away: the document goes on in this one. */
-  move(storage: OpenStorage): Promise<void> {
-    return this.#replica.move(storage)
+  async move(storage: OpenStorage): Promise<void> {
+    await Promise.all([...this.#replicas.all].map((replica) => replica.move(storage)))
   }
 
   /** Somebody else uses the device. */
   changeUser(): void {
     this.#presence.changeUser()
-    this.#replica.changeUser?.()
+    this.#replicas.changeUser()
+  }
+
+  /** The copy of the next person is shown from now on. @param error why it could not be loaded. */
+  #switched(error: unknown): void {
+    if (this.#loadError !== undefined && !this.#undoHistory.isResumed) void this.#undoHistory.resume()
+    this.#loadError = error instanceof ClientError ? error : undefined
+    this.#undoHistory.forget()
+    this.#undoHistory.changed()
+    this.#migrator?.close()
+    this.#migrator = undefined
+    if (this.#migrations !== undefined) this.migrate(this.#migrations)
+    this.#events.tell({ origin: 'reset', patches: [] })
+    this.touch()
   }
 
   abandon(): void {
-    this.#replica.abandon()
+    for (const replica of this.#replicas.all) replica.abandon()
   }
 
   /** Something about the connection or the document may have changed. */
@@ -336,19 +361,19 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   }
 
   #refusedEdits(): RefusedEdits {
-    const replica = this.#replica
+    const replicas = this.#replicas
     return {
       get list() {
-        return replica.refused
+        return replicas.shown.refused
       },
-      retry: (id) => replica.retry(id),
-      discard: (id) => replica.discard(id),
-      export: (): RefusedExport => ({ id: this.id, edits: replica.refused, value: this.toJSON() }),
+      retry: (id) => replicas.shown.retry(id),
+      discard: (id) => replicas.shown.discard(id),
+      export: (): RefusedExport => ({ id: this.id, edits: replicas.shown.refused, value: this.toJSON() }),
     }
   }
 
   #undoSteps(): DocUndo {
-    const replica = this.#replica
+    const replicas = this.#replicas
     const history = this.#undoHistory
     return {
       get canUndo() {
@@ -358,11 +383,11 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
         return history.manager?.canRedo ?? false
       },
       undo() {
-        replica.requireWritable()
+        replicas.shown.requireWritable()
         return history.manager?.undo() !== undefined
       },
       redo() {
-        replica.requireWritable()
+        replicas.shown.requireWritable()
         return history.manager?.redo() !== undefined
       },
       stopGrouping: () => history.manager?.stopGrouping(),

@@ -14,7 +14,6 @@ import { countEdits, countForPeople, editIdOf } from './local/pending-changes.ts
 import type { ParkedEdit } from './local/records.ts'
 import type { ReplicaState } from './local/replica-state.ts'
 import { connectWaitMs, retryUntil } from './local/retry.ts'
-import { changeUser } from './recovery/change-user.ts'
 import { ParkedEdits } from './recovery/parked-edits.ts'
 import { adoptedState, emptyState, retimedState } from './recovery/rebuild.ts'
 import { actionFor } from './recovery/refusal-policy.ts'
@@ -31,8 +30,6 @@ export interface Handover<S extends FieldSpecs> {
   readonly isTakingOver: boolean
   /** Whether there was no storage until now: nothing that was made here is written anywhere. */
   readonly isLate?: boolean
-  /** The actor to take where none can be continued; by default that of the copy. */
-  readonly drawn?: Actor['id']
   /** Whether the actor that wrote here last may go on. */
   readonly claim?: (actor: Actor['id']) => Promise<boolean>
 }
@@ -51,7 +48,6 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   #isReady = false
   #isTimed = false
   #closed = false
-  #userChange: Promise<void> | undefined
   readonly loaded: Promise<void>
 
   constructor(
@@ -235,22 +231,13 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   changeUser(): void {
-    const { context, onStatus } = this.#options
-    const handover = { copy: this.#copy, isTakingOver: false, drawn: context.drawActorId() }
-    const isClosed = (): boolean => this.#closed
-    const changed = changeUser({
-      copy: this.#copy,
-      subscription: this.#subscription,
-      // Or until the change before is done.
-      loaded: this.#userChange ?? this.loaded,
-      isClosed,
-      storage: () => context.storage(),
-      read: () => retryUntil(isClosed, () => this.#read(handover), context),
-      park: (refusal) => this.#beginAgain(this.#copy.state, refusal),
-    })
-    this.#userChange = changed.then(onStatus, () => {
-      // This only fails if the document was closed meanwhile.
-    })
+    this.#subscription.end()
+  }
+
+  unkept(): readonly ParkedEdit[] {
+    if (this.#copy.log ?? this.#copy.delegate) return []
+    const reason = { code: 'permission_denied', message: 'not sent before another person signed in' } as const
+    return [...this.#parked.parked, ...this.#parked.describe(reason)]
   }
 
   abandon(): void {
@@ -268,14 +255,14 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#options.onStatus()
   }
 
-  async #read({ isTakingOver, drawn: free, claim, isLate = false }: Handover<S>): Promise<void> {
+  async #read({ isTakingOver, claim, isLate = false }: Handover<S>): Promise<void> {
     const { id, context } = this.#options
     const storage = await context.storage()
     if (storage === undefined) return
     const copy = this.#copy
     const load = (drawn: Actor['id'], isOther: boolean): Promise<LoadedReplica> =>
       loadReplica(storage, { id, context, drawn, claim, isTakingOver: isOther })
-    const loaded = await load(free ?? copy.state.actor.id, isTakingOver)
+    const loaded = await load(copy.state.actor.id, isTakingOver)
     this.#parked.resume(loaded.parked)
     if (!isTakingOver) return copy.resume(loaded)
     const { pending } = copy.state

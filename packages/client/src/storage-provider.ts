@@ -59,6 +59,8 @@ export interface Tabs {
   shareSocket(open: OpenWebSocket, nowMs: () => number): OpenWebSocket
   /** Keeps a document from being opened in any tab until the function is called that this answers; `taken` where a tab has it open. */
   alone(tenant: string, id: string): Promise<(() => void) | 'taken'>
+  /** Waits for a lock that all tabs share. Returns a function that releases it. */
+  lock?(name: string): Promise<() => void>
   /** A document that other tabs may have open, too. @param options `ReplicaOptions` of the client. */
   replica<S extends FieldSpecs>(options: unknown): DocReplica<S>
 }
@@ -111,8 +113,12 @@ export interface DocReplica<S extends FieldSpecs> {
   close(): Promise<void>
   /** Gives up what cannot be written. */
   abandon(): void
-  /** Somebody else uses the device: what was here stays theirs, and the document goes on with what the other person has. */
+  /** Somebody else uses the device: the document leaves the server for good. */
   changeUser?(): void
+  /** The edits that the server lacks and that no storage keeps for their author. */
+  unkept?(): readonly ParkedEdit[]
+  /** Lists edits of another replica as refused. */
+  park?(edits: readonly ParkedEdit[]): Promise<void>
   /** The connection may have changed. */
   touch?(): void
 }

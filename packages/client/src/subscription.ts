@@ -56,7 +56,7 @@ export class Subscription<S extends FieldSpecs> {
   /** Sends again what the server refused. */
   retry(): void {
     const { remote } = this.#copy.state
-    if (remote !== undefined) this.#session.retry(remote)
+    if (remote !== undefined && !this.#hasEnded) this.#session.retry(remote)
   }
 
   end(): void {
@@ -88,6 +88,8 @@ export class Subscription<S extends FieldSpecs> {
 
   begin(state: ReplicaState<S>): void {
     const { id, type, context, onPeers, onEvent } = this.#options
+    // The session is another person's now.
+    if (context.turn.isOver) return
     const { actor, doc, position } = state
     // What begins with a seed may have begun elsewhere, too: the server says first what there is.
     const isBlank = !state.synced && (state.pending.length === 0 || beginsWithSeed(state.pending))

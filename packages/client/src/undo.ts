@@ -144,6 +144,11 @@ export class UndoHistory {
     return text === undefined ? undefined : (JSON.parse(text) as KeptSteps)
   }
 
+  /** The next document is another person's, and gets none of these steps. */
+  forget(): void {
+    this.#of = undefined
+  }
+
   /** The document changed, or was replaced. @param gone changes made here that the new one is without. */
   changed(gone?: readonly LocalChange[]): void {
     if (this.#manager === undefined) return

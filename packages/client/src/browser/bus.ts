@@ -107,7 +107,7 @@ export class Bus {
   }
 }
 
-/** The topic under which tabs talk about a document. */
-export function topicOf(tenant: string, id: string): string {
-  return `doc/${JSON.stringify([tenant, id])}`
+/** The topic under which tabs talk about one person's copy of a document. */
+export function topicOf(scope: string, id: string): string {
+  return `doc/${JSON.stringify([scope, id])}`
 }

@@ -15,7 +15,6 @@ export class TabFollower<S extends FieldSpecs> {
   readonly writer: LeaderWriter<S>
   readonly #bus: Bus
   readonly #options: ReplicaOptions<S>
-  readonly #topic: string
   readonly #copy: LocalCopy<S>
   readonly #lock: ActorLock
   readonly #onReady: () => void
@@ -33,7 +32,6 @@ export class TabFollower<S extends FieldSpecs> {
   constructor(bus: Bus, options: ReplicaOptions<S>, copy: LocalCopy<S>, lock: ActorLock, onReady: () => void) {
     this.#bus = bus
     this.#options = options
-    this.#topic = topicOf(options.context.tenant, options.id)
     this.#copy = copy
     this.#lock = lock
     this.#onReady = onReady
@@ -41,6 +39,11 @@ export class TabFollower<S extends FieldSpecs> {
       // Otherwise they go when the document leader has said what there is.
       if (this.#stateName !== undefined) this.post({ is: 'changes', life: this.#stateName, changes })
     })
+  }
+
+  /** Known once the storage is open, which says who used it first. */
+  get topic(): string {
+    return topicOf(this.#options.context.scope, this.#options.id)
   }
 
   get hasLeader(): boolean {
@@ -81,7 +84,7 @@ export class TabFollower<S extends FieldSpecs> {
   }
 
   post(said: ToLeader): void {
-    if (this.#leader !== undefined) this.#bus.post(this.#topic, said, this.#leader)
+    if (this.#leader !== undefined) this.#bus.post(this.topic, said, this.#leader)
   }
 
   take(said: FromLeader, from: string): void {

@@ -16,7 +16,7 @@ import { closedError } from '../recovery/refused-error.ts'
 import { Replica } from '../replica.ts'
 import type { DocReplica, OpenStorage, ServerContact } from '../storage-provider.ts'
 import { ActorLock } from './actor-lock.ts'
-import { type Bus, topicOf } from './bus.ts'
+import type { Bus } from './bus.ts'
 import { LeaderElection } from './leader-election.ts'
 import { TabFollower } from './tab-follower.ts'
 import { TabLeader } from './tab-leader.ts'
@@ -26,7 +26,6 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   readonly loaded: Promise<void>
   readonly #options: ReplicaOptions<S>
   readonly #bus: Bus
-  readonly #topic: string
   readonly #copy: LocalCopy<S>
   #election: LeaderElection | undefined
   #unlisten: (() => void) | undefined
@@ -41,7 +40,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
 
   constructor(bus: Bus, options: ReplicaOptions<S>) {
     this.#bus = bus
-    const { id, context, onStatus, onPeers } = options
+    const { onStatus, onPeers } = options
     this.#options = {
       ...options,
       onStatus: () => {
@@ -57,7 +56,6 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
         options.onEvent?.(frame)
       },
     }
-    this.#topic = topicOf(context.tenant, id)
     this.#copy = new LocalCopy(this.#options)
     this.#lock = new ActorLock(bus)
     this.#follower = new TabFollower(bus, this.#options, this.#copy, this.#lock, () => this.#tellLoaded())
@@ -88,6 +86,10 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
         if (this.#replica === undefined && !this.#isDone) this.#follower.follow(leader)
       },
     })
+  }
+
+  get #topic(): string {
+    return this.#follower.topic
   }
 
   /** Closed, and nothing is left to be handed over. */
@@ -149,6 +151,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get isLive(): boolean {
+    if (this.#options.context.turn.isOver) return false
     return this.#replica?.isLive ?? this.#follower.status?.live ?? false
   }
 
@@ -241,9 +244,17 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     this.#tellLoaded()
   }
 
-  /** The other tabs have the document from the one that leads. */
   changeUser(): void {
     this.#replica?.changeUser()
+  }
+
+  unkept(): readonly ParkedEdit[] {
+    return this.#replica?.unkept() ?? []
+  }
+
+  async park(edits: readonly ParkedEdit[]): Promise<void> {
+    if (this.#replica !== undefined) await this.#replica.park(edits)
+    else if (edits.length > 0) this.#follower.post({ is: 'aside', edits })
   }
 
   abandon(): void {

@@ -28,7 +28,7 @@ export async function forgetDocument(
   id: string,
   { unsent }: ForgetOptions = {},
 ): Promise<void> {
-  const release = (await context.tabs?.alone(context.tenant, id)) ?? (() => {})
+  const release = (await context.tabs?.alone(context.scope, id)) ?? (() => {})
   if (release === 'taken') refuse('CLIENT_DOCUMENT_OPEN', `"${id}" is open in another tab`)
   try {
     if (unsent !== 'drop') await requireSent(storage, context, id)

@@ -51,7 +51,7 @@ export function newOrigin(url = 'http://127.0.0.1:9'): Origin {
         return release !== undefined
       }
       const storage = {
-        ...sharedStorage(bus, openStore),
+        ...sharedStorage(bus, openStore, 30_000),
         writeAhead: writesAhead ? localWriteAhead(name, isGone) : undefined,
       }
       const limits = { storageRetryMsMin: 10, storageRetryMsMax: 40, ...options.limits }

@@ -59,3 +59,27 @@ it('sends no edit of any tab in the name of the other person, and keeps them all
     await line.close()
   }
 })
+
+it.each(['one after the other', 'at once'])('keeps tabs with different `user` apart, opened %s', async (order) => {
+  const at = await startPeople()
+  origin = newOrigin(at.url)
+  const visit = async (user: string) => {
+    const doc = origin.openTab({ user, auth: user }).open(user, schema)
+    await doc.ready
+    doc.change((root) => root.tags.add(`secret of ${user}`))
+    await doc.saved()
+    await at.call(user, 'PUT', `docs/${user}/access/user:${user}`, { role: 'owner' })
+  }
+  if (order === 'at once') await Promise.all(['ann', 'ben'].map(visit))
+  else for (const user of ['ann', 'ben']) await visit(user)
+  for (const [user, other] of [
+    ['ann', 'ben'],
+    ['ben', 'ann'],
+  ] as const) {
+    const doc = origin.openTab({ user, auth: user }).open(other, schema)
+    await doc.ready
+    expect([...doc.root.tags.values()]).toEqual([])
+    await expect(doc.loaded).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+    expect((await at.call(user, 'GET', `docs/${user}/history`)).json.entries).toMatchObject([{ who: `user:${user}` }])
+  }
+})

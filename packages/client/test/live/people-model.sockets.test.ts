@@ -1,0 +1,127 @@
+/**
+ * People sign in at random while tabs that share a slow storage keep editing, close and open. In the end every copy
+ * opens, and every edit is at the server once, under its author.
+ *
+ * `JOINERY_SEED=7` runs one history of each kind, `JOINERY_SOAK=1` many.
+ */
+import { setTimeout as delay } from 'node:timers/promises'
+import { defineSchema, list } from '@joinery/core'
+import { memoryStore } from '@joinery/storage/memory'
+import type { Store } from '@joinery/sync'
+import { type SeededRandom, seededRandom } from '@joinery/testing'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { identityOf, startPeople } from '../../../server/test/live/people.ts'
+import { partsOf } from '../../src/parts.ts'
+import { startProxy } from '../support/proxy.ts'
+import { newOrigin } from './origin.ts'
+
+const schema = defineSchema({ items: list<string>() })
+const PEOPLE = ['ann', 'ben', 'cy']
+const STEPS = 120
+const { JOINERY_SEED, JOINERY_SOAK } = process.env
+const seeds = JOINERY_SEED ? [Number(JOINERY_SEED)] : Array.from({ length: JOINERY_SOAK ? 40 : 3 }, (_, i) => i + 1)
+
+function slowed(store: Store, random: SeededRandom): Store {
+  const slow = ['head', 'log', 'value', 'values', 'setValue', 'commit']
+  return new Proxy(store, {
+    get(target, name: string) {
+      const member = Reflect.get(target, name, target)
+      if (typeof member !== 'function') return member
+      if (!slow.includes(name)) return member.bind(target)
+      return async (...args: unknown[]) => {
+        const result = await member.apply(target, args)
+        if (random.below(2) === 0) await delay(random.below(6))
+        return result
+      }
+    },
+  })
+}
+
+async function start(seed: number) {
+  const cookie = { who: 'ann' }
+  const at = await startPeople({ authenticate: (_, { key = '' }) => identityOf(key || cookie.who) })
+  const line = await startProxy(Number(new URL(at.url).port))
+  const origin = newOrigin(line.url)
+  onTestFinished(async () => {
+    await origin.close()
+    await line.close()
+  })
+  const latency = seededRandom(seed)
+  const openStore = async () => slowed(memoryStore({ medium: origin.medium }), latency)
+  /** The author of each edit. Undefined for those made during a switch, which belong to one of the two people. */
+  const made = new Map<string, string | undefined>()
+
+  async function openTab(user?: string) {
+    const client = origin.openTab({ openStore, nodeId: 'laptop', ...(user && { user }) })
+    const { context } = partsOf(client)
+    const doc = client.open('plan', schema)
+    await doc.ready
+    let shown = context.turn
+    const edit = (): void => {
+      if (doc.status.connection === 'live') shown = context.turn
+      const item = `edit ${made.size}`
+      made.set(item, shown === context.turn ? shown.person : undefined)
+      doc.change(({ items }) => items.push(item))
+    }
+    return { client, doc, edit }
+  }
+
+  function signIn(who: string): void {
+    cookie.who = who
+    line.cut()
+    line.restore()
+  }
+
+  async function authorsAtServer(): Promise<[item: string, who: string][]> {
+    const { entries } = (await at.call('backend', 'GET', 'docs/plan/history?limit=1000')).json
+    return entries.flatMap(({ who, patches }: { who: string; patches: { value: string[] }[] }) =>
+      patches.flatMap(({ value }) => value.map((item) => [item, who])),
+    )
+  }
+
+  return { made, openTab, signIn, authorsAtServer }
+}
+
+describe.each([
+  ['one tab', [undefined]],
+  ['two tabs', [undefined, undefined]],
+  ['three tabs', [undefined, undefined, undefined]],
+  ['tabs with and without `user`', ['ann', 'ben', undefined]],
+])('%s', (_, users) => {
+  it.each(seeds)('seed %i', { timeout: 60_000 }, async (seed) => {
+    const random = seededRandom(seed)
+    const { made, openTab, signIn, authorsAtServer } = await start(seed)
+    const tabs = await Promise.all(users.map(openTab))
+    const restarting = new Map<number, Promise<void>>()
+    const restart = async (i: number): Promise<void> => {
+      await tabs[i]?.client.close()
+      tabs[i] = await openTab(users[i])
+      restarting.delete(i)
+    }
+    for (let step = 0; step < STEPS; step += 1) {
+      for (const [i, tab] of tabs.entries()) if (!restarting.has(i) && random.below(4) > 0) tab.edit()
+      const [action, i] = [random.below(40), random.below(tabs.length)]
+      if (action < 4) signIn(PEOPLE[random.below(PEOPLE.length)] as string)
+      else if (action === 4 && !restarting.has(i)) restarting.set(i, restart(i))
+      else if (action < 20) tabs[i]?.client.connectNow()
+      await delay(random.below(10))
+    }
+    await Promise.all(restarting.values())
+    await Promise.all(tabs.map(({ doc }) => doc.durable()))
+    await Promise.all(tabs.map(({ client }) => client.close()))
+
+    const refused = []
+    for (const who of PEOPLE) {
+      signIn(who)
+      const { client, doc } = await openTab(who)
+      refused.push(...doc.refused.list.map(({ message, patches }) => JSON.stringify([who, message, patches])))
+      if (doc.refused.list.length > 0) await doc.refused.discard()
+      await doc.saved()
+      await client.close()
+    }
+    expect(refused).toEqual([])
+    const stored = await authorsAtServer()
+    expect(stored.map(([item]) => item).sort()).toEqual([...made.keys()].sort())
+    expect(stored.filter(([item, who]) => (made.get(item) ?? who) !== who)).toEqual([])
+  })
+})
