@@ -69,6 +69,8 @@ export async function reopen(
     for (const grant of grants) await setGrant(id, grant, options)
     if (suspended.length === 0 && grants.every(({ role }) => role === 'none')) unknown.push(id)
     else printLine(stdout, options.json ? { id, grants } : row(id, textOf(grants)))
+    const isOwned = [...remaining, ...grants].some(({ role }) => role === 'owner')
+    if (!isOwned && !unknown.includes(id)) printLine(stderr, row(`warning: ${id} grants nobody the role owner`))
     for (const who of leftOut) await warnIfAllowed(who, id, options, stderr)
   }
   if (unknown.length === 0) return

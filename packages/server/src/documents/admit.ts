@@ -3,7 +3,6 @@
  * The policy was asked before, by `policy/judge.ts`; its refusals arrive with the batch. The changes of a batch are applied in order until one is refused.
  */
 import {
-  type ActorId,
   type Change,
   type ChangeHeader,
   CoreError,
@@ -37,7 +36,7 @@ import { type Arrived, documentAttributes, grantsOf, suspendedOf, writeEntryAttr
 import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
 import type { LoadedDocument } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
-import { hasWritten, isServerActor, recover } from './recovery.ts'
+import { hasWritten, isServerActor, type RecoveryTurn, recover } from './recovery.ts'
 import { successorOf } from './successor.ts'
 
 /** Changes that a client sent together. */
@@ -61,8 +60,7 @@ export interface AdmitOptions {
   readonly document: string
   /** Why the tenant cannot store more; absent where it can. */
   readonly full: SessionRefusal | undefined
-  /** See `RecoveryTurn`. */
-  readonly lostAuthors: readonly ActorId[] | undefined
+  readonly recovery: Pick<RecoveryTurn, 'lostAuthors' | 'isGuest'>
 }
 
 interface Admitted {
@@ -76,10 +74,11 @@ interface Admitted {
 export function admitAll(
   loaded: LoadedDocument | undefined,
   batches: readonly Batch[],
-  { scheduler, driftMsMax, observer, newDocument, permissions, document, full, lostAuthors }: AdmitOptions,
+  { scheduler, driftMsMax, observer, newDocument, permissions, document, full, recovery }: AdmitOptions,
 ): Admitted {
+  const { lostAuthors } = recovery
   const roles = { grants: grantsOf(loaded?.head), suspended: suspendedOf(loaded?.head) }
-  const rights = new Rights({ permissions, document, ...roles, exists: loaded !== undefined })
+  const rights = new Rights({ permissions, document, ...roles, exists: loaded !== undefined, recovery })
   const first = loaded === undefined ? firstOf(batches, rights) : undefined
   const type = loaded === undefined ? (first?.type as DocumentType) : documentAttributes(loaded.head).type
   const lossAt = loaded === undefined && lostAuthors !== undefined ? scheduler.nowMs() : undefined
@@ -206,7 +205,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     if (isSnapshot(bytes)) {
       if (rules.denied !== undefined) throw rules.denied
       // It contains changes of others, and the server has to trust the client about them.
-      refuse(denial(rules.rights.of(rules.principal), 'owner'))
+      refuse(denial(rules.rights.toSend(rules.principal), 'owner'))
       const arrived = recover(doc, bytes, { type: rules.type, timeMaxMicros })
       return arrived.length === 0 ? undefined : arrived
     }

@@ -94,10 +94,7 @@ export class CatchUps {
   async isLacking(from: From, found: FoundDocument | undefined): Promise<boolean> {
     if (from.by !== 'vector') return false
     if (found === undefined) return from.entries.length > 0
-    if (found.head.incarnation !== from.incarnation) return false
-    // Catching up from a version vector needs the loaded document anyway.
-    const { doc } = found.opened ?? (await found.load()) ?? {}
-    return doc !== undefined && from.entries.some(([actor, counter]) => doc.known(actorOf(actor)) < counter)
+    return isAhead(from, found)
   }
 
   /**
@@ -205,6 +202,14 @@ export class CatchUps {
     const transfer = `${incarnation}/${snapshot.version}`
     return this.#keepBase({ payload: snapshot.bytes, version: snapshot.version, transfer })
   }
+}
+
+/** Whether a version vector has changes that the same incarnation lacks here. */
+export async function isAhead(from: From, found: FoundDocument): Promise<boolean> {
+  if (from.by !== 'vector' || found.head.incarnation !== from.incarnation) return false
+  // Catching up from a version vector needs the loaded document anyway.
+  const { doc } = found.opened ?? (await found.load()) ?? {}
+  return doc !== undefined && from.entries.some(([actor, counter]) => doc.known(actorOf(actor)) < counter)
 }
 
 function knownOf(loaded: LoadedDocument | undefined, author: ActorId): Known {

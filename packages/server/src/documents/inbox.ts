@@ -221,8 +221,7 @@ export class Inbox {
     const write: WriteTask<number> = (loaded) => {
       const admit = (excess: Excess | undefined): Outcome<number> => {
         const full = excess && sessionRefusalOf(excess)
-        const { lostAuthors } = recovery
-        const admitted = admitAll(loaded, batches, { ...this.#options, document: key.id, full, lostAuthors })
+        const admitted = admitAll(loaded, batches, { ...this.#options, document: key.id, full, recovery })
         isClosed = admitted.outcome.suspended !== undefined
         decisions = admitted.decisions
         this.#type = admitted.outcome.type

@@ -3,16 +3,19 @@ import type { AccessState, DocumentHead, DocumentKey, HostedAccess, Principal } 
 import { stateOf } from '../permissions/describe.ts'
 import type { Permission } from '../permissions/permission.ts'
 import type { Grants, Permissions } from '../permissions/permissions.ts'
+import type { Guests } from '../permissions/rights.ts'
 import { grantsOf } from './attributes.ts'
 
 export class LiveAccess implements HostedAccess {
   readonly #key: DocumentKey
   readonly #permissions: Permissions
+  readonly #guests: Guests
   readonly #watchers = new Set<() => void>()
   #grants: Grants | undefined
   #exists: boolean
 
-  constructor(key: DocumentKey, head: DocumentHead | undefined, permissions: Permissions) {
+  constructor(key: DocumentKey, head: DocumentHead | undefined, permissions: Permissions, guests: Guests) {
+    this.#guests = guests
     this.#key = key
     this.#permissions = permissions
     this.#grants = grantsOf(head)
@@ -21,7 +24,8 @@ export class LiveAccess implements HostedAccess {
 
   permission(principal: Principal): Permission {
     const { id } = this.#key
-    return this.#exists ? this.#permissions.of(principal, id, this.#grants) : this.#permissions.ofCreator(principal, id)
+    const isCreator = !this.#exists && !this.#guests.isGuest(principal)
+    return isCreator ? this.#permissions.ofCreator(principal, id) : this.#permissions.of(principal, id, this.#grants)
   }
 
   of(principal: Principal): AccessState | undefined {
@@ -34,9 +38,9 @@ export class LiveAccess implements HostedAccess {
   }
 
   /** The document may grant other roles now. */
-  update(head: DocumentHead): void {
+  update(head: DocumentHead | undefined): void {
     const grants = grantsOf(head)
-    const exists = !head.deleted
+    const exists = head !== undefined && !head.deleted
     if (grants === this.#grants && exists === this.#exists) return
     this.#grants = grants
     this.#exists = exists

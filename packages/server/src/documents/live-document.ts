@@ -70,7 +70,7 @@ export class LiveDocument implements HostedDocument {
     this.handle = handle
     this.incarnation = head === undefined || head.deleted ? '' : head.incarnation
     this.feed = new Feed(head?.version ?? 0, limits, (task) => scheduler.soon(task), feedsKept)
-    this.access = new LiveAccess(key, head, options.permissions)
+    this.access = new LiveAccess(key, head, options.permissions, this.recovery)
     this.presence = new PresenceBoard({ limits, scheduler, tenant: key.tenant, budget: presence })
     this.#transfers = options.transfers.of(key)
     this.catchUps = new CatchUps(options.store, this.#transfers, limits, (entries) =>
@@ -162,7 +162,7 @@ export class LiveDocument implements HostedDocument {
     this.incarnation = head === undefined || head.deleted ? '' : head.incarnation
     this.feed.end('unavailable', 'the store was set back: subscribe again')
     this.values = undefined
-    if (head !== undefined) this.access.update(head)
+    this.access.update(head)
     this.feed.jump(head?.version ?? 0)
   }
 

@@ -1,9 +1,10 @@
 /** Documents as sessions use them: opened after all checks, and followed until the session releases them. */
-import { type ActorId, replicaOf } from '@joinery/core'
+import { replicaOf } from '@joinery/core'
 import {
   type DocumentHead,
   type DocumentKey,
   documentTypes,
+  type From,
   type Opened,
   type Scheduler,
   type SessionLimits,
@@ -19,14 +20,14 @@ import { reading } from '../policy/requests.ts'
 import type { SessionDocuments } from '../session-documents.ts'
 import type { Caller, DocumentType, PolicyDoor } from '../types.ts'
 import { documentAttributes, grantsOf } from './attributes.ts'
-import { UNKNOWN } from './catch-up.ts'
+import { isAhead, UNKNOWN } from './catch-up.ts'
 import type { Compactor } from './compactor.ts'
-import { labelOf, nameOf } from './document-name.ts'
 import type { LiveDocument } from './live-document.ts'
 import type { FoundDocument } from './loaded-document.ts'
+import { LossReports } from './loss-reports.ts'
 import { whenBack } from './lost-changes.ts'
 import { isMigratedAgain, MIGRATED_AGAIN } from './lost-migrations.ts'
-import { isLostIncarnation, outlivesDeletion } from './predecessors.ts'
+import { hasReceived, isLostIncarnation, outlivesDeletion } from './predecessors.ts'
 import type { DocumentRegistry } from './registry.ts'
 import { actorOf, asSessionRefusal } from './session-refusal.ts'
 import type { TransferCache } from './transfer-cache.ts'
@@ -55,9 +56,8 @@ type Wanted = Pick<Subscribe, 'id' | 'type' | 'actor' | 'from' | 'deflates'>
 interface Permitted extends Wanted {
   /** Whether it may bring back what this server has lost. */
   readonly mayRecover: boolean
+  readonly principal: Caller
 }
-
-const REPORTED_MAX = 10_000
 
 export class LiveDocuments implements SessionDocuments {
   readonly limits: SessionLimits
@@ -65,13 +65,13 @@ export class LiveDocuments implements SessionDocuments {
   /** Whether changes are refused because the server is stopping. */
   draining = false
   readonly #options: LiveDocumentsOptions
-  /** Losses that were logged. */
-  readonly #reported = new Set<string>()
+  readonly #losses: LossReports
 
   constructor(options: LiveDocumentsOptions) {
     this.limits = options.limits
     this.scheduler = options.scheduler
     this.#options = options
+    this.#losses = new LossReports(options.onWarning)
   }
 
   get size(): number {
@@ -116,15 +116,32 @@ export class LiveDocuments implements SessionDocuments {
         const standIn = await this.#options.damage.open(caller, wanted)
         if (standIn !== undefined) return standIn
         const found = await this.#find(key, wanted.from)
-        const permission = this.#options.permissions.of(caller, id, grantsOf(found?.head))
+        const { permissions } = this.#options
+        const permission =
+          found === undefined ? permissions.ofCreator(caller, id) : permissions.of(caller, id, grantsOf(found.head))
         const reason = denial(permission, 'reader')
-        if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
+        if (reason !== undefined) {
+          await this.#reportShutOut(caller, key, found, wanted.from)
+          throw new SessionRefusal('permission_denied', reason)
+        }
         const mayRecover = denial(permission, 'owner') === undefined
-        return this.#follow(key, found, { ...wanted, mayRecover })
+        return this.#follow(key, found, { ...wanted, mayRecover, principal: caller })
       })
     } catch (error) {
       throw asSessionRefusal(error, this.limits)
     }
+  }
+
+  /** A device without a role may have the only copy. It learns nothing about the document, but the operator does. */
+  async #reportShutOut(principal: Caller, key: DocumentKey, found: FoundDocument | undefined, from: From) {
+    if (from.by === 'nothing' || !hasReceived(from)) return
+    const { storeId } = this.#options
+    const isLost =
+      found === undefined ||
+      isLostIncarnation(from, found.head, storeId) ||
+      (from.by === 'position' && from.storeId === storeId && from.version > found.head.version) ||
+      (await isAhead(from, found))
+    if (isLost) this.#losses.report(key, { what: 'a copy', principal, owns: from.by === 'vector' && from.owns })
   }
 
   /** Another server may have deleted the document and begun it anew. Only a client that has its incarnation already can hear of that later. */
@@ -138,24 +155,19 @@ export class LiveDocuments implements SessionDocuments {
   /** The caller holds the lock of the document. */
   async #follow(key: DocumentKey, found: FoundDocument | undefined, wanted: Permitted): Promise<Opened> {
     const { registry, compactor } = this.#options
-    const { type, actor, from } = wanted
-    if (found?.head.deleted) return this.#followDeleted(found.head, from)
-    const actual = found === undefined ? type : documentAttributes(found.head).type
-    if (actual !== type) throw new SessionRefusal('schema_mismatch', `the document is of type "${actual}"`)
-    if (found !== undefined && (await isMigratedAgain(from, found))) return this.#followMigrated(found.head)
+    const { actor, from, principal } = wanted
+    const obstacle = found && obstacleOf(found.head, wanted.type)
+    if (found !== undefined && obstacle !== undefined) return this.#followOther(found.head, wanted, obstacle)
+    if (found !== undefined && (await isMigratedAgain(from, found))) return this.#followMigrated(found.head, principal)
     // Documents that are only read are compacted, too.
     if (found !== undefined && found.opened === undefined) compactor.consider(found.head)
     const document = registry.follow(key, found?.head)
-    if (found === undefined && from.by === 'vector') {
-      document.recovery.missing(from.entries.filter(([, counter]) => counter > 0).map(([author]) => author as ActorId))
-    }
+    if (found === undefined && from.by === 'vector') document.recovery.missing(principal, from)
     try {
       const known = actor === '' || found === undefined ? UNKNOWN : await document.catchUps.known(actorOf(actor), found)
       const lacking = await this.#lacking(document, found, wanted)
       const isLost = found !== undefined && isLostIncarnation(from, found.head, this.#options.storeId)
-      // A client with only its own changes may just have begun the document at the same time as another one.
-      const isOwnOnly = from.by === 'vector' && from.entries.every(([author]) => author === actor)
-      if (isLost && !isOwnOnly) this.#reportIncarnation(key)
+      if (isLost && !mayHaveJustBegun(wanted)) this.#losses.report(key, { what: 'an incarnation', principal })
       const isPositionVoid =
         found !== undefined &&
         (isBeforeRepair(wanted, found) || !(await document.catchUps.isSameLog(from, actor, found)))
@@ -167,34 +179,20 @@ export class LiveDocuments implements SessionDocuments {
   }
 
   /** A client whose incarnation was not deleted here may have the only copy. It is told to set that copy aside. */
-  #followDeleted(head: DocumentHead, from: Wanted['from']): Opened {
+  #followOther(head: DocumentHead, { from, principal }: Permitted, refusal: SessionRefusal): Opened {
     const { registry, storeId } = this.#options
-    if (!outlivesDeletion(from, head, storeId)) throw new SessionRefusal('deleted', 'the document was deleted')
-    this.#reportIncarnation(head.key)
+    if (!outlivesDeletion(from, head, storeId)) throw refusal
+    this.#losses.report(head.key, { what: 'an incarnation', principal })
     const document = registry.follow(head.key, head)
-    return { document, ...UNKNOWN, isLacking: false, isLost: true, deletedIncarnation: head.incarnation }
+    return { document, ...UNKNOWN, isLacking: false, isLost: true, unmergeable: { as: head.incarnation, refusal } }
   }
 
   /** Tells a client to set its copy aside, as if the document had another incarnation. */
-  #followMigrated(head: DocumentHead): Opened {
-    this.#report(head.key, 'a migration', 'the document was migrated again: see doc.refused on the device')
+  #followMigrated(head: DocumentHead, principal: Caller): Opened {
+    this.#losses.report(head.key, { what: 'a migration', principal })
     const document = this.#options.registry.follow(head.key, head)
     const refusal = new SessionRefusal('schema_mismatch', 'the document was migrated again after a restore')
     return { document, ...UNKNOWN, isLacking: false, isLost: true, unmergeable: { as: MIGRATED_AGAIN, refusal } }
-  }
-
-  #reportIncarnation(key: DocumentKey): void {
-    this.#report(key, 'an incarnation', 'the two cannot be merged: see doc.refused on the device')
-  }
-
-  /** Logs once for each document and cause. */
-  #report(key: DocumentKey, what: string, advice: string): void {
-    const name = `${nameOf(key)} ${what}`
-    if (this.#reported.has(name)) return
-    if (this.#reported.size === REPORTED_MAX) this.#reported.clear()
-    this.#reported.add(name)
-    const found = `a device has ${what} of ${labelOf(key)} that this store lacks, probably since a restore`
-    this.#options.onWarning?.(found, new Error(advice))
   }
 
   /**
@@ -204,7 +202,7 @@ export class LiveDocuments implements SessionDocuments {
   async #lacking(
     document: LiveDocument,
     found: FoundDocument | undefined,
-    { from, deflates, mayRecover }: Pick<Permitted, 'from' | 'deflates' | 'mayRecover'>,
+    { from, deflates, mayRecover, principal }: Permitted,
   ): Promise<Pick<Opened, 'isLacking' | 'whenBack'>> {
     // Clients with an older version of the protocol cannot bring anything back.
     if (deflates === undefined || from.by !== 'vector' || !(await document.catchUps.isLacking(from, found))) {
@@ -215,10 +213,24 @@ export class LiveDocuments implements SessionDocuments {
       throw new SessionRefusal('rate_limited', 'another client is bringing back what was lost here', { retryAfterMs })
     }
     document.migrations.add(from)
-    if (!mayRecover) this.#report(document.key, 'changes', "only an owner's device brings back changes of others")
+    if (!mayRecover) this.#losses.report(document.key, { what: 'changes', principal, owns: from.owns })
     const { registry, onWarning } = this.#options
     return { isLacking: mayRecover, whenBack: (onBack) => whenBack({ document, from, registry, onWarning }, onBack) }
   }
+}
+
+/** Whether a client may have begun the document at the same time as another one, and none of it was stored. */
+function mayHaveJustBegun({ from, actor }: Wanted): boolean {
+  if (!hasReceived(from)) return true
+  // Clients that do not say what they owned may count their unsent changes.
+  return from.by === 'vector' && from.owns === undefined && from.entries.every(([author]) => author === actor)
+}
+
+/** Why a client cannot follow the document that has this id. */
+function obstacleOf(head: DocumentHead, type: string): SessionRefusal | undefined {
+  if (head.deleted) return new SessionRefusal('deleted', 'the document was deleted')
+  const actual = documentAttributes(head).type
+  return actual === type ? undefined : new SessionRefusal('schema_mismatch', `the document is of type "${actual}"`)
 }
 
 /** Whether the client may have changes that a repair has lost since it was at its position. */

@@ -34,10 +34,16 @@ export function isLostIncarnation(from: From, head: DocumentHead, storeId: strin
   return from.by === 'position' && from.storeId === storeId && from.version > documentAttributes(head).base
 }
 
-/** Whether a client has received an incarnation that the deletion of a document may not have ended. */
-export function outlivesDeletion(from: From, deleted: DocumentHead, storeId: string): boolean {
-  if (from.by === 'nothing' || wasDeleted(from.incarnation, deleted)) return false
-  if (from.by === 'position') return from.storeId !== storeId || isLostIncarnation(from, deleted, storeId)
+/** Whether a client has received another incarnation than that of the head, which no deletion here may have ended. */
+export function outlivesDeletion(from: From, head: DocumentHead, storeId: string): boolean {
+  if (from.by === 'nothing' || from.incarnation === head.incarnation || wasDeleted(from.incarnation, head)) return false
+  if (from.by === 'position') return from.storeId !== storeId || isLostIncarnation(from, head, storeId)
+  return hasReceived(from)
+}
+
+/** Whether a server has stored anything that a client has. */
+export function hasReceived(from: From): boolean {
+  if (from.by !== 'vector') return from.by === 'position'
   // Seeds are made on each device.
   return from.entries.some(([actor, counter]) => counter > 0 && !isReservedActor(actor as ActorId))
 }

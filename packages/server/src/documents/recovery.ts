@@ -5,7 +5,7 @@
  * The snapshot is one entry of the log. Until that part of the log is compacted, reading changes across it means loading the document, or sending a snapshot.
  */
 import { type ActorId, type Doc, isReservedActor, openSnapshot, replicaOf, specOf } from '@joinery/core'
-import { ROOT_FIELD, SessionRefusal } from '@joinery/sync'
+import { type From, type Principal, ROOT_FIELD, SessionRefusal } from '@joinery/sync'
 import type { DocumentType } from '../types.ts'
 import { type Arrivals, SERVER } from './arrivals.ts'
 import type { Arrived } from './attributes.ts'
@@ -18,6 +18,8 @@ const TURN_MS = 5_000
 export class RecoveryTurn {
   /** Authors whose changes a client had received, of a document that is missing here; undefined if no client has any. */
   lostAuthors: readonly ActorId[] | undefined
+  /** Senders that have a copy of the missing document, and did not own it. */
+  readonly #guests = new Set<string>()
   /** The end of the current recovery turn; undefined if there is none. */
   #endsMs: number | undefined
   /** A turn ended without result. Then all clients may try at once. */
@@ -32,11 +34,21 @@ export class RecoveryTurn {
     return true
   }
 
-  /** A client names the authors of what it had received of a missing document. Seeds are made on each device. */
-  missing(authors: readonly ActorId[]): void {
+  /** A client says what it had received of a missing document. Seeds are made on each device. */
+  missing(principal: Principal, { entries, owns }: Extract<From, { by: 'vector' }>): void {
+    const authors = entries.filter(([, counter]) => counter > 0).map(([author]) => author as ActorId)
     const lost = authors.filter((actor) => !isReservedActor(actor))
+    // Earlier clients do not say what they owned. The only author of a document has created it.
+    const isOwner = owns ?? lost.every((actor) => replicaOf(actor) === principal.node)
+    if (isOwner || authors.length === 0) this.#guests.delete(senderOf(principal))
+    else this.#guests.add(senderOf(principal))
     // An older copy must not hide that a server had written.
     if (lost.length > 0 && !this.lostAuthors?.some((actor) => isServerActor(actor))) this.lostAuthors = lost
+  }
+
+  /** Whether a principal would bring back somebody else's document, and so does not become its owner. */
+  isGuest(principal: Principal): boolean {
+    return this.#guests.size > 0 && this.#guests.has(senderOf(principal))
   }
 
   /** Changes were brought back. */
@@ -45,6 +57,8 @@ export class RecoveryTurn {
     this.#isFree = false
   }
 }
+
+const senderOf = ({ node, subject = '' }: Principal): string => `${node} ${subject}`
 
 /**
  * Whether an actor is a server's. Each change of grants or invitations is an empty change of such an actor, so none

@@ -1,6 +1,6 @@
 /**
- * Closes a document whose roles a restore may have rolled back. Devices bring back content, but not roles, and the
- * server cannot tell which of them belongs to an owner. So nobody becomes an owner by sending a snapshot.
+ * Closes a document whose roles a restore may have rolled back. Devices bring back content, but not roles, so the
+ * sender keeps at most the role that it has at that moment.
  */
 import type { Principal } from '@joinery/sync'
 import type { Permission } from './permission.ts'

@@ -7,6 +7,10 @@ import { type Closed, closed } from './closing.ts'
 import type { Permission } from './permission.ts'
 import type { Grants, Permissions } from './permissions.ts'
 
+export interface Guests {
+  isGuest(principal: Principal): boolean
+}
+
 export interface RightsOptions {
   readonly permissions: Permissions
   /** Id of the document. */
@@ -14,6 +18,8 @@ export interface RightsOptions {
   readonly grants: Grants | undefined
   readonly suspended?: Grants | undefined
   readonly exists: boolean
+  /** Knows who has a copy of a missing document without having owned it. */
+  readonly recovery?: Guests
 }
 
 interface Recovered {
@@ -36,15 +42,25 @@ export class Rights {
 
   of(principal: Principal): Permission {
     const { permissions, document, grants } = this.#options
-    if (!this.#exists) return permissions.ofCreator(principal, document)
+    if (!this.#exists && !this.#isGuest(principal)) return permissions.ofCreator(principal, document)
     return permissions.of(principal, document, this.#closed?.access ?? this.#created ?? grants)
+  }
+
+  /** The permission that counts for a snapshot: whoever may create a missing document may bring it back. */
+  toSend(principal: Principal): Permission {
+    const { permissions, document } = this.#options
+    return this.#exists ? this.of(principal) : permissions.ofCreator(principal, document)
+  }
+
+  #isGuest(principal: Principal): boolean {
+    return !this.#exists && this.#options.recovery?.isGuest(principal) === true
   }
 
   /** A change of the principal was applied. */
   applied(principal: Principal): void {
     if (this.#exists) return
+    if (!this.#isGuest(principal)) this.#created = this.#options.permissions.grantsOfCreator(principal)
     this.#exists = true
-    this.#created = this.#options.permissions.grantsOfCreator(principal)
   }
 
   /**
@@ -53,11 +69,14 @@ export class Rights {
    */
   recovered(principal: Principal, { mayLackGrants, hasWritten }: Recovered): Closed | undefined {
     const { permissions, document, grants, suspended } = this.#options
+    const sender = { ...this.of(principal), principal, hasWritten }
+    // A document that comes back without its owner is closed, so that it is listed.
+    const lacksOwner = !this.#exists && sender.role !== 'owner'
     // Changes of rules leave no trace on devices.
-    const doubts = { grants: mayLackGrants, rules: permissions.hasRulesForOthers(principal, document) }
+    const doubts = { grants: mayLackGrants || lacksOwner, rules: permissions.hasRulesForOthers(principal, document) }
     if (!doubts.grants && !doubts.rules) return undefined
     const before = this.#closed ?? { access: this.#created ?? grants, suspended }
-    this.#closed = closed(before, doubts, { ...this.of(principal), principal, hasWritten })
+    this.#closed = closed(before, doubts, sender)
     return this.#closed
   }
 

@@ -1,13 +1,16 @@
 /** One document on a server whose store can be set back, and the devices of its people. */
 import { defaultLiveLimits } from '@joinery/client'
-import { defineSchema, list } from '@joinery/core'
+import { defineSchema, defineSeed, list } from '@joinery/core'
 import { migrate } from '@joinery/storage/archive'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import { ownValuePrefix, type Store, type StoreEvent } from '@joinery/sync'
 import { foldStore } from '../../src/fold-store.ts'
+import type { Grant } from '../../src/sharing.ts'
+import { openSocket } from '../live/harness.ts'
 import { startPeople } from '../live/people.ts'
 
 const schema = defineSchema({ items: list() })
+const seed = defineSeed(schema, ({ items }) => items.push('seed'))
 const PLAN = 'docs/plan'
 
 /** `new id` is `joinery restore`. The others put back a copy of a database, with the server stopped or running. */
@@ -55,7 +58,7 @@ export async function startSite() {
     media.set(who, media.get(who) ?? memoryMedium())
     const storage = memoryStore({ medium: media.get(who) as MemoryMedium })
     const limits = { connectRetryMsMin: 10, connectRetryMsMax: 100, idleDocumentMsMax }
-    const client = server.client(who, { storage, limits })
+    const client = server.client(who, { storage, limits, openSocket: () => openSocket(server.wsUrl) })
     return { client, storage, close: () => client.close().then(() => storage.close()) }
   }
   return {
@@ -63,9 +66,9 @@ export async function startSite() {
     connect,
     call: (...request: Parameters<typeof server.call>) => server.call(...request),
     logged: () => server.logged.join(''),
-    async open(who: string) {
+    async open(who: string, isSeeded = false) {
       const device = connect(who)
-      const doc = device.client.open('plan', schema)
+      const doc = device.client.open('plan', schema, isSeeded ? { seed } : {})
       await doc.ready
       const add = (item: string): boolean => doc.change(({ items }) => items.push(item))
       return { ...device, doc, add, items: () => [...((doc.toJSON().items ?? []) as string[])].sort() }
@@ -82,14 +85,24 @@ export async function startSite() {
     },
     remove: async () => (await server.call('backend', 'DELETE', PLAN)).status,
     /** Begins another document under the id. */
-    async create(value: string): Promise<number> {
+    async create(value: string, who = 'backend'): Promise<number> {
       const fields = { items: { type: 'rga', value: [value] } }
-      return (await server.call('backend', 'PUT', PLAN, { type: 'doc', value: fields })).status
+      return (await server.call(who, 'PUT', PLAN, { type: 'doc', value: fields })).status
     },
     async grant(user: string, role: string): Promise<void> {
       const path = `${PLAN}/access/user:${user}`
       await (role === 'none' ? server.call('backend', 'DELETE', path) : server.call('backend', 'PUT', path, { role }))
     },
+    async rule(documents: string, who: string, role: string): Promise<void> {
+      await server.call('backend', 'PUT', 'access/rules', { documents, who, role })
+    },
+    /** The people whom the document grants the role `owner`. */
+    async owners(): Promise<string[]> {
+      const { grants = [] } = (await server.call('backend', 'GET', `${PLAN}/access`)).json
+      const owning = (grants as Grant[]).filter(({ role }) => role === 'owner')
+      return owning.map(({ who }) => who.replace('user:', '')).sort()
+    },
+    isClosed: async () => (await server.call('backend', 'GET', 'access/closed')).json.documents.length > 0,
     compact: () => restart(() => foldStore(db.store, { scope: {}, keepVersions: 0, nowMs: Date.now })),
     async backUp(): Promise<void> {
       backup = await copyOf(db.content)

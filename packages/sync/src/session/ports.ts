@@ -102,11 +102,10 @@ export interface Opened extends Known {
   readonly isLacking: boolean
   /** The log position that the client gave is from before a repair or a restore. It is told version 0, so it gives its version vector. */
   readonly isPositionVoid?: boolean
-  /** Set where the document is deleted and the client has a lost incarnation: the one that was deleted last. */
-  readonly deletedIncarnation?: string
   /**
-   * Set if the client's copy cannot be merged although the incarnation is the same. The client is told of the
-   * incarnation `as`, so that it sets its copy aside. One that would drop the copy instead gets the refusal.
+   * Set if the client's copy cannot be merged with a document that it cannot follow either: one that is deleted, has
+   * another type or was migrated again. The client is told of the incarnation `as`, so that it sets its copy aside.
+   * One that would drop the copy instead gets the refusal.
    */
   readonly unmergeable?: { readonly as: string; readonly refusal: SessionRefusal }
   /** The client has another incarnation, which was never deleted here. It is told so, but cannot bring it back. */

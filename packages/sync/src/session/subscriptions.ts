@@ -152,15 +152,11 @@ export class Subscriptions implements ChannelOwner {
   }
 
   #begin(opened: Opened, request: Subscribe, release: () => void): void {
-    const { document, known, knownCheck, isLacking, isLost = false, isPositionVoid, deletedIncarnation } = opened
+    const { document, known, knownCheck, isLacking, isLost = false, isPositionVoid, unmergeable } = opened
     const owner = this.#owner
     const { handle } = document
     // Earlier clients would drop their copy if they were told of another incarnation.
-    const isDeleted = deletedIncarnation !== undefined && !owner.tellsLacking
-    const unmergeable = owner.tellsLacking ? undefined : opened.unmergeable?.refusal
-    const revoked =
-      this.#opening.get(request) ??
-      (isDeleted ? new SessionRefusal('deleted', 'the document was deleted') : unmergeable)
+    const revoked = this.#opening.get(request) ?? (owner.tellsLacking ? undefined : unmergeable?.refusal)
     this.#opening.delete(request)
     if (revoked !== undefined || owner.hasEnded || this.#open.has(handle)) {
       document.release()
@@ -184,7 +180,7 @@ export class Subscriptions implements ChannelOwner {
       kind: 'subscribed',
       request: request.request,
       handle,
-      incarnation: deletedIncarnation ?? opened.unmergeable?.as ?? document.incarnation,
+      incarnation: unmergeable?.as ?? document.incarnation,
       version: isPositionVoid ? 0 : document.feed.version,
       known,
       knownCheck,

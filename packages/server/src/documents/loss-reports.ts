@@ -1,0 +1,41 @@
+/** Logs that a device has something of a document that this store lacks, so that the operator can let it back. */
+import type { DocumentKey, Principal } from '@joinery/sync'
+import { ownNameOf } from '../permissions/who.ts'
+import { labelOf, nameOf } from './document-name.ts'
+
+const REPORTED_MAX = 10_000
+
+const ADVICE = {
+  changes: "only an owner's device brings back changes of others",
+  'an incarnation': 'the two cannot be merged: see doc.refused on the device',
+  'a migration': 'the document was migrated again: see doc.refused on the device',
+  'a copy': 'the device has no role in it: give it one, by a rule for this id if the document is missing',
+} as const
+
+export interface Loss {
+  readonly what: keyof typeof ADVICE
+  readonly principal: Principal
+  /** Whether the device says that it was an owner. */
+  readonly owns?: boolean | undefined
+}
+
+export class LossReports {
+  readonly #reported = new Set<string>()
+  readonly #onWarning: ((message: string, cause: unknown) => void) | undefined
+
+  constructor(onWarning: ((message: string, cause: unknown) => void) | undefined) {
+    this.#onWarning = onWarning
+  }
+
+  /** Logs once for each document, cause and person. */
+  report(key: DocumentKey, { what, principal, owns }: Loss): void {
+    const who = ownNameOf(principal) ?? `node:${principal.node}`
+    const name = `${nameOf(key)} ${what} ${who}`
+    if (this.#reported.has(name)) return
+    if (this.#reported.size === REPORTED_MAX) this.#reported.clear()
+    this.#reported.add(name)
+    const found = `a device has ${what} of ${labelOf(key)} that this store lacks, probably since a restore`
+    const holder = `it belongs to ${who}${owns ? ', and says that it was an owner' : ''}`
+    this.#onWarning?.(`${found}; ${holder}`, new Error(ADVICE[what]))
+  }
+}
