@@ -28,9 +28,11 @@ test.each([
   )
   const allowed = [
     '@joinery/core',
+    '@joinery/core/internal',
+    '@joinery/core/internal/utf8',
     '@joinery/sync',
     '@joinery/sync/backoff',
-    '@joinery/sync/internal',
+    '@joinery/sync/internal/retry-after',
     '@joinery/transport/redirects',
   ]
   expect([...new Set(foreign)].filter((name) => !allowed.includes(name as string))).toEqual([])
