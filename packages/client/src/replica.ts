@@ -34,6 +34,8 @@ export interface Handover<S extends FieldSpecs> {
   readonly claim?: (actor: Actor['id']) => Promise<boolean>
 }
 
+const UNCONFIRMED = 'the server was restored or migrated, and may lack this copy'
+
 export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #options: ReplicaOptions<S>
   readonly #copy: LocalCopy<S>
@@ -42,6 +44,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #refused: Refused<S>
   /** The refusal that was reacted to last. */
   #seen: SessionRefusal | undefined
+  /** The store that last refused something for good. */
+  #refusedIn = ''
   #attempts = 0
   #held: string | undefined
   #cancelAttempt: (() => void) | undefined
@@ -289,7 +293,14 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   touch(): void {
-    if (this.#isReady && !this.#closed) this.#correctTimes()
+    if (!this.#isReady || this.#closed) return
+    this.#correctTimes()
+    const { storeId } = this.#subscription
+    const { refusal, remote } = this.#copy.state
+    if (!refusal || remote?.followable || !storeId || storeId === this.#refusedIn) return
+    // A restore may have undone a deletion, or the end of a role.
+    this.#refusedIn = storeId
+    this.#retrySoon()
   }
 
   /**
@@ -313,7 +324,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   #permitted(access: AccessState): void {
     const isBack = this.access?.lacking && !access.lacking
     this.#copy.permit(access)
-    if (!isBack && (this.refusal?.code !== 'permission_denied' || !mayWrite(access))) return
+    if (isBack || (this.refusal?.code === 'permission_denied' && mayWrite(access))) this.#retrySoon()
+  }
+
+  #retrySoon(): void {
     // Not from inside the session, which is in the middle of a frame.
     void Promise.resolve().then(() =>
       this.retry().catch(() => {
@@ -337,7 +351,11 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const { remote } = state
     if (state !== this.#copy.state || this.#closed || remote?.refusal !== refusal) return
     const isEvicted = refusal.code === 'permission_denied' && !remote.followable
-    if (isEvicted) this.#copy.permit({ ...this.access, role: 'none', fields: [], reason: refusal.message })
+    if (isEvicted) {
+      // Without a role, this device cannot find out whether another store has what it has.
+      const lacking = state.synced && !this.#subscription.isSameStore ? UNCONFIRMED : this.access?.lacking
+      this.#copy.permit({ role: 'none', fields: [], reason: refusal.message, lacking })
+    }
     switch (actionFor(state, refusal.code, this.#attempts)) {
       case 'wait':
         this.#tryLater(state, remote)
@@ -382,6 +400,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   /** The application has to decide what becomes of what was refused. */
   #ask(state: ReplicaState<S>, refusal: SessionRefusal): void {
     state.refusal = refusal
+    this.#refusedIn = this.#subscription.storeId
     this.#settling().catch(() => {
       // Only a prefetch for deciding offline: `retry` and `discard` load the code again, and report a failure.
     })

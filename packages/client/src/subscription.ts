@@ -40,11 +40,20 @@ export class Subscription<S extends FieldSpecs> {
     this.#recovery = new ServerRecovery(copy, this.#session)
   }
 
+  /** The id of the server's store; empty without a connection. */
+  get storeId(): string {
+    return this.#session.storeId
+  }
+
+  /** Whether the server's store is the one that last had the incarnation here. */
+  get isSameStore(): boolean {
+    const { log, state } = this.#copy
+    return (this.#storeId ?? log?.record.storeId ?? state.position?.storeId) === this.storeId
+  }
+
   /** Whether the other incarnation that the server has is known to follow a deletion of the one here. */
   get isSuperseded(): boolean {
-    const { log, state } = this.#copy
-    const storeId = this.#storeId ?? log?.record.storeId ?? state.position?.storeId
-    return storeId === this.#session.storeId && !state.remote?.isLost
+    return this.isSameStore && !this.#copy.state.remote?.isLost
   }
 
   #foundIn(storeId: string): void {

@@ -28,7 +28,7 @@ import { type AuditEntry, entryBy } from '../audit/audit.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
 import { denial, isUnlimited, writeDenial } from '../permissions/permission.ts'
 import type { Permissions } from '../permissions/permissions.ts'
-import { Rights } from '../permissions/rights.ts'
+import { Rights, roleToRecover } from '../permissions/rights.ts'
 import type { Judgement } from '../policy/judge.ts'
 import type { DocumentType } from '../types.ts'
 import { Arrivals } from './arrivals.ts'
@@ -205,7 +205,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     if (isSnapshot(bytes)) {
       if (rules.denied !== undefined) throw rules.denied
       // It contains changes of others, and the server has to trust the client about them.
-      refuse(denial(rules.rights.toSend(rules.principal), 'owner'))
+      refuse(denial(rules.rights.of(rules.principal), roleToRecover(rules.rights.exists)))
       const arrived = recover(doc, bytes, { type: rules.type, timeMaxMicros })
       return arrived.length === 0 ? undefined : arrived
     }

@@ -15,6 +15,7 @@ import { measure } from '../metrics/measure.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
 import { denial } from '../permissions/permission.ts'
 import type { Permissions } from '../permissions/permissions.ts'
+import { roleToRecover } from '../permissions/rights.ts'
 import type { Gate } from '../policy/gate.ts'
 import { reading } from '../policy/requests.ts'
 import type { SessionDocuments } from '../session-documents.ts'
@@ -116,15 +117,13 @@ export class LiveDocuments implements SessionDocuments {
         const standIn = await this.#options.damage.open(caller, wanted)
         if (standIn !== undefined) return standIn
         const found = await this.#find(key, wanted.from)
-        const { permissions } = this.#options
-        const permission =
-          found === undefined ? permissions.ofCreator(caller, id) : permissions.of(caller, id, grantsOf(found.head))
+        const permission = this.#options.permissions.of(caller, id, grantsOf(found?.head))
         const reason = denial(permission, 'reader')
         if (reason !== undefined) {
           await this.#reportShutOut(caller, key, found, wanted.from)
           throw new SessionRefusal('permission_denied', reason)
         }
-        const mayRecover = denial(permission, 'owner') === undefined
+        const mayRecover = denial(permission, roleToRecover(found !== undefined)) === undefined
         return this.#follow(key, found, { ...wanted, mayRecover, principal: caller })
       })
     } catch (error) {

@@ -2,7 +2,7 @@
  * What the authors of one commit may do. The first change of a new document makes its author the owner, which counts from the next change of the same
  * commit on. The caller holds the lock of the document.
  */
-import type { Principal } from '@joinery/sync'
+import type { Principal, Role } from '@joinery/sync'
 import { type Closed, closed } from './closing.ts'
 import type { Permission } from './permission.ts'
 import type { Grants, Permissions } from './permissions.ts'
@@ -29,6 +29,9 @@ interface Recovered {
   readonly hasWritten: boolean
 }
 
+/** The role that a snapshot needs. Whoever may create a missing document may also bring it back. */
+export const roleToRecover = (exists: boolean): Role => (exists ? 'owner' : 'writer')
+
 export class Rights {
   readonly #options: RightsOptions
   #created: Grants | undefined
@@ -46,10 +49,8 @@ export class Rights {
     return permissions.of(principal, document, this.#closed?.access ?? this.#created ?? grants)
   }
 
-  /** The permission that counts for a snapshot: whoever may create a missing document may bring it back. */
-  toSend(principal: Principal): Permission {
-    const { permissions, document } = this.#options
-    return this.#exists ? this.of(principal) : permissions.ofCreator(principal, document)
+  get exists(): boolean {
+    return this.#exists
   }
 
   #isGuest(principal: Principal): boolean {
@@ -71,7 +72,7 @@ export class Rights {
     const { permissions, document, grants, suspended } = this.#options
     const sender = { ...this.of(principal), principal, hasWritten }
     // A document that comes back without its owner is closed, so that it is listed.
-    const lacksOwner = !this.#exists && sender.role !== 'owner'
+    const lacksOwner = !this.#exists && sender.role !== permissions.ofCreator(principal, document).role
     // Changes of rules leave no trace on devices.
     const doubts = { grants: mayLackGrants || lacksOwner, rules: permissions.hasRulesForOthers(principal, document) }
     if (!doubts.grants && !doubts.rules) return undefined

@@ -254,3 +254,13 @@ test('an erasure removes a suspended role', async () => {
   await at.call('backend', 'DELETE', 'people/user:ben')
   expect(JSON.stringify(await at.access())).not.toContain('user:ben')
 })
+
+test('a writer by token brings back a missing document, which stays open', async () => {
+  const at = await site()
+  await at.visit('ann', 'draft')
+  await at.visit('ben', ', more')
+  const writer = (user: string) => ({ tenant: 'acme', user, ...(user === 'ben' && { role: 'writer' as const }) })
+  await at.restore({ authenticate: (_, { key = '' }) => writer(key) })
+  at.open('ben')
+  await expect.poll(() => at.notesOf('cleo')).toBe('draft, more')
+})
