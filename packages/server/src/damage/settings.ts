@@ -7,6 +7,7 @@ import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store, unfinis
 import { lostRules } from '../permissions/rule-book.ts'
 import { announceChange } from '../values/announce.ts'
 import { replaceLostSettings } from './left-out.ts'
+import { type HostValue, RenamedSettings } from './renamed-settings.ts'
 import { overriding } from './watched-store.ts'
 
 /** Values that change with every change of a kind of setting. Their content means nothing. */
@@ -76,18 +77,36 @@ export function withReplacedSettings(store: Store, nowMs: () => number, onDamage
     for (const name of replacements.keys()) if (name.startsWith('rules/')) replacements.set(name, lostRules)
     return replacements
   }
+  const renamed = new RenamedSettings()
+  /** The replacements that the last search of all values has made. */
+  let standIns: Values = new Map()
+  const search = async (): Promise<Values> => {
+    const { errors, intact } = await readValues(store, '')
+    standIns = await replace(errors, intact)
+    renamed.searched(namesOf(errors))
+    return new Map([...intact, ...standIns])
+  }
   return overriding(store, {
     value: (name) =>
-      store.value(name).catch(async (error: unknown) => {
-        if (!(error instanceof DamagedRecordError)) throw error
-        return (await replace([error], new Map())).get(name)
-      }),
+      store.value(name).then(
+        (value) => value ?? (name.startsWith('rules/') ? standIns.get(name) : undefined),
+        async (error: unknown) => {
+          if (!(error instanceof DamagedRecordError)) throw error
+          return (await replace([error], new Map())).get(name)
+        },
+      ),
     async values(prefix) {
       const { errors, intact } = await readValues(store, prefix)
-      const all = new Map([...intact, ...(await replace(errors, intact))])
-      return [...all].filter(([name]) => name.startsWith(prefix)).map(([name, value]) => ({ name, value }))
+      // An embedded store checks its names when it is opened.
+      if (store.watch && renamed.needsSearch(prefix, under(prefix, intact), nowMs()))
+        return under(prefix, await search())
+      return under(prefix, new Map([...intact, ...(await replace(errors, intact))]))
     },
   })
+}
+
+function under(prefix: string, values: Values): HostValue[] {
+  return [...values].filter(([name]) => name.startsWith(prefix)).map(([name, value]) => ({ name, value }))
 }
 
 /** Stores the replacements of all damaged values. Returns the names that are still damaged. */
