@@ -12,6 +12,8 @@ export interface FileAddress {
   readonly size: number
   /** Of an upload: the incarnation of the document that the file was added to, if that is known. */
   readonly incarnation?: string | undefined
+  /** Of an upload: the last change of each actor that the document must have. */
+  readonly seen?: Readonly<Record<string, number>> | undefined
   /** Of an upload: who added the file. A cookie may have become another person's since. */
   readonly by?: string | undefined
 }
@@ -22,6 +24,8 @@ export interface Received {
   readonly complete: boolean
   /** Of the store that has it. */
   readonly storeId: string
+  /** Of the document that gets the file, if it exists. */
+  readonly incarnation?: string
 }
 
 /** The parts of `fetch` that files need beside text. */
@@ -45,8 +49,8 @@ export async function sendPart(
   part: { readonly from: number; readonly content: Blob } | undefined,
   options: DocumentRequestOptions,
 ): Promise<Received> {
-  const { incarnation, by, size } = file
-  const given = Object.entries({ incarnation, by }).flatMap(([name, value]) =>
+  const { incarnation, seen, by, size } = file
+  const given = Object.entries({ incarnation, seen: seen && JSON.stringify(seen), by }).flatMap(([name, value]) =>
     value ? `${name}=${encodeURIComponent(value)}` : [],
   )
   const query = given.length === 0 ? '' : `?${given.join('&')}`

@@ -10,6 +10,8 @@ export interface FileUpload {
   readonly from: number | undefined
   /** The incarnation of the document that the file was added to, if the sender knows it. No other one gets the file. */
   readonly incarnation?: string | undefined
+  /** The last change of each actor that the sender knows to be stored. The file is refused until the document has them. */
+  readonly seen?: Readonly<Record<string, number>> | undefined
   readonly content: AsyncIterable<Uint8Array>
 }
 
@@ -21,6 +23,8 @@ export interface FileState {
   readonly received: number
   /** Whether all have arrived and have this hash. Only then can the file be read. */
   readonly complete: boolean
+  /** The incarnation of the document that gets the file; absent if there is no such document yet. */
+  readonly incarnation?: string
 }
 
 export interface OpenFile {

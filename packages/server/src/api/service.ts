@@ -206,7 +206,8 @@ function assemble(options: DocumentServiceOptions): Parts {
     for (const each of [...Object.values(lists), kept]) each?.stop()
   }
   const history = documentHistory({ store, loader, gate, permissions })
-  const files = options.files && fileService(options.files, { ...context, loader, gate, previews, keptVersions })
+  const files =
+    options.files && fileService(options.files, { ...context, registry, loader, gate, previews, keptVersions })
   const parts = { mutex, registry, compactor, committer, live, reader, writer: writesOf(writer, peers), peers, stop }
   const offered = { ...editors, lists: lists.directories, collections: lists.collections, [DAMAGE]: damage }
   const ofTenants = forTenants(options, { permissions, gate })

@@ -1,4 +1,5 @@
 /** Who may add and read the files of a document. */
+import type { DocumentHead } from '@joinery/sync'
 import { documentAttributes, grantsOf } from '../documents/attributes.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { labelOf } from '../documents/document-name.ts'
@@ -13,12 +14,13 @@ import type { Caller } from '../types.ts'
 import { hasEnded, readTombstone } from './deletions.ts'
 import { openFile } from './downloads.ts'
 import { damagedFile, FileError } from './errors.ts'
+import { type OriginParts, requireOrigin } from './origin.ts'
 import { folderOfFile } from './pieces.ts'
 import { DAMAGED, readRecord } from './record.ts'
 import { Transfers, whileMoving } from './transfers.ts'
 import { Upload, type UploadContext } from './uploads.ts'
 
-export interface AccessParts extends Pick<ServiceContext, 'store' | 'permissions' | 'nowMs' | 'observer'> {
+export interface AccessParts extends OriginParts, Pick<ServiceContext, 'store' | 'permissions' | 'nowMs' | 'observer'> {
   readonly gate: Gate
   readonly previews: Previews
   readonly onWarning?: ((message: string, cause: unknown) => void) | undefined
@@ -35,12 +37,17 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
 
   async upload(caller: Caller, id: string, file: FileUpload): Promise<FileState> {
     const { hash, size } = file
-    await this.#requireWriter(caller, id, file)
+    const key = { tenant: caller.tenant, id }
+    const head = await this.#options.store.head(key)
+    await this.#requireWriter(caller, id, head, file)
+    await requireOrigin(this.#options, head, file)
+    // The file belongs to the incarnation whose permissions were checked, however long its bytes take.
+    const bound = head?.deleted === false && { incarnation: head.incarnation }
     const slot = this.#transfers.take(caller.tenant)
     try {
       const content = whileMoving(file.content, slot)
-      const progress = await new Upload(this.#options, { tenant: caller.tenant, id }, { ...file, content }).receive()
-      return { storeId: this.#options.store.identity.storeId, hash, size, ...progress }
+      const progress = await new Upload(this.#options, key, { ...file, ...bound, content }).receive()
+      return { storeId: this.#options.store.identity.storeId, hash, size, ...progress, ...bound }
     } finally {
       slot.release()
     }
@@ -67,12 +74,18 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
   }
 
   /** Who may change any field may add files that it refers to. */
-  async #requireWriter(caller: Caller, id: string, { hash, size }: FileUpload): Promise<void> {
-    const { gate, permissions, previews, store } = this.#options
+  async #requireWriter(
+    caller: Caller,
+    id: string,
+    head: DocumentHead | undefined,
+    { hash, size }: FileUpload,
+  ): Promise<void> {
+    const { gate, permissions, previews } = this.#options
     const key = { tenant: caller.tenant, id }
-    const head = await store.head(key)
     const type = head === undefined ? 'doc' : documentAttributes(head).type
     await gate.require(attaching(caller, id, { type, hash, size }), () => previews.of(key, { type, write: () => {} }))
-    requireNone(writeDenial(permissions.of(caller, id, grantsOf(head)), []))
+    const permission = permissions.of(caller, id, grantsOf(head))
+    const hasOpenField = [...permission.fields.keys()].some((field) => writeDenial(permission, [field]) === undefined)
+    requireNone(denial(permission, hasOpenField ? 'commenter' : 'writer'))
   }
 }

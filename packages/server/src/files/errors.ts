@@ -12,6 +12,11 @@ export const fileErrors = {
     title: 'The upload does not continue there',
     advice: 'Send the file from the byte that `received` names.',
   },
+  DOCUMENT_BEHIND: {
+    status: 409,
+    title: 'The document lacks changes that the sender has seen',
+    advice: 'Open the document on a device that has them, so that it comes back after a restore. Then try again.',
+  },
   FILE_DIFFERS: {
     status: 422,
     title: 'The content is not the one that the address names',

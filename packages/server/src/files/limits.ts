@@ -12,7 +12,7 @@ export const fileLimits = {
   fileTransfersTenantMax: 48,
   /** How long a file is kept after the last reference to it ended: 30 days, in which undo and devices that were offline may bring it back. */
   filesKeptMs: 2_592_000_000,
-  /** How often unused files are looked for, by one of the servers that share them. Each time, every document with files is read. */
+  /** The least time between searches for unused files, by one of the servers that share them. Each server checks every 10 minutes whether one is due, so a lower value does not make them more frequent. A search reads every document with files. */
   filesSearchMs: 21_600_000,
 } as const
 

@@ -2,7 +2,6 @@
 import type { FileStore } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { KeptVersions } from '../documents/kept-versions.ts'
-import type { DocumentLoader } from '../documents/loaded-document.ts'
 import type { DocumentFiles } from '../files.ts'
 import { type AccessParts, FileAccess } from './document-files.ts'
 import { FileLocks } from './file-locks.ts'
@@ -18,7 +17,6 @@ export interface FileOptions {
 }
 
 export interface FileServiceOptions extends AccessParts {
-  readonly loader: DocumentLoader
   readonly keptVersions?: KeptVersions | undefined
 }
 

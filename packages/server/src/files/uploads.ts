@@ -3,8 +3,7 @@
  * so that an upload continues where it stopped, also at another server. A file becomes visible when all its bytes are
  * there and have its hash. Every step that changes the file holds its lock; waiting for the client does not.
  */
-import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
-import { wasDeleted } from '../documents/predecessors.ts'
+import type { DocumentKey, Store } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import type { FileUpload } from '../files.ts'
 import { boundTo, keepingBindings } from './bindings.ts'
@@ -14,6 +13,7 @@ import { examine } from './examine.ts'
 import { listFile } from './expected-files.ts'
 import type { FileLocks, Renew } from './file-locks.ts'
 import type { FileLimits } from './limits.ts'
+import { requireIncarnation } from './origin.ts'
 import { filesOwner, markFiles, standingOf } from './ownership.ts'
 import { beginningOf, folderOfFile, nameOfPiece, type Piece, pieceNamed } from './pieces.ts'
 import { type FileRecord, piecesOf, RECORD, readRecord, writeRecord } from './record.ts'
@@ -66,7 +66,6 @@ export class Upload {
   async receive(): Promise<Progress> {
     const { files, store, fileLimits } = this.#context
     const { size, from, content } = this.#file
-    if (this.#file.incarnation !== undefined) this.#requireIncarnation(await store.head(this.#key))
     await files.prepare?.()
     const before = await this.#review()
     if (before.complete) return before
@@ -89,16 +88,6 @@ export class Upload {
     } finally {
       room.release()
     }
-  }
-
-  /** An incarnation that a restore has lost may come back, unless another one has taken its place. */
-  #requireIncarnation(head: DocumentHead | undefined): void {
-    const { incarnation } = this.#file
-    if (incarnation === undefined || head === undefined) return
-    const message = `the file was added to a document "${this.#key.id}" that`
-    if (head.deleted && wasDeleted(incarnation, head)) throw new ServerError('GONE', `${message} has been deleted`)
-    if (head.deleted || head.incarnation === incarnation) return
-    throw new ServerError('INCARNATION_MISMATCH', `${message} has been replaced by another one`)
   }
 
   #requireAllowedSize(): void {
@@ -205,7 +194,7 @@ export class Upload {
     const { tenant, id: document } = this.#key
     await markFiles(files, store)
     const head = await store.head(this.#key)
-    this.#requireIncarnation(head)
+    requireIncarnation(this.#file.incarnation, head)
     const bound = boundTo({ head, tombstone: await readTombstone(store, this.#key) }, nowMs())
     await renew()
     const record = { tenant, document, size, pieces, imageType, ...bound, unusedSinceMs: nowMs() }

@@ -143,6 +143,27 @@ describe('permissions', () => {
     expect((await get(byWriter, { who: 'stranger' })).status).toBe(403)
   })
 
+  test('a commenter adds files only where a rule opens a field to commenters', async () => {
+    const { server, put } = await start()
+    await server.call('backend', 'PUT', 'docs/plan/access/user:cy', { role: 'commenter' })
+    expect((await put(randomBytes(100), { who: 'cy' })).status).toBe(403)
+    for (const [needed, status] of Object.entries({ owner: 403, commenter: 200 })) {
+      const rule = { documents: 'plan', who: 'user:cy', role: 'commenter', fields: { comments: needed } }
+      expect((await server.call('backend', 'PUT', 'access/rules', rule)).status).toBe(200)
+      expect((await put(randomBytes(100), { who: 'cy' })).status).toBe(status)
+    }
+  })
+
+  test.each([
+    ['{}', 200],
+    ['{"lost":1}', 409],
+    ['{"lost":-1}', 400],
+    ['lost', 400],
+  ])('an upload that has seen %s gets the status %i', async (seen, status) => {
+    const { put } = await start()
+    expect((await put(randomBytes(100), { query: `?seen=${encodeURIComponent(seen)}` })).status).toBe(status)
+  })
+
   test('other documents and tenants do not tell whether a file exists', async () => {
     const { server, put, ask, get } = await start()
     const content = randomBytes(100)

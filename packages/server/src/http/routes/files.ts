@@ -24,6 +24,9 @@ function addPut(to: Endpoints, files: DocumentFiles): void {
       'All of it, or a part by `Content-Range: bytes 0-999/5000`. What arrives before a connection breaks is kept: `received` says where to go on. `Content-Range: bytes */5000` without a body only asks for that.',
     query: z.strictObject({
       incarnation: z.string().optional().openapi({ description: 'Refuses the file for any other incarnation.' }),
+      seen: z.string().optional().openapi({
+        description: 'Refuses the file until the document has these changes: a JSON object of counters by actor.',
+      }),
       by: z.string().optional().openapi({ description: 'Refuses the file from anybody else, such as `user:ann`.' }),
     }),
     takesBytes: true,
@@ -36,15 +39,30 @@ function addPut(to: Endpoints, files: DocumentFiles): void {
       'MEDIA_TYPE',
       'GONE',
       'INCARNATION_MISMATCH',
+      'DOCUMENT_BEHIND',
     ],
-    async handle({ caller, document, hash, content, header, query: { by, incarnation } }) {
+    async handle({ caller, document, hash, content, header, query: { by, incarnation, seen } }) {
       if (by !== undefined && by !== caller.subject) {
         throw new ServerError('UNAUTHENTICATED', 'the file was added by another person than the one who is signed in')
       }
-      const file = { hash, content, incarnation, ...rangeSent(header) }
+      const file = {
+        hash,
+        content,
+        incarnation,
+        seen: seen === undefined ? undefined : parseSeen(seen),
+        ...rangeSent(header),
+      }
       return { status: 200, body: await files.upload(caller, document, file) }
     },
   })
+}
+
+function parseSeen(text: string): FileUpload['seen'] {
+  try {
+    return z.record(z.string(), z.int().nonnegative()).parse(JSON.parse(text))
+  } catch (cause) {
+    throw new ServerError('BODY_INVALID', 'expected `seen` to be a JSON object of counters by actor', { cause })
+  }
 }
 
 /** Which part of a file a request has, by `Content-Range` or, for all of it, `Content-Length`. */

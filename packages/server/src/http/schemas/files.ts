@@ -8,5 +8,6 @@ export const fileState: z.ZodType<unknown> = z
     size: z.number().int().openapi({ description: 'Bytes of the whole file.' }),
     received: z.number().int().openapi({ description: 'So many bytes from the beginning have arrived.' }),
     complete: z.boolean().openapi({ description: 'Whether the file can be read.' }),
+    incarnation: z.string().optional().openapi({ description: 'Of the document, if it exists.' }),
   })
   .openapi('FileState')

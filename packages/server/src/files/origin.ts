@@ -1,0 +1,53 @@
+/**
+ * The conditions under which a device sends a file: the incarnation that it was added to, and the changes of the
+ * document that the device has seen. Every change of a grant is among those. Changes that a restore has lost return
+ * in the commit that closes the document, so a file never arrives under permissions that its sender knows to be past.
+ */
+import type { ActorId } from '@joinery/core'
+import type { DocumentHead } from '@joinery/sync'
+import type { DocumentLoader, LoadedDocument } from '../documents/loaded-document.ts'
+import { wasDeleted } from '../documents/predecessors.ts'
+import type { DocumentRegistry } from '../documents/registry.ts'
+import { ServerError } from '../errors.ts'
+import type { FileUpload } from '../files.ts'
+import { FileError } from './errors.ts'
+
+export interface OriginParts {
+  readonly registry: Pick<DocumentRegistry, 'load' | 'locked'>
+  readonly loader: DocumentLoader
+}
+
+/** An incarnation that a restore has lost may come back, unless another one has taken its place. */
+export function requireIncarnation(incarnation: string | undefined, head: DocumentHead | undefined): void {
+  if (incarnation === undefined || head === undefined) return
+  const message = `the file was added to a document "${head.key.id}" that`
+  if (head.deleted && wasDeleted(incarnation, head)) throw new ServerError('GONE', `${message} has been deleted`)
+  if (head.deleted || head.incarnation === incarnation) return
+  throw new ServerError('INCARNATION_MISMATCH', `${message} has been replaced by another one`)
+}
+
+/** Throws `GONE`, `INCARNATION_MISMATCH`, `DOCUMENT_BEHIND`. */
+export async function requireOrigin(
+  parts: OriginParts,
+  head: DocumentHead | undefined,
+  { incarnation, seen }: FileUpload,
+): Promise<void> {
+  requireIncarnation(incarnation, head)
+  if (seen === undefined || (head?.deleted === false && (await hasChanges(parts, head, seen)))) return
+  throw new FileError('DOCUMENT_BEHIND', 'the server has lost changes of the document, and they have not come back yet')
+}
+
+async function hasChanges(
+  { registry, loader }: OriginParts,
+  { key, version }: DocumentHead,
+  seen: Readonly<Record<string, number>>,
+): Promise<boolean> {
+  const areIn = (loaded: LoadedDocument | undefined): boolean =>
+    Object.entries(seen).every(([actor, last]) => (loaded?.doc?.known(actor as ActorId) ?? 0) >= last)
+  const inMemory = await registry.locked(key, async () => {
+    const loaded = await registry.load(key)
+    return { hasAll: areIn(loaded), version: loaded?.head.version ?? 0 }
+  })
+  // Another server may have written since this one loaded the document.
+  return inMemory.hasAll || (inMemory.version < version && areIn(await loader.load(key)))
+}
