@@ -13,12 +13,12 @@ import { browserFileStorage } from './browser/file-storage.ts'
 import type { Client } from './client-types.ts'
 import { checkFile, harmlessType, hashOf } from './files/content.ts'
 import { Downloads } from './files/downloads.ts'
+import { FileLedger } from './files/ledger.ts'
 import { defaultFileLimits, type FileLimits } from './files/limits.ts'
-import { missingDocument } from './files/missing-document.ts'
+import { presentOrigin } from './files/origin.ts'
 import { FileOwner } from './files/owner.ts'
 import { sendAgainIfGone } from './files/send-again.ts'
 import { type FileKey, type FileStorage, memoryFileStorage, nameOfKey } from './files/storage.ts'
-import { storedIncarnation } from './files/stored-copy.ts'
 import { Transfer } from './files/transfer.ts'
 import { trimFiles } from './files/trim.ts'
 import type {
@@ -70,7 +70,7 @@ class ClientFiles implements Files {
   readonly #uploads: UploadQueue
   readonly #parts: ClientParts
   readonly #limits: FileLimits
-  readonly #storage: FileStorage
+  readonly #ledger: FileLedger
   readonly #owner: FileOwner
   readonly #transfer: Transfer
   readonly #downloads: Downloads
@@ -83,17 +83,18 @@ class ClientFiles implements Files {
     this.#parts = partsOf(client)
     const { context } = this.#parts
     this.#limits = { ...defaultFileLimits, ...limits }
-    this.#storage = storage ?? ('indexedDB' in globalThis ? browserFileStorage('joinery-files') : memoryFileStorage())
-    this.#owner = new FileOwner(context, this.#storage, storage === undefined)
+    const chosen = storage ?? ('indexedDB' in globalThis ? browserFileStorage('joinery-files') : memoryFileStorage())
+    this.#ledger = new FileLedger(chosen)
+    this.#owner = new FileOwner(context, this.#ledger, storage === undefined)
     this.#transfer = new Transfer(client, this.#parts, this.#limits)
     this.#downloads = new Downloads(this.#transfer)
     this.#uploads = new UploadQueue({
-      storage: this.#storage,
+      parts: this.#parts,
+      ledger: this.#ledger,
+      tabs: chosen.tabs,
       transfer: this.#transfer,
       owner: this.#owner,
-      storeId: () => context.session.welcome?.storeId,
-      missingDocument: (file) => missingDocument(this.#parts, this.#transfer, file),
-      onStorageError: context.onStorageError,
+      keptBytesMax: this.#limits.keptBytesMax,
     })
     this.uploads = facadeOf(this.#uploads, ['list', 'subscribe', 'retry', 'discard'])
     this.facade = facadeOf(this as ClientFiles, ['add', 'read', 'url', 'uploads', 'saved', 'close'])
@@ -121,18 +122,21 @@ class ClientFiles implements Files {
       refuse('CLIENT_ARGUMENT', `a file has at most ${fileBytesMax} bytes, and this one has ${blob.size}`)
     }
     const { name = '' } = blob as Partial<File>
-    const open = [...this.#parts.documents.living].findLast(({ id }) => id === idOf(document))
-    const incarnation = open?.incarnation ?? (await storedIncarnation(this.#parts.context, idOf(document)))
+    const scope = await this.#owner.scope()
+    const origin = await presentOrigin(this.#parts, idOf(document))
     const hash = await hashOf(blob)
     const file = { hash, size: blob.size, type: blob.type || 'application/octet-stream', name, ...details }
-    const key = { scope: await this.#owner.scope(), document: idOf(document), hash }
+    const key = { scope, document: idOf(document), hash }
     const addedMs = this.#parts.context.host.nowMs()
     try {
-      await this.#storage.put({ ...key, file, incarnation, usedMs: addedMs, upload: { addedMs } }, blob)
+      await this.#ledger.put(
+        key,
+        () => ({ ...key, file, seen: {}, ...origin, usedMs: addedMs, upload: { addedMs } }),
+        blob,
+      )
     } catch (error) {
       throw storageError(error)
     }
-    this.#storage.tabs?.tell({ kind: 'changed' })
     await this.#uploads.changed()
     return file
   }
@@ -166,7 +170,7 @@ class ClientFiles implements Files {
     this.#uploads.close()
     for (const url of this.#urls.values()) URL.revokeObjectURL(url)
     this.#urls.clear()
-    this.#storage.close()
+    this.#ledger.close()
   }
 
   #requireOpen(): void {
@@ -184,7 +188,7 @@ class ClientFiles implements Files {
 
   /** Without a storage that can be read, the server has the file. */
   async #kept(key: FileKey): Promise<Blob | undefined> {
-    const content = await this.#storage.content(key).catch(() => {
+    const content = await this.#ledger.content(key).catch(() => {
       // The file is downloaded instead.
       return undefined
     })
@@ -208,16 +212,13 @@ class ClientFiles implements Files {
     if (before !== undefined && usedMs - before < USED_MS) return
     this.#used.set(nameOfKey(key), usedMs)
     const touch = async (): Promise<void> => {
-      const name = nameOfKey(key)
-      const kept = (await this.#storage.list()).find((each) => nameOfKey(each) === name)
-      if (kept === undefined || kept.upload !== undefined) return
-      await this.#storage.put({ ...kept, usedMs })
-      if (!(await sendAgainIfGone(this.#storage, this.#transfer, { ...kept, usedMs }))) return
-      this.#storage.tabs?.tell({ kind: 'changed' })
-      await this.#uploads.changed()
+      await this.#ledger.update(key, (kept) => (kept.upload === undefined ? { ...kept, usedMs } : undefined))
+      const kept = await this.#ledger.get(key)
+      if (kept && (await sendAgainIfGone(this.#ledger, this.#transfer, kept))) await this.#uploads.changed()
     }
     touch().catch(() => {
       // The reader has its file, and a later read tries again.
+      this.#used.delete(nameOfKey(key))
     })
   }
 
@@ -227,8 +228,9 @@ class ClientFiles implements Files {
     const keep = async (): Promise<void> => {
       // It may have been downloaded with the permissions of somebody who signed in meanwhile.
       if ((await this.#owner.scope()) !== key.scope) return
-      await this.#storage.put({ ...key, file, usedMs }, content)
-      await trimFiles(this.#storage, this.#limits.keptBytesMax)
+      // The download may replace damaged content of a file that was added here.
+      await this.#ledger.put(key, (kept) => ({ ...key, file, ...kept, usedMs }), content)
+      await trimFiles(this.#ledger, this.#limits.keptBytesMax)
     }
     await keep().catch(() => {
       // The file can be downloaded again.

@@ -46,7 +46,7 @@ async function authorOf(context: ClientContext, { document, hash }: KeptFile): P
 }
 
 /** Whether the first stored change that refers to the file was made here. */
-async function isInOwnEdit(context: ClientContext, { document, hash }: KeptFile): Promise<boolean> {
+export async function isInOwnEdit(context: ClientContext, { document, hash }: KeptFile): Promise<boolean> {
   const refers = (bytes: Uint8Array): boolean => new TextDecoder().decode(bytes).includes(hash)
   const first = (await storedCopy(context, document))?.log.find(({ change }) => refers(change))
   if (first !== undefined) return first.attributes === OWN

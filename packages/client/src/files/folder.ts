@@ -20,7 +20,7 @@ export function fileFolder(path: string): FileStorage {
       const files: KeptFile[] = []
       for await (const { name } of store.list('')) {
         const record = OWN_RECORD.test(name) ? await store.read(name) : undefined
-        if (record !== undefined) files.push(JSON.parse(Buffer.from(record).toString()) as KeptFile)
+        if (record !== undefined) files.push(...parseRecord(record, `${path}/${name}`))
       }
       return files
     },
@@ -39,5 +39,18 @@ export function fileFolder(path: string): FileStorage {
       await (await opening).remove([folder + RECORD, folder + CONTENT])
     },
     close() {},
+  }
+}
+
+/** A damaged record no longer says which file it was. It must not keep the others from being sent. */
+function parseRecord(bytes: Uint8Array, path: string): KeptFile[] {
+  try {
+    const record = JSON.parse(Buffer.from(bytes).toString()) as KeptFile
+    if (typeof record.scope !== 'string' || record.file.hash !== record.hash)
+      throw new Error('not the record of a file')
+    return [record]
+  } catch (error) {
+    process.emitWarning(`${path} is damaged and is ignored. If its file was unsent, add it again (${String(error)})`)
+    return []
   }
 }

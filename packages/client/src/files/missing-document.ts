@@ -6,6 +6,7 @@ import type { ClientError } from '@joinery/http-client/common'
 import { unsentIn } from '../local/load.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 import type { ClientParts } from '../parts.ts'
+import { openDocument } from './origin.ts'
 import type { KeptFile } from './storage.ts'
 import { refusalOf, type Transfer } from './transfer.ts'
 
@@ -14,11 +15,12 @@ import { refusalOf, type Transfer } from './transfer.ts'
  * Throws that reason if the edits were refused, since the document will not arrive then.
  */
 export async function missingDocument(
-  { documents, context }: ClientParts,
+  parts: ClientParts,
   transfer: Transfer,
   file: KeptFile,
 ): Promise<ClientError | undefined> {
-  const open = [...documents.living].find(({ id, isReady }) => id === file.document && isReady)
+  const { context } = parts
+  const open = openDocument(parts, file.document)
   if (open?.status.pending === 0 && open.refused.list.length === 0) return undefined
   const reason = await askServer(transfer, file)
   if (reason === undefined) return undefined

@@ -5,7 +5,8 @@
 import type { ClientContext } from '../context.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 import { hasCopyOf, wasAddedHere } from './earlier-files.ts'
-import { type FileStorage, type KeptFile, nameOfKey } from './storage.ts'
+import type { FileLedger } from './ledger.ts'
+import { type KeptFile, nameOfKey } from './storage.ts'
 
 export interface OwnFiles {
   readonly scope: string
@@ -14,7 +15,7 @@ export interface OwnFiles {
 
 export class FileOwner {
   readonly #context: ClientContext
-  readonly #storage: FileStorage
+  readonly #ledger: FileLedger
   readonly #isShared: boolean
   /** Files of earlier releases that somebody else has added, by scope and key. */
   readonly #foreign = new Set<string>()
@@ -23,9 +24,9 @@ export class FileOwner {
   isUndecided = false
 
   /** @param isShared whether other clients keep their files in the same storage. */
-  constructor(context: ClientContext, storage: FileStorage, isShared: boolean) {
+  constructor(context: ClientContext, ledger: FileLedger, isShared: boolean) {
     this.#context = context
-    this.#storage = storage
+    this.#ledger = ledger
     this.#isShared = isShared
   }
 
@@ -52,18 +53,20 @@ export class FileOwner {
   }
 
   async #claim(): Promise<OwnFiles> {
-    const scope = await this.scope()
+    await usableStorage(this.#context)
+    const { person } = this.#context
+    const scope = this.#scopeOf(person)
     const own = new Map<string, KeptFile>()
     let isUndecided = false
-    for (const file of await this.#storage.list()) {
+    for (const file of await this.#ledger.list()) {
       const isOwn = file.scope === scope || (await this.#wasAdded(file, scope))
       isUndecided ||= isOwn === undefined
-      if (scope !== this.#scopeOf(this.#context.person)) return this.#claim()
+      if (person !== this.#context.person) return this.#claim()
       if (!isOwn) continue
-      const moved = { ...file, scope }
+      const moved = file.scope === scope ? file : { ...file, scope }
       if (file.scope !== scope) {
-        await this.#storage.put(moved, await this.#storage.content(file))
-        await this.#storage.remove(file)
+        await this.#ledger.put(moved, () => moved, await this.#ledger.content(file))
+        await this.#ledger.remove(file)
       }
       if (file.scope !== scope || !own.has(nameOfKey(moved))) own.set(nameOfKey(moved), moved)
     }

@@ -19,14 +19,21 @@ export interface KeptFile extends FileKey {
   readonly storeId?: string
   /** Of a file that was added here: when the server was last asked whether it still has it. */
   readonly checkedMs?: number
-  /** Of a file that was added here: the incarnation of its document at that time, if the server had it. */
+  /** Of a file that was added here: the incarnation of its document, once the server has had that. */
   readonly incarnation?: string | undefined
+  /** Of a file that was added here: what the device has seen of that incarnation. Earlier releases omit it. */
+  readonly seen?: Seen
 }
+
+/** The last stored change of each actor of a document. */
+export type Seen = Readonly<Record<string, number>>
 
 export interface PendingUpload {
   readonly addedMs: number
   /** The server had it, and may have lost it. */
   readonly isAgain?: boolean
+  /** The incarnation that the application has taken it out of. The device's copy may still be of that one. */
+  readonly movedFrom?: string | undefined
   /** Why the server does not take it. */
   readonly refusal?: { readonly message: string; readonly problem?: unknown }
 }
@@ -45,8 +52,9 @@ export interface FileStorage {
 
 /** What tabs tell each other. */
 export type TabNote =
-  /** What is kept has changed. */
-  { readonly kind: 'changed' } | { readonly kind: 'sent'; readonly key: string; readonly bytes: number }
+  /** What is kept has changed. `removed` names a file that was removed on purpose. */
+  | { readonly kind: 'changed'; readonly removed?: string }
+  | { readonly kind: 'sent'; readonly key: string; readonly bytes: number }
 
 /** One tab sends; the others show the progress. */
 export interface FileTabs {
@@ -56,7 +64,14 @@ export interface FileTabs {
   listen(listener: (note: TabNote) => void): void
 }
 
-export const nameOfKey = ({ scope, document, hash }: FileKey): string => JSON.stringify([scope, document, hash])
+/** The queue names all its files after each change. */
+const names = new WeakMap<FileKey, string>()
+
+export function nameOfKey(key: FileKey): string {
+  const name = names.get(key) ?? JSON.stringify([key.scope, key.document, key.hash])
+  names.set(key, name)
+  return name
+}
 
 export function memoryFileStorage(): FileStorage {
   const files = new Map<string, { readonly file: KeptFile; readonly content: Blob | undefined }>()

@@ -5,19 +5,27 @@ import { type DocRecord, documentKey, readRecord, recordName } from '../local/re
 import { OWN, readStored } from '../local/stored-log.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 
-interface StoredCopy extends StoredContent {
+export interface StoredCopy extends StoredContent {
   readonly head: DocumentHead
   readonly record: DocRecord
 }
 
+export async function storedRecord(context: ClientContext, document: string): Promise<DocRecord | undefined> {
+  try {
+    const text = await (await usableStorage(context))?.store.value(recordName(context.scope, document))
+    return text === undefined ? undefined : readRecord(text)
+  } catch {
+    // An unreadable record proves nothing. Opening the document reports the failure.
+    return undefined
+  }
+}
+
 export async function storedCopy(context: ClientContext, document: string): Promise<StoredCopy | undefined> {
   const store = (await usableStorage(context))?.store
-  const { scope } = context
+  const record = await storedRecord(context, document)
+  if (store === undefined || record === undefined) return undefined
   try {
-    const text = await store?.value(recordName(scope, document))
-    if (store === undefined || text === undefined) return undefined
-    const record = readRecord(text)
-    const stored = await readStored(store, documentKey(scope, document, record.generation))
+    const stored = await readStored(store, documentKey(context.scope, document, record.generation))
     return stored && { ...stored.content, head: stored.head, record }
   } catch {
     // An unreadable copy proves nothing. Opening the document reports the failure.
@@ -25,10 +33,8 @@ export async function storedCopy(context: ClientContext, document: string): Prom
   }
 }
 
-/** Undefined until the server has had the document, because its edits may still move to the server's incarnation. */
-export async function storedIncarnation(context: ClientContext, document: string): Promise<string | undefined> {
-  const copy = await storedCopy(context, document)
-  if (copy === undefined || copy.head.deleted) return undefined
-  const isSynced = copy.snapshot || copy.record.stored > 0 || copy.log.some(({ attributes }) => attributes !== OWN)
-  return isSynced ? copy.head.incarnation : undefined
+/** Whether the server has had the copy. */
+export function isSynced({ head, snapshot, record, log }: StoredCopy): boolean {
+  const hasStored = [record, ...record.former].some(({ stored }) => stored > 0)
+  return !head.deleted && (snapshot !== undefined || hasStored || log.some(({ attributes }) => attributes !== OWN))
 }

@@ -42,13 +42,17 @@ export class Transfer {
     return this.#session?.subject
   }
 
+  /** The server says with each connection who uses the device, in whose name requests are then sent. */
+  requireOnline(): void {
+    if (!this.#client.status.online) throw new ClientError('CLIENT_OFFLINE', 'there is no connection')
+  }
+
   /** Sends one request. Adapts the size of later parts to the time that it takes. @param bytes of the part that travels. */
   async request<A>(
     bytes: number,
     send: (requests: typeof FileRequests, options: DocumentRequestOptions) => Promise<A>,
   ): Promise<A> {
-    // The server says with each connection who uses the device, in whose name requests are then sent.
-    if (!this.#client.status.online) throw new ClientError('CLIENT_OFFLINE', 'there is no connection')
+    this.requireOnline()
     const requests = await loadLater(() => import('@joinery/http-client/file-requests'))
     const { host } = this.#parts.context
     const { partTimeoutMs, partBytesMin, partBytesMax } = this.#limits

@@ -37,7 +37,8 @@ test('the status shows a storage that cannot be listed, until it can', async () 
 })
 
 test('an upload shows why its content cannot be read', async () => {
-  const { storage, open } = await start()
+  const { client, storage, open } = await start()
+  await expect.poll(() => client.status.online).toBe(true)
   const read = vi.spyOn(storage, 'content').mockRejectedValue(new Error('a bad sector'))
   const files = open()
   await files.add('plan', content)

@@ -1,0 +1,119 @@
+/**
+ * Where a file may go. Every upload, whether it is the first or not, names the incarnation that the file was added to
+ * and the stored changes that this device has seen of it. The server takes the file only if it has both.
+ */
+import {
+  type ActorId,
+  isReservedActor,
+  isSnapshot,
+  openChange,
+  openSnapshot,
+  readBundle,
+  replicaOf,
+} from '@joinery/core'
+import { blocksOf } from '@joinery/sync'
+import type { Document } from '../documents.ts'
+import type { DocRecord } from '../local/records.ts'
+import { OWN } from '../local/stored-log.ts'
+import type { ClientParts } from '../parts.ts'
+import { isInOwnEdit } from './earlier-files.ts'
+import type { KeptFile, Seen } from './storage.ts'
+import { isSynced, type StoredCopy, storedCopy, storedRecord } from './stored-copy.ts'
+
+export interface Origin {
+  readonly incarnation: string
+  readonly seen: Seen
+}
+
+type Dot = readonly [actor: ActorId, last: number]
+
+/** The actors travel in the address of a request. */
+const ACTORS_MAX = 24
+
+export function openDocument({ documents }: ClientParts, id: string): Document | undefined {
+  return [...documents.living].findLast((each) => each.id === id && each.isReady)
+}
+
+/** What this device knows now. Undefined until the server has had its copy, whose edits may still move to another incarnation. */
+export async function presentOrigin(parts: ClientParts, id: string): Promise<Origin | undefined> {
+  const { context } = parts
+  const isForeign = ([actor]: Dot): boolean => replicaOf(actor) !== context.nodeId
+  const record = await storedRecord(context, id)
+  const open = openDocument(parts, id)
+  if (open?.incarnation !== undefined) {
+    const dots = dotsIn(open.snapshot())
+    const stored =
+      open.status.pending === 0 && open.status.refused === 0 ? dots : [...dots.filter(isForeign), ...ownDots(record)]
+    return { incarnation: open.incarnation, seen: seenOf(stored, context.nodeId) }
+  }
+  const copy = await storedCopy(context, id)
+  if (copy === undefined || !isSynced(copy)) return undefined
+  const stored = [...receivedDots(copy).filter(isForeign), ...ownDots(copy.record)]
+  return { incarnation: copy.head.incarnation, seen: seenOf(stored, context.nodeId) }
+}
+
+/** Whether the device's copy has all that was seen, and so can bring it back to a server that has lost it. */
+export async function isInCopy(parts: ClientParts, id: string, { incarnation, seen }: Origin): Promise<boolean> {
+  const open = openDocument(parts, id)
+  const copy = open?.incarnation === undefined ? await storedCopy(parts.context, id) : undefined
+  if ((copy?.head.incarnation ?? open?.incarnation) !== incarnation) return false
+  const dots = copy === undefined ? dotsIn((open as Document).snapshot()) : blocksOf(copy).flatMap(dotsIn)
+  return Object.entries(seen).every(([actor, last]) => dots.some((dot) => dot[0] === actor && dot[1] >= last))
+}
+
+/** The origin of a file, with what the device has seen of it since. A file that has none yet takes the present one. */
+export function originOf(file: KeptFile, present: Origin | undefined, nodeId: string): Origin | undefined {
+  const { incarnation, seen = {} } = file
+  if (incarnation === undefined) return present?.incarnation === file.upload?.movedFrom ? undefined : present
+  const later = incarnation === present?.incarnation ? present.seen : {}
+  return { incarnation, seen: seenOf([...Object.entries(seen), ...Object.entries(later)] as unknown as Dot[], nodeId) }
+}
+
+/**
+ * Whether the device can show that a file without an origin belongs to its present copy of the document. An unsent one
+ * follows the edits. For a sent one, the copy may be that of a successor.
+ */
+export async function belongsToCopy({ context }: ClientParts, file: KeptFile): Promise<boolean> {
+  if (file.upload !== undefined && !file.upload.isAgain) return true
+  // Earlier releases recorded no origin. A copy that was never replaced is the best evidence for their files.
+  if (file.seen === undefined && (await storedRecord(context, file.document))?.generation === 0) return true
+  return isInOwnEdit(context, file)
+}
+
+/** Servers come first, because their changes include all grants. This device is next: its edits refer to the file. */
+function seenOf(dots: readonly Dot[], nodeId: string): Seen {
+  const latest = new Map<ActorId, number>()
+  for (const [actor, last] of dots) {
+    // Seeds and migrations are made on each device.
+    if (!isReservedActor(actor) && last > (latest.get(actor) ?? 0)) latest.set(actor, last)
+  }
+  const rank = ([actor]: Dot): number => [nodeId, 'server'].indexOf(replicaOf(actor))
+  return Object.fromEntries([...latest].sort((a, b) => rank(b) - rank(a)).slice(0, ACTORS_MAX))
+}
+
+function ownDots(record: DocRecord | undefined): Dot[] {
+  return record === undefined ? [] : [record, ...record.former].map(({ actor, stored }) => [actor, stored])
+}
+
+function receivedDots({ snapshot, log }: StoredCopy): Dot[] {
+  return blocksOf({ snapshot, log: log.filter(({ attributes }) => attributes !== OWN) }).flatMap(dotsIn)
+}
+
+/** @param block a snapshot, or a bundle of changes. */
+function dotsIn(block: Uint8Array): Dot[] {
+  if (block.length === 0) return []
+  if (isSnapshot(block)) return [...openSnapshot(block).version.entries()]
+  return changesIn(block).map((change) => {
+    const { actor, first, length } = openChange(change).header
+    return [actor, first + length - 1]
+  })
+}
+
+function changesIn(block: Uint8Array): readonly Uint8Array[] {
+  try {
+    return readBundle(block)
+  } catch {
+    // Not a bundle, so a single change. `openChange` reports anything else.
+    return [block]
+  }
+}

@@ -1,0 +1,86 @@
+/** The device's record of its files holds up when their storage is cleared or damaged. */
+import { readdirSync, rmSync, truncateSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { FileLedger } from '../../src/files/ledger.ts'
+import { memoryFileStorage, type TabNote } from '../../src/files/storage.ts'
+import { fileFolder } from '../../src/node.ts'
+import { temporaryDirectory } from '../support/temporary-directory.ts'
+import { hashOf, startWorld } from './world.ts'
+
+const directory = temporaryDirectory()
+
+function truncateAll(folder: string, name: string): void {
+  for (const each of readdirSync(folder)) truncateSync(join(folder, each, name), 2)
+}
+
+test.each(['removed', 'damaged'])(
+  'an unsent file whose storage is %s is refused, also after a restart',
+  async (how) => {
+    const folder = join(directory, how)
+    const ann = await (await startWorld()).device('ann', fileFolder(folder))
+    await ann.disconnect()
+    await ann.attach('x', 'a scan')
+    if (how === 'removed') rmSync(folder, { recursive: true })
+    else truncateAll(folder, 'content')
+    await ann.connect()
+    await expect(ann.files.saved()).rejects.toThrow('no longer on this device')
+    await ann.restart()
+    await expect(ann.files.saved()).rejects.toThrow('no longer on this device')
+    await ann.attach('x', 'a scan')
+    await ann.files.saved()
+  },
+)
+
+test('a damaged copy is downloaded again, and stays a file that this device has added', async () => {
+  const folder = join(directory, 'cached')
+  const ann = await (await startWorld()).device('ann', fileFolder(folder))
+  const file = await ann.attach('x', 'a scan')
+  await ann.saved('x')
+  truncateAll(folder, 'content')
+  expect(await (await ann.files.read('x', file)).text()).toBe('a scan')
+  expect(await ann.storage.list()).toMatchObject([{ storeId: expect.any(String), incarnation: expect.any(String) }])
+})
+
+test('a damaged record is reported, and other files are sent', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  const folder = join(directory, 'records')
+  const ann = await (await startWorld()).device('ann', fileFolder(folder))
+  await ann.attach('x', 'first')
+  await ann.saved('x')
+  await ann.restart(async () => truncateAll(folder, 'record'))
+  await ann.attach('x', 'second')
+  await ann.saved('x')
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining('is damaged'))
+})
+
+test('adding a file writes it once and reads no other', async () => {
+  const ann = await (await startWorld()).device('ann')
+  await ann.disconnect()
+  await ann.files.add('x', new Blob(['first']))
+  const spies = (['list', 'content', 'put'] as const).map((name) => vi.spyOn(ann.storage, name))
+  for (let i = 0; i < 20; i += 1) await ann.files.add('x', new Blob([`${i}`]))
+  expect(spies.map(({ mock }) => mock.calls.length)).toEqual([0, 0, 20])
+})
+
+test('a tab tells a file that another one has discarded from one that has vanished', async () => {
+  const storage = memoryFileStorage()
+  const listeners: ((note: TabNote) => void)[] = []
+  const tabs = {
+    turn: async () => () => {},
+    tell: (note: TabNote) => listeners.forEach((listener) => void listener(note)),
+    listen: (listener: (note: TabNote) => void) => void listeners.push(listener),
+  }
+  const [one, other] = [new FileLedger({ ...storage, tabs }), new FileLedger({ ...storage, tabs })]
+  const unsent = (name: string) => {
+    const file = { hash: hashOf(name), size: name.length, type: '', name }
+    return { scope: '', document: 'x', hash: file.hash, file, usedMs: 0, upload: { addedMs: 0 } }
+  }
+  const [discarded, vanished] = [unsent('discarded'), unsent('vanished')]
+  for (const each of [discarded, vanished]) await one.put(each, () => each)
+  await other.remove(discarded)
+  await storage.remove(vanished)
+  one.refresh()
+  expect(await one.list()).toEqual([vanished])
+})
