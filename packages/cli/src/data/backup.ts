@@ -61,7 +61,9 @@ async function write(
   const opened = await openOrRunning(url, environment.stderr, open)
   const files = new DocumentFiles({ environment, shown, signal })
   try {
-    await files.openFrom(url, { ...options, ...(await filesKnownTo(opened)) }, selection.scope)
+    const known = await filesKnownTo(opened)
+    await files.openFrom(url, { ...options, ...known }, selection.scope)
+    if (selection.content === 'everything') await files.nameOmitted(known)
     if (options.files === false) environment.stderr.write('Files are left out; joinery copy-files saves them.\n')
     if (selection.content === 'everything') environment.stderr.write(await webhooksLeftOut(opened))
     const { total, chunks } = await archiveOf(opened, { ...selection, damage }, environment)

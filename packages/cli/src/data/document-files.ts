@@ -29,7 +29,7 @@ import { printable } from '../printable.ts'
 import { nameOfFile, requireIntact } from './damaged-files.ts'
 import { type KnownFiles, openPlace, placeOfFiles, requireFilesOf } from './files-source.ts'
 import { interrupted } from './interruption.ts'
-import { type LostFile, notesOf, readNote } from './lost-files.ts'
+import { fileOfRecord, type LostFile, listPieces, notesOf, readListPiece, readNote } from './lost-files.ts'
 import type { Progress } from './progress.ts'
 
 export interface FilesFlag {
@@ -54,6 +54,8 @@ export class DocumentFiles {
   readonly #lost: LostFile[] = []
   /** The folders of documents whose files are not written. */
   readonly #skipped = new Set<string>()
+  /** The files that are left out on request. */
+  #omitted: DamagedFile[] = []
   #deletions: readonly DocumentDeletion[] = []
   #missing: readonly DamagedFile[] = []
   #store: FileStore | undefined
@@ -90,6 +92,11 @@ export class DocumentFiles {
     if (await hasFiles(this.#store, scope)) this.#deletions = await place.deletions(scope)
   }
 
+  /** Takes along the names of the files that are left out, so that the copy of the store can tell that it lacks them. */
+  async nameOmitted({ expected }: KnownFiles): Promise<void> {
+    if (!this.#store) this.#omitted = [...(await expected({}))]
+  }
+
   /** Opens the place for the files of a store that is written, and remembers it there. */
   async openFor(store: Store, url: StoreUrl, { files }: FilesFlag): Promise<void> {
     const opened = await this.open(url, { known: await filesPlace(store), ...(files !== undefined && { files }) }, true)
@@ -111,11 +118,12 @@ export class DocumentFiles {
 
   /** Whether `read` has anything to yield. */
   async areThere(scope: FileScope): Promise<boolean> {
-    return this.#store !== undefined && (this.#missing.length > 0 || (await hasFiles(this.#store, scope)))
+    if (!this.#store) return this.#omitted.length > 0
+    return this.#missing.length > 0 || (await hasFiles(this.#store, scope))
   }
 
   async *read(scope: FileScope): AsyncGenerator<FilePiece, void, undefined> {
-    if (!this.#store) return
+    if (!this.#store) return yield* listPieces(this.#omitted)
     const onDamaged = (file: DamagedFile): void => void this.#damaged.push(file)
     for await (const piece of readFiles(this.#store, { scope, deletions: this.#deletions, onDamaged })) {
       this.#proceed('reading files')
@@ -136,12 +144,16 @@ export class DocumentFiles {
 
   /** Writes a piece of an archive. */
   async write(piece: FilePiece, scope: FileScope = {}): Promise<void> {
-    const lost = readNote(piece)
-    if (lost && this.#isWanted(folderOfScope({ tenant: lost.tenant, id: lost.document }), scope)) this.#lost.push(lost)
-    if (lost || !this.#isWanted(piece.name, scope)) return
+    const isWanted = ({ tenant, document: id }: DamagedFile) => this.#isWanted(folderOfScope({ tenant, id }), scope)
+    const [lost, listed] = [readNote(piece), readListPiece(piece)]
+    if (lost && isWanted(lost)) this.#lost.push(lost)
+    if (listed) this.#omitted.push(...listed.filter(isWanted))
+    if (lost || listed || !this.#isWanted(piece.name, scope)) return
     this.#proceed('writing files')
     if (!this.#store) {
-      if (isEndOfFile(piece)) this.#leftOut += 1
+      if (!isEndOfFile(piece)) return
+      this.#leftOut += 1
+      this.#omitted.push(fileOfRecord(piece))
       return
     }
     await this.#mark(this.#store)
@@ -150,6 +162,7 @@ export class DocumentFiles {
   }
 
   async copyTo(target: DocumentFiles): Promise<void> {
+    target.#omitted = this.#omitted
     if (!this.#store || !target.#store) return
     if (await hasFiles(this.#store, {})) await target.#mark(target.#store)
     const { files } = await copyFiles(this.#store, target.#store, {
@@ -164,7 +177,7 @@ export class DocumentFiles {
   async list(scope: FileScope = {}): Promise<void> {
     if (!this.#target) return
     const nowMs = this.#work.environment.nowMs()
-    await listLostFiles(this.#target, this.#lost, nowMs)
+    await listLostFiles(this.#target, [...this.#lost, ...this.#omitted], nowMs)
     if (this.#store) await listServedFiles(this.#target, this.#store, { scope, nowMs })
   }
 
@@ -199,7 +212,11 @@ export class DocumentFiles {
   }
 
   reportLeftOut(archive: string): void {
-    if (this.#leftOut === 0) return
+    if (this.#leftOut === 0) {
+      const text = `The archive was made without its ${this.#omitted.length} files; joinery copy-files brings them back.\n`
+      if (this.#omitted.length > 0) this.#work.environment.stderr.write(text)
+      return
+    }
     const advice = `joinery import ${archive} --existing skip adds them`
     this.#work.environment.stderr.write(`${this.#leftOut} files are left out; ${advice}.\n`)
   }

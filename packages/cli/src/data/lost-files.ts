@@ -23,3 +23,25 @@ export function* notesOf(damaged: readonly DamagedFile[], missing: readonly Dama
 export function readNote({ name, bytes }: FilePiece): LostFile | undefined {
   return name.startsWith(NOTES) ? (JSON.parse(Buffer.from(bytes).toString()) as LostFile) : undefined
 }
+
+const LIST = 'joinery-file-list/'
+const FILES_PER_PIECE = 1_000
+
+/** The files that a backup leaves out on request, so that the restored store misses them until they are copied. */
+export function* listPieces(files: readonly DamagedFile[]): Iterable<FilePiece> {
+  for (let at = 0; at < files.length; at += FILES_PER_PIECE) {
+    const part = files.slice(at, at + FILES_PER_PIECE).map(({ tenant, document, hash }) => ({ tenant, document, hash }))
+    yield { name: `${LIST}${at}`, bytes: Buffer.from(JSON.stringify(part)) }
+  }
+}
+
+/** Returns undefined if the piece is not such a list. */
+export function readListPiece({ name, bytes }: FilePiece): readonly DamagedFile[] | undefined {
+  return name.startsWith(LIST) ? (JSON.parse(Buffer.from(bytes).toString()) as DamagedFile[]) : undefined
+}
+
+/** The file whose record is in a piece. */
+export function fileOfRecord({ name, bytes }: FilePiece): DamagedFile {
+  const { tenant, document } = JSON.parse(Buffer.from(bytes).toString()) as DamagedFile
+  return { tenant, document, hash: name.split('/').at(-2) ?? '' }
+}

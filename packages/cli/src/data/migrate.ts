@@ -28,7 +28,9 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
   await withStores([() => openExisting(from), () => openStore(to)], async (source, target) => {
     await warnIfIncomplete({ store: source! }, stderr)
     const { files: flag } = options
-    await files.openFrom(from, { ...(await filesKnownTo({ store: source! })), ...(flag === false && { files: flag }) })
+    const known = await filesKnownTo({ store: source! })
+    await files.openFrom(from, { ...known, ...(flag === false && { files: flag }) })
+    await files.nameOmitted(known)
     await copies.openFor(target!, to, options)
     if (flag === false) stderr.write('Files are left out; joinery copy-files copies them.\n')
     stderr.write(await webhooksLeftOut({ store: source! }))
