@@ -21,8 +21,9 @@ export interface ClientOptions {
   readonly nodeId: string
   readonly auth?: string | AskKey
   /**
-   * The id of the person whom this client is for, such as the `sub` of their tokens. While somebody else is signed in, the
-   * client stays offline with `CLIENT_UNAUTHENTICATED`. Without it, the client continues as whoever signs in.
+   * The id of the person whom this client is for, such as the `sub` of their tokens. With anybody else's credentials,
+   * the client stays offline with `CLIENT_UNAUTHENTICATED`, and its requests are refused. Without it, the client
+   * continues as whoever signs in.
    */
   readonly user?: string | undefined
   /**

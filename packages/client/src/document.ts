@@ -6,6 +6,7 @@ import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-re
 import { facadeOf } from '@joinery/http-client/internal'
 import { DocumentAccess } from './access.ts'
 import type { ReplicaOptions } from './context.ts'
+import { refusedEditsOf, undoOf } from './document-members.ts'
 import type {
   DocAccess,
   DocConnection,
@@ -15,7 +16,6 @@ import type {
   LiveDocEvent,
   OpenDoc,
   RefusedEdits,
-  RefusedExport,
 } from './document-types.ts'
 import { onHide } from './host.ts'
 import { Listeners, Watched } from './listeners.ts'
@@ -137,8 +137,8 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
         this.touch()
       },
     )
-    this.refused = this.#refusedEdits()
-    this.#undo = this.#undoSteps()
+    this.refused = refusedEditsOf(id, replicas)
+    this.#undo = undoOf(this.#undoHistory, replicas)
     this.facade = facadeOf(this as LiveDocument<S>, MEMBERS)
     this.#parts = {
       ...options,
@@ -358,42 +358,5 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       this.#error = { of, is: of === held ? quotaError(held) : refusedError(reason) }
     }
     return this.#error.is
-  }
-
-  #refusedEdits(): RefusedEdits {
-    const replicas = this.#replicas
-    return {
-      get list() {
-        return replicas.shown.refused
-      },
-      retry: (id) => replicas.shown.retry(id),
-      discard: (id) => replicas.shown.discard(id),
-      export: (): RefusedExport => ({ id: this.id, edits: replicas.shown.refused, value: this.toJSON() }),
-    }
-  }
-
-  #undoSteps(): DocUndo {
-    const replicas = this.#replicas
-    const history = this.#undoHistory
-    return {
-      get canUndo() {
-        return history.manager?.canUndo ?? false
-      },
-      get canRedo() {
-        return history.manager?.canRedo ?? false
-      },
-      undo() {
-        replicas.shown.requireWritable()
-        return history.manager?.undo() !== undefined
-      },
-      redo() {
-        replicas.shown.requireWritable()
-        return history.manager?.redo() !== undefined
-      },
-      stopGrouping: () => history.manager?.stopGrouping(),
-      group: (run) => history.group(run),
-      beginStep: () => void history.begin(),
-      endStep: () => history.end(),
-    }
   }
 }

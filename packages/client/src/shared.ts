@@ -3,6 +3,7 @@
 import { facadeOf } from '@joinery/http-client/internal'
 import type { Listed, ListedDocument, Role } from '@joinery/sync'
 import type { Client } from './client-types.ts'
+import type { Turn } from './connection/device-user.ts'
 import { Watched } from './listeners.ts'
 import { sharedName } from './local/records.ts'
 import { usableStorage } from './local/usable-storage.ts'
@@ -57,9 +58,12 @@ class SharedList implements SharedDocuments {
   #state: State = { list: [], isLive: false, refusal: undefined }
   /** The connection that was asked. */
   #asked: string | undefined
+  /** Whose list it is. */
+  #turn: Turn
 
   constructor(client: Client, parts: ClientParts) {
     this.#parts = parts
+    this.#turn = parts.context.turn
     this.#watched = new Watched(() => this.#state)
     parts.listed.add((listed) => this.#take(listed))
     client.onStatus(() => this.#ask())
@@ -85,8 +89,13 @@ class SharedList implements SharedDocuments {
 
   /** Asks once for each connection. Servers before version 4 of the protocol have no list. */
   #ask(): void {
-    const { session } = this.#parts.context
+    const { session, turn } = this.#parts.context
     const { welcome } = session
+    if (turn !== this.#turn) {
+      this.#turn = turn
+      this.#documents = new Map()
+      this.#set({ list: [], refusal: undefined })
+    }
     if (welcome === undefined && this.#state.isLive) this.#set({ isLive: false })
     if (welcome?.session === this.#asked) return
     this.#asked = welcome?.session
@@ -138,7 +147,9 @@ class SharedList implements SharedDocuments {
   async #resume(): Promise<void> {
     const { context } = this.#parts
     const storage = await usableStorage(context)
-    const text = await storage?.store.value(sharedName(context.scope))
+    const { scope } = context
+    const text = await storage?.store.value(sharedName(scope))
+    if (scope !== context.scope) return this.#resume()
     // The server may have been faster.
     if (text === undefined || this.#state.isLive) return
     for (const document of JSON.parse(text) as SharedDocument[]) this.#documents.set(document.id, document)

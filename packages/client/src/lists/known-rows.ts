@@ -89,7 +89,9 @@ export class KnownRows {
   async #resume(): Promise<void> {
     const { context, name } = this.#options
     const storage = await context.storage()
-    const text = await storage?.store.value(listName(context.scope, name))
+    const { scope } = context
+    const text = await storage?.store.value(listName(scope, name))
+    if (scope !== context.scope) return this.#resume()
     const stored = JSON.parse(text ?? '[]') as [string, Shown][]
     // What has come from the server meanwhile is newer.
     this.#rows = new Map([...stored.filter(([id]) => !this.#gone?.has(id)), ...this.#own])

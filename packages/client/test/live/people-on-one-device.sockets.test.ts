@@ -1,10 +1,11 @@
 /** Ann and Ben sign in one after the other, and all clients of the device get their credentials from one source. */
-import { defineSchema, orSet } from '@joinery/core'
+import { defineSchema, lww, orSet } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
+import type { Store } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
 import { openFiles } from '../../src/files.ts'
-import { type ClientOptions, nameVersion, readVersion } from '../../src/index.ts'
+import { type ClientOptions, collection, nameVersion, readVersion, sharedDocuments } from '../../src/index.ts'
 import { startProxy } from '../support/proxy.ts'
 
 const schema = defineSchema({ tags: orSet<string>() })
@@ -19,8 +20,8 @@ async function start() {
   const line = await startProxy(Number(new URL(at.url).port))
   onTestFinished(() => line.close())
   const medium = memoryMedium()
-  const visit = async (options: Partial<ClientOptions> = {}) => {
-    const storage = memoryStore({ medium })
+  const visit = async (options: Partial<ClientOptions> = {}, wrap = (store: Store) => store) => {
+    const storage = wrap(memoryStore({ medium }))
     const client = at.client('cookie', { url: line.url, nodeId: 'laptop', auth: () => 'cookie', storage, ...options })
     const doc = client.open('plan', schema)
     await doc.ready
@@ -163,4 +164,60 @@ test("the presence of one person is not sent in the next one's session", async (
   device.doc.change(({ tags }) => tags.add('second'))
   await expect.poll(() => watcher.root.tags.has('second')).toBe(true)
   await expect.poll(seen).toEqual([])
+})
+
+test('lists that are read from the storage while the person changes are not shown to the next one', async () => {
+  const { at, line, visit, switchTo } = await start()
+  const notes = defineSchema({ title: lww<string>() })
+  const listsOf = ({ client }: Awaited<ReturnType<typeof visit>>) => {
+    const lists = [
+      collection(client, 'notes/', { schema: notes, fields: ['title'] }).find(),
+      sharedDocuments(client),
+    ] as const
+    return () => [lists[0].items.length, lists[1].list.filter(({ id }) => id === 'notes/1').length]
+  }
+  const note = at.client('ann').open('notes/1', notes)
+  await note.ready
+  note.change(({ title }) => title.set('secret'))
+  await note.saved()
+  await at.call('ann', 'PUT', 'docs/notes%2F1/access/user:ann', { role: 'owner' })
+  const held: (() => void)[] = []
+  const holdingLists = (store: Store): Store => {
+    const value = store.value.bind(store)
+    store.value = async (name) => {
+      const text = await value(name)
+      if (text?.includes('notes/1')) await new Promise<void>((resolve) => held.push(resolve))
+      return text
+    }
+    return store
+  }
+  const before = await visit()
+  await expect.poll(listsOf(before)).toEqual([1, 1])
+  await before.client.close()
+
+  line.cut()
+  const device = await visit({}, holdingLists)
+  const shown = listsOf(device)
+  await expect.poll(() => held.length).toBe(2)
+  await switchTo('ben', device)
+  await expect.poll(() => device.doc.status.connection).toBe('live')
+  line.cut()
+  await expect.poll(() => device.client.status.online).toBe(false)
+  for (const release of held) release()
+  await device.client.unsent()
+  expect(shown()).toEqual([0, 0])
+})
+
+test('the next person cannot undo the edits of the one before', async () => {
+  const { visit, switchTo } = await start()
+  const device = await visit()
+  const { doc } = device
+  for (const who of ['ben', 'ann']) {
+    expect(doc.undo.canUndo).toBe(false)
+    doc.change(({ tags }) => tags.add(`before ${who}`))
+    await doc.saved()
+    expect(doc.undo.canUndo).toBe(true)
+    await switchTo(who, device)
+    await expect.poll(() => doc.status.connection).toBe('live')
+  }
 })

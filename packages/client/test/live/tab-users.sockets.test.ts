@@ -83,3 +83,25 @@ it.each(['one after the other', 'at once'])('keeps tabs with different `user` ap
     expect((await at.call(user, 'GET', `docs/${user}/history`)).json.entries).toMatchObject([{ who: `user:${user}` }])
   }
 })
+
+it("gives a tab that was opened before anybody signed in no right to the first person's copies", async () => {
+  const at = await startPeople()
+  origin = newOrigin(at.url)
+  let signIn = (_: string): void => {}
+  const token = new Promise<string>((resolve) => {
+    signIn = resolve
+  })
+  const doc = origin.openTab({ auth: () => token }).open('doc', schema)
+  await doc.ready
+  const anns = origin.openTab({ user: 'ann', auth: 'ann' }).open('doc', schema)
+  await anns.ready
+  anns.change((root) => root.tags.add('of Ann'))
+  await anns.durable()
+  signIn('ben')
+  await anns.saved()
+  await until(() => doc.status.connection === 'live')
+  doc.change((root) => root.tags.add('of Ben'))
+  await doc.saved()
+  const { entries } = (await at.call('backend', 'GET', 'docs/doc/history')).json
+  expect(entries).toMatchObject([{ who: 'user:ben' }, { who: 'user:ann' }])
+})
