@@ -140,7 +140,9 @@ export class LiveDocuments implements SessionDocuments {
       isLostIncarnation(from, found.head, storeId) ||
       (from.by === 'position' && from.storeId === storeId && from.version > found.head.version) ||
       (await isAhead(from, found))
-    if (isLost) this.#losses.report(key, { what: 'a copy', principal, owns: from.by === 'vector' && from.owns })
+    const owns = from.by === 'vector' && from.owns
+    if (isLost) this.#losses.report(key, { what: 'a copy', principal, owns })
+    if (owns && from.incarnation === found?.head.incarnation) this.#losses.claimed(found.head, principal)
   }
 
   /** Another server may have deleted the document and begun it anew. Only a client that has its incarnation already can hear of that later. */

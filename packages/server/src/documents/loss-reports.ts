@@ -1,6 +1,7 @@
 /** Logs that a device has something of a document that this store lacks, so that the operator can let it back. */
-import type { DocumentKey, Principal } from '@joinery/sync'
+import type { DocumentHead, DocumentKey, Principal } from '@joinery/sync'
 import { ownNameOf } from '../permissions/who.ts'
+import { grantsOf, suspendedOf } from './attributes.ts'
 import { labelOf, nameOf } from './document-name.ts'
 
 const REPORTED_MAX = 10_000
@@ -19,6 +20,8 @@ export interface Loss {
   readonly owns?: boolean | undefined
 }
 
+const holderOf = (principal: Principal): string => ownNameOf(principal) ?? `node:${principal.node}`
+
 export class LossReports {
   readonly #reported = new Set<string>()
   readonly #onWarning: ((message: string, cause: unknown) => void) | undefined
@@ -29,13 +32,24 @@ export class LossReports {
 
   /** Logs once for each document, cause and person. */
   report(key: DocumentKey, { what, principal, owns }: Loss): void {
-    const who = ownNameOf(principal) ?? `node:${principal.node}`
-    const name = `${nameOf(key)} ${what} ${who}`
+    const who = holderOf(principal)
+    const found = `a device has ${what} of ${labelOf(key)} that this store lacks, probably since a restore`
+    const holder = `it belongs to ${who}${owns ? ', and says that it was an owner' : ''}`
+    this.#warn(key, `${found}; ${holder}`, ADVICE[what])
+  }
+
+  /** A device says that it owned a document. That is logged if the document has come back without an owner. */
+  claimed(head: DocumentHead, principal: Principal): void {
+    if (suspendedOf(head) === undefined || Object.values(grantsOf(head) ?? {}).includes('owner')) return
+    const found = `${labelOf(head.key)} has no owner; a device of ${holderOf(principal)} says that it was one`
+    this.#warn(head.key, found, 'if that is true, name the owner with joinery access reopen --grant')
+  }
+
+  #warn(key: DocumentKey, message: string, advice: string): void {
+    const name = `${nameOf(key)} ${message}`
     if (this.#reported.has(name)) return
     if (this.#reported.size === REPORTED_MAX) this.#reported.clear()
     this.#reported.add(name)
-    const found = `a device has ${what} of ${labelOf(key)} that this store lacks, probably since a restore`
-    const holder = `it belongs to ${who}${owns ? ', and says that it was an owner' : ''}`
-    this.#onWarning?.(`${found}; ${holder}`, new Error(ADVICE[what]))
+    this.#onWarning?.(message, new Error(advice))
   }
 }

@@ -60,6 +60,7 @@ test('a writer who began it offline as well brings it back without owning it', a
   const ann = await site.open('ann')
   await expect.poll(() => ann.doc.access.role, SOON).toBe('none')
   expect(site.logged()).toContain('it belongs to user:ann, and says that it was an owner')
+  expect(site.logged()).toContain('has no owner; a device of user:ann says that it was one')
   await ann.close()
   await expectKept(site, 'ann')
   await site.grant('ann', 'owner')
