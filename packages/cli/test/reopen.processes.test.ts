@@ -11,6 +11,7 @@ const suspended = { 'user:ben': 'writer', 'user:cleo': 'reader', rules: 'none' }
 const documents = {
   'plans/a': { access: { 'user:ann': 'owner', rules: 'none' }, suspended },
   salaries: { access: { 'user:ben': 'reader' }, suspended: {} },
+  unowned: { access: { 'user:ben': 'writer', rules: 'none' }, suspended: { rules: 'none' } },
   solo: { access: { 'user:ann': 'owner' }, suspended: {} },
   shared: { access: { 'user:ann': 'owner' }, invitations },
 }
@@ -62,6 +63,8 @@ test('a restore keeps invitations unless told otherwise, and closed documents ar
     const finished = await joineryHere(['access', ...args, '--url', server.url, '--tenant', 'acme'])
     return finished.code === 0 ? finished.stdout : `${finished.code} ${finished.stderr}`
   }
+  const unowned = await joineryHere(['access', 'reopen', 'unowned', '--url', server.url, '--tenant', 'acme'])
+  expect(unowned).toMatchObject({ code: 0, stderr: 'warning: unowned grants nobody the role owner\n' })
   expect(await access('reopen', 'solo')).toBe('solo\tuser:ann=owner\n')
   expect(await access('closed')).toBe(
     'plans/a\tuser:ann=owner\tsuspended: user:ben=writer user:cleo=reader rules\nsalaries\tuser:ben=reader\tsuspended: -\n',

@@ -19,6 +19,7 @@ class Model {
   readonly #secrets = new Set<string>()
   readonly #steps: string[] = []
   #items = 0
+  #isSeeded = false
 
   constructor(site: Site, seed: number) {
     const random = seededRandom(seed)
@@ -27,6 +28,12 @@ class Model {
   }
 
   async begin(): Promise<void> {
+    const beginnings = ['on a device', 'with a seed', 'over HTTP']
+    const [how, hasRules] = [this.#pick(beginnings), this.#pick([true, false])]
+    this.#steps.push(`begun ${how}, ${hasRules ? 'with' : 'without'} rules`)
+    this.#isSeeded = how === 'with a seed'
+    if (hasRules) await this.#site.beginWithRules(...PEOPLE)
+    if (how === 'over HTTP') await this.#site.create(this.#item('http'), 'ann')
     await this.#visit('ann', true)
     await this.#site.grant('ann', 'owner')
     await this.#site.grant('ben', 'writer')
@@ -69,7 +76,7 @@ class Model {
     const first = this.#pick(PEOPLE)
     const order = [first, ...PEOPLE.filter((who) => who !== first)]
     const devices = new Map<string, Device>()
-    for (const who of order) devices.set(who, await this.#site.open(who))
+    for (const who of order) devices.set(who, await this.#site.open(who, this.#isSeeded))
     const states = async (): Promise<string[]> => {
       // Each copy that comes back may close the document again.
       for (const [who, { doc }] of devices) {
@@ -112,9 +119,10 @@ class Model {
   }
 
   async #visit(who: string, edits: boolean): Promise<void> {
-    const device = await this.#site.open(who)
+    const device = await this.#site.open(who, this.#isSeeded)
     await expect.poll(() => device.client.status.online, SOON).toBe(true)
-    const wasInSync = await this.#settled(device)
+    // A seed is shown before the server has it.
+    const wasInSync = device.items().join() !== 'seed' && (await this.#settled(device))
     if (edits && device.doc.access.role !== 'none' && device.doc.access.role !== 'reader') {
       const item = this.#item(who)
       const isPrivate = (await this.#site.read('eve')).length === 0

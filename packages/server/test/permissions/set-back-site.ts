@@ -47,7 +47,8 @@ export async function startSite() {
   const db = database()
   const media = new Map<string, MemoryMedium>()
   const start = () => startPeople({ store: db.store, sessionLimits: { retryAfterMs: 10 } })
-  let backup = memoryStore()
+  let beforeDocument = memoryStore()
+  let backup = beforeDocument
   let server = await start()
   const restart = async (meanwhile?: () => unknown): Promise<void> => {
     await server.sync.close()
@@ -60,6 +61,9 @@ export async function startSite() {
     const limits = { connectRetryMsMin: 10, connectRetryMsMax: 100, idleDocumentMsMax }
     const client = server.client(who, { storage, limits, openSocket: () => openSocket(server.wsUrl) })
     return { client, storage, close: () => client.close().then(() => storage.close()) }
+  }
+  const rule = async (documents: string, who: string, role: string): Promise<void> => {
+    await server.call('backend', 'PUT', 'access/rules', { documents, who, role })
   }
   return {
     restart,
@@ -93,9 +97,7 @@ export async function startSite() {
       const path = `${PLAN}/access/user:${user}`
       await (role === 'none' ? server.call('backend', 'DELETE', path) : server.call('backend', 'PUT', path, { role }))
     },
-    async rule(documents: string, who: string, role: string): Promise<void> {
-      await server.call('backend', 'PUT', 'access/rules', { documents, who, role })
-    },
+    rule,
     /** The people whom the document grants the role `owner`. */
     async owners(): Promise<string[]> {
       const { grants = [] } = (await server.call('backend', 'GET', `${PLAN}/access`)).json
@@ -109,7 +111,12 @@ export async function startSite() {
     },
     /** Makes the backup one from before the document existed. */
     loseBackup(): void {
-      backup = memoryStore()
+      backup = beforeDocument
+    },
+    /** Makes people writers by rule. Call it before the document exists: every backup then has the rules. */
+    async beginWithRules(...people: string[]): Promise<void> {
+      for (const user of people) await rule('*', `user:${user}`, 'writer')
+      beforeDocument = await copyOf(db.content)
     },
     async restore(how: Restore): Promise<void> {
       const content = await copyOf(backup)
