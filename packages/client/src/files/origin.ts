@@ -27,8 +27,8 @@ export interface Origin {
 
 type Dot = readonly [actor: ActorId, last: number]
 
-/** The actors travel in the address of a request. */
-const ACTORS_MAX = 24
+/** Actors travel in the address of a request, so their number is limited for each kind. */
+const ACTORS_MAX = { server: 24, own: 8, others: 4 }
 
 export function openDocument({ documents }: ClientParts, id: string): Document | undefined {
   return [...documents.living].findLast((each) => each.id === id && each.isReady)
@@ -80,15 +80,21 @@ export async function belongsToCopy({ context }: ClientParts, file: KeptFile): P
   return isInOwnEdit(context, file)
 }
 
-/** Servers come first, because their changes include all grants. This device is next: its edits refer to the file. */
+/** The changes of servers include all grants. The actor of a server's later run sorts after those of earlier runs. */
 function seenOf(dots: readonly Dot[], nodeId: string): Seen {
   const latest = new Map<ActorId, number>()
   for (const [actor, last] of dots) {
     // Seeds and migrations are made on each device.
     if (!isReservedActor(actor) && last > (latest.get(actor) ?? 0)) latest.set(actor, last)
   }
-  const rank = ([actor]: Dot): number => [nodeId, 'server'].indexOf(replicaOf(actor))
-  return Object.fromEntries([...latest].sort((a, b) => rank(b) - rank(a)).slice(0, ACTORS_MAX))
+  const room = { ...ACTORS_MAX }
+  const fits = ([actor]: Dot): boolean => {
+    const replica = replicaOf(actor)
+    const kind = replica === 'server' ? 'server' : replica === nodeId ? 'own' : 'others'
+    room[kind] -= 1
+    return room[kind] >= 0
+  }
+  return Object.fromEntries([...latest].sort(([a], [b]) => (a < b ? 1 : -1)).filter(fits))
 }
 
 function ownDots(record: DocRecord | undefined): Dot[] {

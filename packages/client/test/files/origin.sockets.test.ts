@@ -1,5 +1,8 @@
 /** A file goes only to the incarnation that it was added to, and only once its permissions are back. */
+import { actorId, replicaId } from '@joinery/core'
 import { expect, test } from 'vitest'
+import { originOf } from '../../src/files/origin.ts'
+import type { KeptFile } from '../../src/files/storage.ts'
 import { startWorld } from './world.ts'
 
 const codesOf = ({ files }: { files: { uploads: { list: readonly { error: unknown }[] } } }) =>
@@ -89,4 +92,15 @@ test('a file comes back when its sender is let into the closed document again', 
   await expect.poll(() => codesOf(ben)).toEqual(['PERMISSION_DENIED'])
   await world.call('ann', 'PUT', 'docs/x/access/user:ben', { role: 'writer' })
   await expect.poll(() => world.get('ann', 'x', 'photo')).toBe(200)
+})
+
+test('of many actors, an upload names the latest runs of servers, and some of this device', () => {
+  const actorsOf = (replica: string) =>
+    Array.from({ length: 100 }, (_, run) => actorId(replicaId(replica), new Uint8Array(12).fill(run)))
+  const [servers, own] = [actorsOf('server').sort(), actorsOf('phone')]
+  const seen = Object.fromEntries([...servers, ...own, ...actorsOf('tablet')].map((actor) => [actor, 1]))
+  const named = Object.keys(originOf({ incarnation: 'one', seen } as KeptFile, undefined, 'phone')?.seen ?? {})
+  expect(named).toEqual(expect.arrayContaining(servers.slice(-24)))
+  expect(own.some((actor) => named.includes(actor))).toBe(true)
+  expect(named.length).toBeLessThan(40)
 })
