@@ -2,7 +2,7 @@
  * Presence of people at other servers. Each server sends the states and one-off events of its own sessions to those
  * that follow the same document.
  */
-import type { DocumentKey, Peers as PeersFrame } from '@joinery/sync'
+import { type DocumentKey, type Peers as PeersFrame, PresenceBoard } from '@joinery/sync'
 import type { SentEvent } from '@joinery/sync/internal'
 import { nameOf } from '../documents/document-name.ts'
 import type { FollowedDocument } from '../documents/peers.ts'
@@ -77,7 +77,8 @@ export class SharedPresence {
    * An event of another server goes to the clients here, and to no further server. They miss it if they get too many.
    */
   event({ tenant, id, session, node, who }: EventNote, payload: Uint8Array): void {
-    this.#documents.own({ tenant, id })?.presence.broadcast({ session, node, who, payload }, NO_SESSION)
+    const board = this.#documents.own({ tenant, id })?.presence
+    if (board !== undefined) PresenceBoard.broadcast(board, { session, node, who, payload }, NO_SESSION)
   }
 
   /** Nobody is present through this server any more. */

@@ -1,5 +1,5 @@
 /** Who is present, and who may read, holds across connected servers. */
-import type { HostedDocument } from '@joinery/sync'
+import { type HostedDocument, PresenceBoard } from '@joinery/sync'
 import { type PostgresServer, startPostgres } from '@joinery/test-servers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { callers, connectedServers, editor, type Server, SOON } from './servers.ts'
@@ -27,7 +27,7 @@ function visitor({ presence }: HostedDocument, session: string) {
     },
   })
   const send = (text: string) =>
-    presence.broadcast({ session, node: session, who: `user:${session}`, payload: state(text) })
+    PresenceBoard.broadcast(presence, { session, node: session, who: `user:${session}`, payload: state(text) })
   return {
     leave,
     events,

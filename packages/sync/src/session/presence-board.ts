@@ -80,16 +80,17 @@ export class PresenceBoard {
 
   /**
    * Passes a one-off event to all watchers but `from`, and keeps nothing of it. Returns 0, or the milliseconds until
-   * the document has room for events again: then nobody got it.
+   * the document has room for events again: then nobody got it. It is static because the instance type is part of
+   * the released port `HostedDocument`.
    */
-  broadcast(event: SentEvent, from: string = event.session): number {
-    const { limits, scheduler } = this.#options
+  static broadcast(board: PresenceBoard, event: SentEvent, from: string = event.session): number {
+    const { limits, scheduler } = board.#options
     const { presenceBytesPerSecondMax: rate } = limits
-    this.#eventBytes ??= new TokenBucket(rate, rate, scheduler.nowMs())
-    const waitMs = this.#eventBytes.take(scheduler.nowMs())
+    board.#eventBytes ??= new TokenBucket(rate, rate, scheduler.nowMs())
+    const waitMs = board.#eventBytes.take(scheduler.nowMs())
     if (waitMs > 0) return waitMs
-    this.#eventBytes.spend(this.#watchers.size * (event.payload.length + peerBytes))
-    for (const watcher of this.#watchers) if (watcher.session !== from) watcher.event?.(event)
+    board.#eventBytes.spend(board.#watchers.size * (event.payload.length + peerBytes))
+    for (const watcher of board.#watchers) if (watcher.session !== from) watcher.event?.(event)
     return 0
   }
 

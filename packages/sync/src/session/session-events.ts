@@ -5,7 +5,7 @@ import type { Frame } from './frames.ts'
 import { eventsBurstMax, eventsPerSecondMax, type SessionLimits, textBytesMax } from './limits.ts'
 import type { Scheduler } from './link.ts'
 import type { Principal } from './ports.ts'
-import type { PresenceBoard } from './presence-board.ts'
+import { PresenceBoard } from './presence-board.ts'
 import { SessionRefusal } from './refusal.ts'
 import { TokenBucket } from './token-bucket.ts'
 
@@ -66,7 +66,7 @@ export class SessionEvents {
     }
     return (
       tooMany(this.#rate.take(scheduler.nowMs()), `a client may send ${eventsPerSecondMax} events a second`) ??
-      tooMany(audience.board.broadcast(event), 'too many events are sent in this document')
+      tooMany(PresenceBoard.broadcast(audience.board, event), 'too many events are sent in this document')
     )
   }
 }
