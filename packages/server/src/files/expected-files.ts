@@ -3,26 +3,16 @@
  * the commands that fill a store, its first server and each search add the files that they find. A file that was
  * removed as unused stays in it until its document is deleted, so that a late reference to it is noticed too.
  */
-import { actorId, Doc, HybridClock, replicaId } from '@joinery/core'
-import {
-  blocksOf,
-  DamagedRecordError,
-  type DocumentKey,
-  type FileStore,
-  ownValuePrefix,
-  readConsistently,
-  readContent,
-  type Store,
-} from '@joinery/sync'
+import { type DocumentKey, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
 import { unlessDamaged } from '../damage/watched-store.ts'
 import { boundTo } from './bindings.ts'
 import { type DocumentState, hasEnded, isDeletedSince, readState } from './deletions.ts'
 import { GIVEN_UP } from './marks.ts'
 import { folderOfFile } from './pieces.ts'
 import { type Binding, DAMAGED, readRecord } from './record.ts'
-import { referringText } from './referrer.ts'
 import { type DamagedFile, type FileScope, folderOfScope } from './saved-files.ts'
 import { storedFiles } from './stored-files.ts'
+import { referencesOf } from './stored-references.ts'
 
 const PREFIX = `${ownValuePrefix}file-list/`
 
@@ -108,36 +98,18 @@ export function unlistFile(store: Store, folder: string): Promise<void> {
   return store.setValue(PREFIX + folder, undefined)
 }
 
-/** The files that were uploaded and that their documents refer to. Damage to the store is left to `verifyStore`. */
+/** The uploaded files that their documents or kept versions refer to. Damage to the store is left to `verifyStore`. */
 export async function* expectedFiles(store: Store, scope: FileScope): AsyncGenerator<ExpectedFile, void, undefined> {
-  let last: (DocumentKey & { readonly text: string }) | undefined
+  let last: (DocumentKey & { readonly refersTo: (hash: string) => Promise<boolean> }) | undefined
   for (const { value } of await store.values(PREFIX + folderOfScope(scope), () => {})) {
     const entry = parseEntry(value)
     const file = { tenant: entry.tenant, document: entry.document, hash: entry.hash }
     const key = { tenant: file.tenant, id: file.document }
-    if (last?.tenant !== key.tenant || last.id !== key.id) last = { ...key, text: await textOf(store, key) }
-    if (!last.text.includes(file.hash)) continue
+    if (last?.tenant !== key.tenant || last.id !== key.id) last = { ...key, refersTo: referencesOf(store, key) }
+    if (!(await last.refersTo(file.hash))) continue
     const state = await unlessDamaged(readState(store, key))
     if (state?.tombstone === undefined) yield file
     else if (!isDeletedSince(entry, state)) yield { ...file, state }
-  }
-}
-
-async function textOf(store: Store, key: DocumentKey): Promise<string> {
-  try {
-    const text = await readConsistently(store, key, async (head) => {
-      if (head.deleted) return ''
-      const content = await readContent(store, head)
-      if (content === undefined) return undefined
-      const blocks = blocksOf(content)
-      if (blocks.length === 0) return ''
-      const actor = { id: actorId(replicaId('reader'), new Uint8Array(12)), clock: new HybridClock(() => 0) }
-      return referringText(Doc.load(blocks, { actor }))
-    })
-    return text ?? ''
-  } catch (error) {
-    if (error instanceof DamagedRecordError) return ''
-    throw error
   }
 }
 

@@ -28,11 +28,14 @@ export function referringText(doc: Doc): string {
   return JSON.stringify([doc.toJSON(), hiddenValues(doc)])
 }
 
-/** Every run of digits that can contain a hash, from the versions that a document keeps beyond its log. */
+/** Every run of digits that can contain a hash. */
+export const hashRuns = (text: string): string[] => text.match(/[0-9a-f]{64,}/g) ?? []
+
+/** The same from the versions that a document keeps beyond its log. */
 export async function keptReferences(keptVersions: KeptVersions | undefined, head: DocumentHead): Promise<string> {
   const runs = new Set<string>()
   for await (const doc of keptVersions?.all(head) ?? []) {
-    for (const [run] of referringText(doc).matchAll(/[0-9a-f]{64,}/g)) runs.add(run)
+    for (const run of hashRuns(referringText(doc))) runs.add(run)
   }
   return [...runs].join(' ')
 }

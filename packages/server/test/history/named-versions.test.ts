@@ -5,6 +5,7 @@ import { openFileStore, parseFilesUrl } from '@joinery/storage/files'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { expect, onTestFinished, test } from 'vitest'
+import { expectedFiles } from '../../src/files/expected-files.ts'
 import { documentShown, foldStore } from '../../src/index.ts'
 import { openQuotas } from '../../src/quotas/open-quotas.ts'
 import { caller, DAY_MS, everythingIn, historyServer } from './history-server.ts'
@@ -171,7 +172,7 @@ test('they count towards the bytes of a tenant, and not as documents', async () 
   await expect(at.versions.name(caller, 'plan', { name: 'Three' })).rejects.toMatchObject({ code: 'QUOTA_EXCEEDED' })
 })
 
-test('they keep the files that they refer to', async () => {
+test('they keep the files that they refer to, and verify expects those', async () => {
   const at = historyServer({
     files: { store: await openFileStore(parseFilesUrl('memory:')) },
     historyLimits: { checkpointKeptMs: 0 },
@@ -194,7 +195,9 @@ test('they keep the files that they refer to', async () => {
   }
   await passMonths()
   expect(await files.open(caller, 'plan', hash)).toMatchObject({ size: file.length })
+  expect((await expectedFiles(at.store, {}).next()).value).toMatchObject({ document: 'plan', hash })
   await at.versions.remove(caller, 'plan', { version: 1 })
+  expect((await expectedFiles(at.store, {}).next()).done).toBe(true)
   await passMonths()
   await expect(files.open(caller, 'plan', hash)).rejects.toThrow()
 })
