@@ -79,6 +79,15 @@ export class Bus {
     })
   }
 
+  /** Waits for a lock that closing releases too: the holder's calls to other tabs are never answered then. */
+  async holdWhileOpen(name: string): Promise<() => void> {
+    const { signal } = this.#end
+    const release = await this.hold(name, { signal })
+    if (signal.aborted) release()
+    signal.addEventListener('abort', release)
+    return release
+  }
+
   /** The exclusive locks that tabs hold, each with the id of its page. */
   async held(): Promise<Map<string, string | undefined>> {
     const prefix = `${this.#name}/`

@@ -27,7 +27,7 @@ export function sharedStorage(
     tabs: {
       shareSocket: (open, nowMs) => sockets.share(open, nowMs),
       alone: async (tenant, id) => (await bus.hold(`seat/${topicOf(tenant, id)}`, { ifAvailable: true })) ?? 'taken',
-      lock: (name) => bus.hold(name),
+      lock: (name) => bus.holdWhileOpen(name),
       replica: <S extends FieldSpecs>(options: unknown) => new TabReplica(bus, options as ReplicaOptions<S>),
     },
   }

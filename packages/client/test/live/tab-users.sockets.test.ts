@@ -1,5 +1,6 @@
 /** Somebody else signs in while several tabs share a storage and a connection. */
 import { defineSchema, orSet } from '@joinery/core'
+import { memoryStore } from '@joinery/storage/memory'
 import { afterEach, expect, it } from 'vitest'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
 import { startProxy } from '../support/proxy.ts'
@@ -9,6 +10,14 @@ import { until } from './support.ts'
 const schema = defineSchema({ tags: orSet<string>() })
 let origin: Origin
 afterEach(() => origin.close())
+
+function laterToken() {
+  let signIn = (_: string): void => {}
+  const token = new Promise<string>((resolve) => {
+    signIn = resolve
+  })
+  return { token, signIn }
+}
 
 it('sends no edit of any tab in the name of the other person, and keeps them all', async () => {
   const signedOut = new Set<string>()
@@ -87,10 +96,7 @@ it.each(['one after the other', 'at once'])('keeps tabs with different `user` ap
 it("gives a tab that was opened before anybody signed in no right to the first person's copies", async () => {
   const at = await startPeople()
   origin = newOrigin(at.url)
-  let signIn = (_: string): void => {}
-  const token = new Promise<string>((resolve) => {
-    signIn = resolve
-  })
+  const { token, signIn } = laterToken()
   const doc = origin.openTab({ auth: () => token }).open('doc', schema)
   await doc.ready
   const anns = origin.openTab({ user: 'ann', auth: 'ann' }).open('doc', schema)
@@ -104,4 +110,24 @@ it("gives a tab that was opened before anybody signed in no right to the first p
   await doc.saved()
   const { entries } = (await at.call('backend', 'GET', 'docs/doc/history')).json
   expect(entries).toMatchObject([{ who: 'user:ben' }, { who: 'user:ann' }])
+})
+
+it('opens the storage after a tab was closed while it recorded who signed in', async () => {
+  const at = await startPeople()
+  origin = newOrigin(at.url)
+  const store = memoryStore({ medium: origin.medium })
+  const setValue = store.setValue.bind(store)
+  let isStalled = false
+  store.setValue = (name, text) => {
+    isStalled ||= text?.includes('user:ben') === true
+    return text?.includes('user:ben') ? new Promise(() => {}) : setValue(name, text)
+  }
+  await origin.openTab({ user: 'ann', auth: 'ann', openStore: async () => store }).unsent()
+  const { token, signIn } = laterToken()
+  const tab = origin.openTab({ auth: () => token })
+  await tab.unsent()
+  signIn('ben')
+  await until(() => isStalled)
+  await tab.close()
+  expect(await origin.openTab({ user: 'cy', auth: 'cy' }).unsent()).toEqual([])
 })
