@@ -3,7 +3,7 @@ import { CoreError, type FieldSpecs, type VersionVector } from '@joinery/core'
 import { partsAt } from '@joinery/core/internal'
 import { protocolVersions, type StoredThere, type SyncSession } from '@joinery/sync'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { baseOf, storedVersion } from '../local/replica-state.ts'
+import { baseOf, earliestBaseOf, storedVersion } from '../local/replica-state.ts'
 
 type Copy<S extends FieldSpecs> = Pick<LocalCopy<S>, 'state' | 'access'>
 
@@ -36,10 +36,20 @@ export class ServerRecovery<S extends FieldSpecs> implements StoredThere {
     try {
       return partsAt(this.#copy.state.doc, this.version())
     } catch (error) {
-      // The log does not reach back that far. The application is told when an edit is refused because of it.
-      if (error instanceof CoreError) return undefined
+      if (error instanceof CoreError) return this.#withPending()
       throw error
     }
+  }
+
+  /**
+   * The last resort if a snapshot was merged while edits were pending: those cannot be left out any more. Without a
+   * result, the application is told when an edit is refused.
+   */
+  #withPending(): readonly Uint8Array[] | undefined {
+    const { state } = this.#copy
+    // Nothing is sent before it is durable.
+    const parts = state.pending.some((change) => change.state === 'made') ? [] : earliestBaseOf(state)
+    return parts.length > 0 ? parts : undefined
   }
 
   /** The server refused it: it is not offered to that store again. */

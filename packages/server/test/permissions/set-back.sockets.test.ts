@@ -115,6 +115,19 @@ test("a writer's edits are saved once an owner has brought back what they follow
   await expect.poll(() => ben.doc.status, SOON).toMatchObject({ connection: 'live', pending: 0, lastError: undefined })
 })
 
+test('a copy comes back although a snapshot has arrived while edits were waiting', async () => {
+  const { site, ben: first } = await writerAhead()
+  first.add('waiting')
+  await first.close()
+  await site.write('h2')
+  await site.compact()
+  const ben = await site.open('ben')
+  await expect.poll(ben.items, SOON).toContain('h2')
+  await site.grant('ben', 'owner')
+  await expect.poll(site.read, SOON).toEqual(['a', 'h1', 'h2', 'lost', 'waiting'])
+  await expect.poll(() => ben.doc.status, SOON).toMatchObject({ connection: 'live', pending: 0, lastError: undefined })
+})
+
 async function expectSetAside(site: Site, items: readonly string[]): Promise<void> {
   const ann = await site.open('ann')
   await expect.poll(() => ann.doc.refused.list, SOON).toMatchObject([{ value: { items } }])
