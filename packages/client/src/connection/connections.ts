@@ -16,8 +16,11 @@ export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant'
   readonly subject: string | undefined
   /** The server sent its time, microseconds since 1970. */
   readonly onTime: (micros: number) => void
-  /** The server said who a client without a `subject` is. Nothing was sent in that name yet. */
-  readonly onSubject: (subject: string) => void
+  /**
+   * The server said who a client without a `subject` is. Nothing was sent in that name yet.
+   * If it returns a promise, the session waits for that, and it is called again.
+   */
+  readonly onSubject: (subject: string) => Promise<void> | undefined
   readonly onChange: () => void
   /** The server says which documents the client may open. */
   readonly onListed: (listed: Listed) => void
@@ -79,11 +82,12 @@ export class Connections {
   }
 
   /** Only the first connection can change the person. The others follow it, so that all are of one person. */
-  #subjectFor(line: number, named: string): string | undefined {
+  #subjectFor(line: number, named: string): string | Promise<void> | undefined {
     if (line === 0 && this.#options.subject === undefined && named !== this.subject) {
+      const later = this.#options.onSubject(named)
+      if (later !== undefined) return later
       this.subject = named
       for (const { connection } of this.#lines.slice(1)) connection.again()
-      this.#options.onSubject(named)
     }
     return this.subject
   }

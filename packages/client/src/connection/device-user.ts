@@ -35,6 +35,8 @@ export class DeviceUser {
   readonly #options: DeviceUserOptions
   #store: Store | undefined
   #first: string | undefined
+  /** Whether the storage is in use, and had no record of anybody when it was opened. */
+  #isUnclaimed = false
   /** Whether a second person has used the storage. */
   isShared = false
   turn: Turn
@@ -48,7 +50,7 @@ export class DeviceUser {
   /** Names what the storage has for a person, in place of the tenant. No tenant has a line break in its name. */
   scopeOf({ person }: Turn): string {
     const { tenant } = this.#options
-    return person === this.#first ? tenant : `${tenant}\n${person}`
+    return person === undefined || person === this.#first ? tenant : `${tenant}\n${person}`
   }
 
   /** Reads who used the device first and, unless the person is known already, who used it last. */
@@ -56,6 +58,7 @@ export class DeviceUser {
     this.#store = store
     const stored = await this.#read()
     this.turn.person ??= stored?.last
+    this.#isUnclaimed = this.turn.person === undefined
     if (this.turn.person === stored?.last) return
     // Before any document is read: another tab may be about to give the first scope to somebody else.
     await this.#write().catch(() => {
@@ -64,57 +67,62 @@ export class DeviceUser {
     })
   }
 
-  /** The server says who it is. Ordinary keys do not say who uses them. */
-  is(subject: string): void {
+  /**
+   * The server says who it is. Ordinary keys do not say who uses them.
+   * Returns a promise if it is not known yet whose the open documents are. Call it again when that has resolved.
+   */
+  is(subject: string): Promise<void> | undefined {
     const { turn } = this
     if (subject === (turn.person ?? '')) return
+    if (this.#isUnclaimed) return this.#claim(subject)
     this.#first ??= subject
     if (turn.person === undefined) turn.person = subject
-    else this.#begin(subject)
+    else {
+      this.isShared = true
+      turn.isOver = true
+      this.turn = { person: subject }
+      this.#options.onTurn()
+    }
     this.#keep()
   }
 
-  #begin(person: string | undefined): void {
-    this.isShared = true
-    this.turn.isOver = true
-    this.turn = { person }
-    this.#options.onTurn()
+  /** The open documents are the first person's, who may have signed in in another tab meanwhile. */
+  async #claim(subject: string): Promise<void> {
+    await this.#write(subject).catch(() => {
+      // Repeated in the background, which reports the failure.
+      this.#keep()
+    })
+    this.#isUnclaimed = false
+    this.turn.person ??= this.#first
   }
 
   /** Without the record, the next client would give this person's documents and unsent edits to somebody else. */
   #keep(): void {
     this.#options
-      .persist(() => this.#write(true))
+      .persist(() => this.#write())
       .catch(() => {
         // The client was closed, and with it the storage.
       })
   }
 
-  /** @param isInUse whether documents may have been read from the storage. */
-  async #read(isInUse = false): Promise<Users | undefined> {
+  async #read(): Promise<Users | undefined> {
     const text = await this.#store?.value(userName(this.#options.tenant))
     if (text === undefined) return undefined
     const stored = JSON.parse(text) as Users
-    const { turn } = this
-    const { person } = turn
-    const isTaken = isInUse && person === this.#first && person !== stored.first
     this.#first = stored.first
     this.isShared ||= stored.isShared === true || stored.first !== stored.last
-    if (isTaken) {
-      // Somebody else was the first, in another tab. The documents that are open here are theirs.
-      turn.person = stored.first
-      this.#begin(person)
-    }
     return stored
   }
 
-  async #write(isInUse = false): Promise<void> {
+  async #write(person?: string): Promise<void> {
     const store = this.#store
     if (store === undefined) return
     const unlock = await this.#options.lock()
     try {
-      await this.#read(isInUse)
-      const [first, last] = [this.#first, this.turn.person]
+      await this.#read()
+      const last = person ?? this.turn.person
+      this.#first ??= last
+      const first = this.#first
       this.isShared ||= first !== last
       const users = { first, last, ...(this.isShared && { isShared: true }) }
       await store.setValue(userName(this.#options.tenant), JSON.stringify(users))

@@ -1,8 +1,10 @@
 /** Somebody else signs in while several tabs share a storage and a connection. */
+import { setTimeout as delay } from 'node:timers/promises'
 import { defineSchema, orSet } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import { afterEach, expect, it } from 'vitest'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
+import { userName } from '../../src/local/records.ts'
 import { startProxy } from '../support/proxy.ts'
 import { newOrigin, type Origin } from './origin.ts'
 import { until } from './support.ts'
@@ -97,15 +99,22 @@ it("gives a tab that was opened before anybody signed in no right to the first p
   const at = await startPeople()
   origin = newOrigin(at.url)
   const { token, signIn } = laterToken()
-  const doc = origin.openTab({ auth: () => token }).open('doc', schema)
+  // Reading who was the first takes longer than subscribing and sending.
+  const store = memoryStore({ medium: origin.medium })
+  const value = store.value.bind(store)
+  store.value = async (name) => {
+    if (name === userName('acme')) await delay(100)
+    return value(name)
+  }
+  const doc = origin.openTab({ auth: () => token, openStore: async () => store }).open('doc', schema)
   await doc.ready
   const anns = origin.openTab({ user: 'ann', auth: 'ann' }).open('doc', schema)
   await anns.ready
   anns.change((root) => root.tags.add('of Ann'))
   await anns.durable()
   signIn('ben')
-  await anns.saved()
   await until(() => doc.status.connection === 'live')
+  await anns.saved()
   doc.change((root) => root.tags.add('of Ben'))
   await doc.saved()
   const { entries } = (await at.call('backend', 'GET', 'docs/doc/history')).json

@@ -51,9 +51,10 @@ export interface SyncSessionOptions {
   readonly onStatus?: () => void
   /**
    * The only person whom the session is for. A welcome for somebody else ends it like a rejected credential.
-   * A function is called with the person whom a welcome names, before any document is subscribed to.
+   * A function is called with the person whom a welcome names, before any document is subscribed to. If it returns a
+   * promise, which must not reject, the session waits for that and calls it again.
    */
-  readonly subject?: string | ((named: string) => string | undefined) | undefined
+  readonly subject?: string | ((named: string) => string | Promise<void> | undefined) | undefined
   /** Told which documents the client may open, after it has sent `list`. */
   readonly onListed?: (listed: Listed) => void
   /** Told of frames that should not be, before the connection is ended. */
@@ -360,8 +361,14 @@ export class SyncSession implements DocumentSession {
       this.#link?.drop()
       return
     }
-    let { subject } = this.#options
-    if (typeof subject === 'function') subject = welcome.subject === undefined ? undefined : subject(welcome.subject)
+    const asked = this.#options.subject
+    const subject =
+      typeof asked !== 'function' ? asked : welcome.subject === undefined ? undefined : asked(welcome.subject)
+    if (typeof subject === 'object') {
+      const link = this.#link
+      void subject.then(() => this.#link === link && !this.online && this.#greeted(welcome))
+      return
+    }
     if (subject !== undefined && welcome.subject && welcome.subject !== subject) {
       const message = `${welcome.subject} is signed in, but this client is for ${subject}`
       this.#goodbye = { kind: 'goodbye', code: 'unauthenticated', message, retryAfterMs: 0, windowMs: 0 }
