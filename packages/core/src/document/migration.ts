@@ -7,17 +7,17 @@ import { type ActorId, replicaOf } from '../causality/actor.ts'
 import { isMigrationActor, migrationReplica, unnamed } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { offsetsOf, overwritten } from '../codec/replace-bytes.ts'
-import type { Place, TypeTable } from '../kernel/container.ts'
+import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Spec } from '../kernel/spec.ts'
 import type { Stamp } from '../kernel/writes.ts'
 import { LwwRegister } from '../types/lww-register.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { type Change, openChange } from './change.ts'
-import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent, unnamedActor } from './content-actor.ts'
-import { SchemaDoc } from './doc.ts'
+import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent } from './content-actor.ts'
 import { beganWith, emptyMigration, hasAuthor, incarnationSuffix, type Versioned } from './migration-marks.ts'
 import { type MigrationPlan, PLAN } from './migration-plan.ts'
+import { absentRecords, loadCopy, migrateDeletedNodes, SCRATCH } from './migration-trees.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
 import { hideRetiredFields, retirementAuthors } from './retired-fields.ts'
 import { type FieldSpecs, type Fields, type RootFields, type Schema, typesIn } from './schema.ts'
@@ -54,8 +54,9 @@ export type MigrationStep<From extends FieldSpecs, To extends FieldSpecs, R = vo
 ) => R & NoPromise<R>
 
 /**
- * Defines a step that every old document takes once. It must do the same on every device and at any time: no random ids, no clock. Edits made meanwhile
- * win over what it writes. Throws `CORE_ID_INVALID` for a name that is too long.
+ * Defines a step that every old document takes once. It must do the same on every device and at any time: no random ids, no clock. Values that others write
+ * meanwhile win over its own, and records that they delete stay deleted. If a tree has deleted nodes, the step is called a second time, to convert those.
+ * Throws `CORE_ID_INVALID` for a name that is too long.
  */
 export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, R>(
   { name, from, to }: MigrationSchemas<From, To>,
@@ -69,15 +70,24 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
   }
 
   function change(snapshot: Uint8Array, known: TypeTable = types): Uint8Array {
-    const load = <S extends FieldSpecs>(schema: Schema<S>, table: TypeTable): SchemaDoc<S> =>
-      SchemaDoc.load<S>(snapshot, { schema, actor: unnamedActor(replica), types: table })
-    const before = load(from, known).root as RootFields<From>
-    const doc = load(to, (tag, place) => {
+    const written: TypeTable = (tag, place) => {
       return tag === tags.lww && typeIn(from, tag, place) === undefined ? new NewValue(place) : known(tag, place)
+    }
+    const before = loadCopy(snapshot, from, replica, known)
+    const migration = { deleted: new Set<Container>() }
+    const after = loadCopy(snapshot, to, replica, (tag, place) => {
+      place.site.migration = migration
+      return written(tag, place)
     })
+    migration.deleted = absentRecords(after)
+    const { doc } = after
+    const migrate = (root: Fields<To>): void => {
+      refusePromise(step(root, before.doc.root as RootFields<From>))
+      migrateDeletedNodes(before, after, () => loadCopy(snapshot, to, SCRATCH, written), step)
+    }
     // Also where there was nothing to do, so that nobody looks again.
     const options = { timeMicros: CONTENT_MICROS, evenIfEmpty: true }
-    const made = openChange(doc.change((root) => refusePromise(step(root, before)), options) as Uint8Array)
+    const made = openChange(doc.change(migrate, options) as Uint8Array)
     return changeBy(contentActor(made), made, doc.incarnation)
   }
   const isDone = (doc: Versioned): boolean => beganWith(replica, doc.incarnation) || hasAuthor(doc, replica)

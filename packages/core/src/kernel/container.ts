@@ -94,6 +94,11 @@ export class ContainerSite extends Site {
   twin: ((container: Container) => unknown) | undefined
   /** Whether a migration has retired a field. Type tables set it, so that other bundles do not hold its code. */
   isRetired: ((field: Container) => boolean) | undefined
+  /**
+   * Set while a migration is made. Its edits do not renew the presence of keys and nodes, so a concurrent deletion wins.
+   * `deleted` has the content of the tree nodes that stay deleted when it edits them. @internal
+   */
+  declare migration: { readonly deleted: Set<Container> } | undefined
   /** How to undo the effects of the change in progress, where there is an undo manager. */
   inverses: Effect[] | undefined
   /** Set by the undo manager if the schema has a rich text. @internal */

@@ -40,7 +40,8 @@ export abstract class KeyedEdits extends KeyedValues {
       unmarkSharedEdit(slot.child)
       noteInverse(this, 'disappear', slot.key, slot.tag)
     } else if (site.inverses !== undefined && this.#isOthersEmpty(slot)) markSharedEdit(child)
-    if (slot.child !== undefined && !refreshed) slot.state.set(site, null, undefined, 'unseen')
+    const isKept = site.migration !== undefined && slot.state.dot !== 0
+    if (slot.child !== undefined && !refreshed && !isKept) slot.state.set(site, null, undefined, 'unseen')
     this.slots.enqueue(slot)
     this[$.tell](slot.key, was, false)
   }

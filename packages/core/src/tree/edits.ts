@@ -61,6 +61,7 @@ export class TreeEdits {
     if (deleted !== undefined) this.show(nodes.shape.allChildren(deleted).map((child) => [child.id, false, true]))
     const replaced = deleted === undefined || this.#site.inverses === undefined ? [] : [this.#saved(deleted)]
     unmarkSharedEdit(record)
+    this.#site.migration?.deleted.delete(record)
     // Undo takes away the node as a whole.
     unrecorded(this.#tree, () =>
       nodes.make(id, parent, before, () => {
@@ -108,12 +109,17 @@ export class TreeEdits {
     unrecorded(this.#tree, () =>
       nodes.layout.settling(() => {
         for (const [id, isPresent, isMarked] of states) {
-          if (isPresent) nodes.recordFor(id)[$.touch]()
+          if (isPresent) this.#bringBack(nodes.recordFor(id))
           else nodes.conceal(id)
           nodes.places.markDeleted(id, isMarked)
         }
       }),
     )
+  }
+
+  #bringBack(record: Container): void {
+    this.#site.migration?.deleted.delete(record)
+    record[$.touch]()
   }
 
   /** Records that an edit of a deleted node is about to make it present. */

@@ -16,7 +16,7 @@
 import { type Actor, replicaOf } from '../causality/actor.ts'
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
-import type { Place, TypeTable } from '../kernel/container.ts'
+import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import * as $ from '../kernel/members.ts'
@@ -93,7 +93,7 @@ export class OrMap<
 
   #replace(key: string, spec: Spec, value: JsonValue): void {
     this[$.requireOpen]()
-    const made = this[$.container](key, spec)
+    const made = this.#open(key, spec)
     const former = this[$.find](key)
     const copied = former && copyOf(former)
     this.remove(key)
@@ -159,7 +159,18 @@ export class OrMap<
     const type = spec ?? this.values
     if (type === undefined) throw new TypeError('name the type of the value: this map was declared without one')
     requireResettable(type)
-    return type.handle(this[$.container](key, type))
+    return type.handle(this.#open(key, type))
+  }
+
+  /** A migration may have written below a key while it was removed. A change drops that, so a new value begins empty. */
+  #open(key: string, spec: Spec): Container {
+    const container = this[$.container](key, spec)
+    const { open, standalone } = this[$.place].site
+    if (open && !standalone && this.slots.get(key, spec.tag)?.state.dot === 0 && hasContent(container)) {
+      this[$.touch]()
+      this[$.removeKey](key, spec.tag)
+    }
+    return container
   }
 
   /** Whether a key is present. */
@@ -231,4 +242,12 @@ export class OrMap<
         .map((key) => [key, this[$.json](key, this[$.presences].shown(key))]),
     ) as Record<string, MemberJson<H>>
   }
+}
+
+function hasContent(container: Container): boolean {
+  let has = false
+  container[$.visitAuthors](() => {
+    has = true
+  })
+  return has
 }

@@ -127,8 +127,9 @@ export abstract class TreeState extends TreeOperations implements Parent {
     const slot = this.#records.get(child[$.place].step as string, child[$.tag]) as Slot
     // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
     const isRenewed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
-    if (slot.state.dot === 0) this.#makePresent(slot, child)
-    else if (!isRenewed) slot.state.set(site, null, undefined, 'unseen')
+    if (slot.state.dot === 0) {
+      if (!site.migration?.deleted.has(child)) this.#makePresent(slot, child)
+    } else if (!isRenewed && site.migration === undefined) slot.state.set(site, null, undefined, 'unseen')
     this.#records.enqueue(slot)
   }
 

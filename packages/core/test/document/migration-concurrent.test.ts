@@ -1,0 +1,237 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import {
+  allTypes,
+  defineMigration,
+  defineSchema,
+  type FieldSpecs,
+  type Fields,
+  json,
+  list,
+  lww,
+  orMap,
+  pnCounter,
+  richText,
+  type Schema,
+  SchemaDoc,
+  struct,
+  text,
+  tree,
+} from '../../src/index.ts'
+import { testActor } from '../fuzz/actors.ts'
+import {
+  CONTAINERS,
+  create,
+  KINDS,
+  migrationOf,
+  move,
+  openBoard,
+  remove,
+  type Shape,
+  shapesIn,
+  write,
+} from './migration-boards.ts'
+
+const NAMES = ['a', 'b', 'c', 'd']
+const original = (name: string) => ({ name, x: 1 + NAMES.indexOf(name), label: `${name}-label` })
+/** Names on both sides of `joinery:migration:`. */
+const device = fc.constantFrom('ann', 'Zed', 'joe', 'kim', 'zoe')
+const edit = fc.constantFrom('none', 'delete', 'assign', 'move', 'assign and delete', 'move and delete')
+const edits = fc.array(edit, { minLength: NAMES.length, maxLength: NAMES.length })
+const runs = { seed: 39, numRuns: process.env.JOINERY_SOAK ? 300 : 8 }
+const cases = CONTAINERS.flatMap((where) => Object.entries(KINDS).map(([name, kind]) => ({ where, name, kind })))
+
+describe.each(cases)('a migration to $name in a $where', ({ where, kind }) => {
+  const migration = migrationOf(kind, where)
+  const converted = (name: string): Shape => ({ ...original(name), ...kind.convert(original(name)) })
+
+  function start(): Uint8Array {
+    const doc = openBoard('first')
+    doc.change((root) => {
+      for (const name of NAMES) create(root, where, original(name))
+    })
+    return doc.snapshot()
+  }
+
+  it('loses to concurrent edits, and converts what their undo brings back', () => {
+    fc.assert(
+      fc.property(device, edits, fc.boolean(), (name, chosen, isMigrationFirst) => {
+        const snapshot = start()
+        const writer = openBoard(name, undefined, snapshot)
+        const undo = writer.undoManager({ groupMs: 0 })
+        const expected: Record<string, Shape> = {}
+        const changes = NAMES.flatMap((shape, i) => {
+          const does = chosen[i] as string
+          expected[shape] = { ...converted(shape), ...(does.includes('assign') && { x: 7 }) }
+          const change = writer.change((root) => {
+            if (does.includes('assign')) write(root, where, shape, { x: 7 })
+            if (does.includes('move')) move(root, where, shape)
+          })
+          return change ?? []
+        })
+        const deleted = NAMES.filter((_, i) => chosen[i]?.includes('delete'))
+        undo.clear()
+        const deletion = writer.change((root) => {
+          for (const shape of deleted) remove(root, where, shape)
+        })
+        if (deletion !== undefined) changes.push(deletion)
+        const order = Object.keys(shapesIn(writer.root, where))
+
+        const migrated = migration.change(snapshot, allTypes)
+        const reader = openBoard('reader', kind, snapshot)
+        for (const change of isMigrationFirst ? [migrated, ...changes] : [...changes, migrated]) reader.apply(change)
+        writer.apply(migrated)
+        expect(writer.snapshot()).toEqual(reader.snapshot())
+        for (const doc of [reader, openBoard('late', kind, reader.snapshot())]) {
+          const shown = Object.entries(shapesIn(doc.root, where))
+          expect(shown).toEqual(order.map((shape) => [shape, expected[shape]]))
+        }
+
+        const undone = undo.undo()
+        if (undone !== undefined) reader.apply(undone)
+        // Undo of a key's removal keeps what has been written below it since, so there the converted value stays.
+        if (where !== 'list' && where !== 'tree') {
+          for (const shape of deleted) expected[shape] = { ...expected[shape], ...kind.convert(original(shape)) }
+        }
+        expect(shapesIn(reader.root, where)).toEqual(expected)
+      }),
+      runs,
+    )
+  })
+
+  it('leaves nothing in a new record with the name of a deleted one', () => {
+    const snapshot = start()
+    const doc = openBoard('ann', kind, snapshot)
+    doc.change((root) => remove(root, where, 'a'))
+    doc.apply(migration.change(snapshot, allTypes))
+    doc.change((root) => create(root, where, { name: 'a', x: 9 }))
+    const written = Object.entries(shapesIn(doc.root, where).a ?? {}).filter(([, value]) => value !== '')
+    expect(Object.fromEntries(written)).toEqual({ name: 'a', x: 9 })
+  })
+
+  it(`${where === 'tree' ? 'converts' : 'does not see'} records that were deleted before it`, () => {
+    const doc = openBoard('ann', undefined, start())
+    const undo = doc.undoManager({ groupMs: 0 })
+    doc.change((root) => remove(root, where, 'a'))
+    doc.apply(migration.change(doc.snapshot(), allTypes))
+    expect(Object.keys(shapesIn(doc.root, where))).toEqual(['b', 'c', 'd'])
+    undo.undo()
+    const { a } = shapesIn(openBoard('reader', kind, doc.snapshot()).root, where)
+    expect(a).toEqual(where === 'tree' ? converted('a') : original('a'))
+  })
+})
+
+function open<S extends FieldSpecs>(schema: Schema<S>, name: string, snapshot?: Uint8Array): SchemaDoc<S> {
+  const options = { schema, actor: testActor(name), types: allTypes }
+  return snapshot ? SchemaDoc.load<S>(snapshot, options) : new SchemaDoc<S>({ ...options, incarnation: 'here' })
+}
+
+describe('deleted nodes of a tree', () => {
+  const from = defineSchema({ pages: tree(struct({ body: lww<string>() })) })
+  const to = defineSchema({ pages: tree(struct({ body: richText() })), count: pnCounter(), index: list() })
+
+  function migrated(step: Parameters<typeof defineMigration<typeof from.fields, typeof to.fields, void>>[1]) {
+    const old = open(from, 'ann')
+    old.change(({ pages }) => {
+      for (const id of ['kept', 'folder']) pages.create({ body: id }, { id })
+      pages.create({ body: 'inner' }, { id: 'inner', parent: 'folder' })
+    })
+    old.change(({ pages }) => pages.delete('folder'))
+    const doc = open(to, 'ben', old.snapshot())
+    doc.apply(defineMigration({ name: 'm', from, to }, step).change(old.snapshot()))
+    return doc
+  }
+  const bodies = ({ root }: SchemaDoc<typeof to.fields>): string[] => [...root.pages].map(({ body }) => `${body}`)
+
+  it('are converted with the nodes below them, and nothing else takes note of them', () => {
+    const doc = migrated((root, old) => {
+      for (const { id, body } of old.pages) {
+        root.pages.byId(id)?.body.insert(0, body.value ?? '')
+        root.pages.byId(id)?.body.mark(0, 2, 'bold')
+        root.count.increment(1)
+        root.index.push(id)
+      }
+    })
+    expect([bodies(doc), doc.root.count.value, doc.root.index.toJSON()]).toEqual([['kept'], 1, ['kept']])
+    expect(doc.root.pages.deleted().map(({ id }) => id)).toEqual(['folder'])
+    doc.change(({ pages }) => pages.restore('folder'))
+    expect(bodies(doc)).toEqual(['kept', 'folder', 'inner'])
+    expect(JSON.stringify(doc.root.pages.byId('inner')?.body)).toContain('bold')
+  })
+
+  it('stay deleted, and are converted once, if the step edits them itself', () => {
+    const doc = migrated(({ pages }) => {
+      for (const { id, body } of [...pages, ...pages.deleted()]) body.insert(0, id)
+    })
+    expect(bodies(doc)).toEqual(['kept'])
+    doc.change(({ pages }) => pages.restore('folder'))
+    expect(bodies(doc)).toEqual(['kept', 'folder', 'inner'])
+  })
+
+  it('can be restored, replaced and purged by the step', () => {
+    expect(migrated(({ pages }) => void pages.restore('folder')).root.pages.size).toBe(3)
+    expect(migrated(({ pages }) => void pages.create({}, { id: 'folder' })).root.pages.size).toBe(2)
+    expect(migrated(({ pages }) => void pages.purge('folder')).root.pages.deleted()).toEqual([])
+  })
+
+  it('do not fail the migration if the step throws for them', () => {
+    const doc = migrated((root, old) => {
+      if (old.pages.has('folder')) throw new TypeError('unexpected')
+      root.count.increment(1)
+    })
+    expect(doc.root.count.value).toBe(1)
+  })
+})
+
+describe('the limits that the guide states', () => {
+  const schema = defineSchema({
+    data: json(),
+    cards: orMap(struct({ notes: text() })),
+    pages: tree(struct({ title: lww<string>() })),
+  })
+  type Edit = (root: Fields<typeof schema.fields>) => void
+
+  function meet(step: Edit, concurrent: Edit, name = 'ann') {
+    const doc = open(schema, name)
+    doc.change(({ data, cards, pages }) => {
+      data.set([], { width: 1, position: [1, 1] })
+      cards.set('a', { notes: 'A' })
+      for (const id of ['folder', 'page']) pages.create({ title: id }, { id })
+    })
+    const migration = defineMigration({ name: 'm', from: schema, to: schema }, step).change(doc.snapshot())
+    doc.change(concurrent)
+    doc.apply(migration)
+    return doc.root
+  }
+
+  it('a plain value that it writes under a key outlives the deletion of the key', () => {
+    const { data } = meet(
+      (root) => root.data.set(['width'], 100),
+      (root) => void root.data.delete(['width']),
+    )
+    expect(data.get(['width'])).toBe(100)
+  })
+
+  it.each(['ann', 'zoe'])('one of two assignments to an element stays, and a new key keeps both (%s)', (name) => {
+    const assign: Edit = ({ data }) => data.set(['position'], [7, 7])
+    const inPlace = meet(({ data }) => data.set(['position'], [100, 100]), assign, name)
+    expect(inPlace.data.get(['position'])).toEqual(name === 'ann' ? [7, 7] : [100, 100])
+    const beside = meet(({ data }) => data.set(['pixels'], [100, 100]), assign, name)
+    expect(beside.data.toJSON()).toMatchObject({ position: [7, 7], pixels: [100, 100] })
+  })
+
+  it('a deleted folder stays if it moves a node there', () => {
+    const { pages } = meet(
+      (root) => root.pages.move('page', { parent: 'folder' }),
+      (root) => void root.pages.delete('folder'),
+    )
+    expect(pages.pathTo('page').map(({ id }) => id)).toEqual(['folder', 'page'])
+  })
+
+  it('a node that it moves stays deleted, or where somebody else has moved it', () => {
+    const step: Edit = ({ pages }) => pages.move('page', { parent: 'folder' })
+    expect(meet(step, ({ pages }) => void pages.delete('page')).pages.has('page')).toBe(false)
+    const { pages } = meet(step, (root) => root.pages.move('page', { before: 'folder' }))
+    expect(pages.children().map(({ id }) => id)).toEqual(['page', 'folder'])
+  })
+})
