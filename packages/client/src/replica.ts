@@ -273,9 +273,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (isLate) for (const change of pending) change.state = 'made'
     if (copy.takeOver(loaded)) return
     // The tab before had gone on to another state, and this one was not told.
-    const unwritten = this.#parked.describeUnwritten()
     if (isLate) this.#subscription.leave(copy.state)
     const again = await load(copy.drawActor().id, true)
+    // Nothing is awaited from here on: edits may have been made until now.
+    const unwritten = this.#parked.describeUnwritten()
     const leftBehind = isLate ? [...again.leftBehind, ...pending.map(({ bytes }) => bytes)] : again.leftBehind
     copy.resume({ ...again, leftBehind })
     const { doc } = copy.state

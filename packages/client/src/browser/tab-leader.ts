@@ -133,8 +133,11 @@ export class TabLeader<S extends FieldSpecs> {
   }
 
   /** Tabs that hand over changes from now on do so again with the next document leader. */
-  close(): void {
+  stopTaking(): void {
     this.#unlisten()
+  }
+
+  close(): void {
     this.#tell()
     this.#cancelStatus?.()
     this.#options.copy.observer = undefined

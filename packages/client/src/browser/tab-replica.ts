@@ -236,8 +236,10 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
       this.#copy.state.unsubscribe()
       this.#follower.post({ is: 'leave' })
     }
-    this.#tabLeader?.close()
+    this.#tabLeader?.stopTaking()
+    // The other tabs still hear of what is written now, such as a state that has replaced theirs.
     await this.#replica?.close()
+    this.#tabLeader?.close()
     this.#unlisten?.()
     this.#lock.release()
     this.#election?.leave()

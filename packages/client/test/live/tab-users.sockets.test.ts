@@ -140,3 +140,41 @@ it('opens the storage after a tab was closed while it recorded who signed in', a
   await tab.close()
   expect(await origin.openTab({ user: 'cy', auth: 'cy' }).unsent()).toEqual([])
 })
+
+it('keeps edits that are made while a tab takes over a copy that was replaced', async () => {
+  const at = await startPeople()
+  const elsewhere = at.client('ben').open('doc', schema)
+  await elsewhere.ready
+  elsewhere.change((root) => root.tags.add('there'))
+  await elsewhere.saved()
+  origin = newOrigin(at.url)
+  const { token, signIn } = laterToken()
+  const store = memoryStore({ medium: origin.medium })
+  const values = store.values.bind(store)
+  let onRead = (): void => {}
+  store.values = (prefix) => {
+    onRead()
+    return values(prefix)
+  }
+  const options = { auth: () => token }
+  const leader = origin.openTab({ ...options, openStore: async () => store }).open('doc', schema)
+  await leader.ready
+  leader.change((root) => root.tags.add('first'))
+  let isMissing = false
+  const follower = origin.openTab({ ...options, misses: ({ is }) => isMissing && is === 'state' }).open('doc', schema)
+  await follower.ready
+  await until(() => follower.root.tags.has('first'))
+  isMissing = true
+  signIn('ann')
+  await leader.saved()
+  const made: string[] = []
+  onRead = () => {
+    made.push(`edit ${made.length}`)
+    follower.change((root) => root.tags.add(made.at(-1) as string))
+  }
+  await leader.close()
+  await until(() => follower.root.tags.has('there'))
+  const kept = JSON.stringify([follower.toJSON(), follower.refused.list])
+  expect(made.length).toBeGreaterThan(1)
+  expect(made.filter((edit) => !kept.includes(edit))).toEqual([])
+})
