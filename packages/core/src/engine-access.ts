@@ -4,6 +4,8 @@ import type { SchemaDoc } from './document/doc.ts'
 import type { FieldSpecs } from './document/schema.ts'
 import type { Container, Place } from './kernel/container.ts'
 import * as $ from './kernel/members.ts'
+import { UNWRITTEN } from './kernel/register.ts'
+import type { LwwRegister } from './types/lww-register.ts'
 import type { Path } from './kernel/patch.ts'
 import type { RichText } from './rich/rich-text.ts'
 import type { OrMap } from './types/or-map.ts'
@@ -19,6 +21,11 @@ export function tagOf(container: Container): number {
 /** Whether nothing was ever written in a container. */
 export function isUnwritten(container: Container): boolean {
   return container.isBottom()
+}
+
+/** Makes a register that cannot be removed read as if it had never been written. */
+export function unwrite(register: LwwRegister): void {
+  if (register.value !== undefined) register.set(null, { replica: UNWRITTEN })
 }
 
 /** The container that shows under a field name, key, index or node id; undefined if there is none. */

@@ -29,6 +29,7 @@ export {
   isUnwritten,
   keepPresent,
   partsAt,
+  unwrite,
   placeOf,
   tagOf,
   textPathOf,

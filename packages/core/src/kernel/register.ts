@@ -25,7 +25,7 @@ import { checkStamp, type Stamp, type Write } from './writes.ts'
  * A register that keeps only its winning write cannot lose that. To undo its first write, it gets null with this name
  * as the replica of the timestamp. Earlier versions read that as null.
  */
-const UNWRITTEN = 'unwritten'
+export const UNWRITTEN = 'unwritten'
 
 /** Whether a register was never written, or its first write was undone. */
 export function isUnwritten({ dot, by, value }: Write): boolean {

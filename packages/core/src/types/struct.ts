@@ -21,6 +21,7 @@ import { jsonBy, type Spec } from '../kernel/spec.ts'
 import { specIn } from '../kernel/spec-in.ts'
 import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
+import type { LwwRegister } from './lww-register.ts'
 import * as tags from './tag-numbers.ts'
 
 /** Makes the handle that a schema shows of a struct. */
@@ -142,7 +143,7 @@ export class Struct extends LazyContainer implements Parent {
     const shown: Field[] = []
     for (const [name, fields] of this.#fields) {
       const field = shownOf(fields, specs[name]?.tag)
-      if (field !== undefined) shown.push(field)
+      if (field !== undefined && !isTakenOut(field)) shown.push(field)
     }
     return Object.fromEntries(shown.sort(byName).map(({ name, container }) => [name, jsonBy(specs[name], container)]))
   }
@@ -301,6 +302,10 @@ export class Struct extends LazyContainer implements Parent {
 }
 
 const NO_CONTAINERS: Container[] = []
+
+/** Whether a register is as if it had never been written, as after the undo of its first write. */
+const isTakenOut = ({ tag, container }: Field): boolean =>
+  tag === tags.lww && (container as LwwRegister).value === undefined
 
 /** In code-unit order. */
 const byName = (a: Field, b: Field): number => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1)

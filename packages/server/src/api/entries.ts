@@ -1,11 +1,16 @@
 /** Applies the operations of a request to a document. Each becomes one change, and one entry of the log. */
 import type { ChangeNote, Doc } from '@joinery/core'
-import type { NewEntry } from '@joinery/sync'
+import { IdList, type NewEntry, OperationError } from '@joinery/sync'
 import { writeEntryAttributes } from '../documents/attributes.ts'
 import { requireStoredActor } from '../documents/run-actor.ts'
 import type { WriteContext } from '../records/context.ts'
+import { Examples } from '../records/examples.ts'
 import { applyTo } from '../records/operations.ts'
 import { restoreDocument } from '../records/restore.ts'
+import { setsRecord } from '../since/author-view.ts'
+import type { OfflineCopy } from '../since/offline-copy.ts'
+import { splitTests } from '../since/patch-tests.ts'
+import { isPatch, targetOf } from '../since/whole-values.ts'
 import type { Caller, DocumentType, Operation } from '../types.ts'
 import type { Prepared } from './prepare.ts'
 
@@ -25,8 +30,8 @@ export function entryAttributes(caller: Caller, op: Operation, { nowMs }: Moment
 
 function contextOf(caller: Caller, doc: Doc, { nowMs, driftMsMax }: Moment, view: Partial<Prepared>): WriteContext {
   const context = { node: caller.node, nowMicros: nowMs * 1000, driftMsMax, onRights: () => requireStoredActor(doc) }
-  const { seenIds, past, converters } = view
-  return { ...context, past, converters, ...(seenIds && { seenIds }) }
+  const { seenIds, past, converters, examples = new Examples(doc) } = view
+  return { ...context, past, converters, examples, ...(seenIds && { seenIds }) }
 }
 
 function noteOf({ message }: Moment): ChangeNote {
@@ -49,15 +54,35 @@ export function entryOf(
   return { change: change as Uint8Array, attributes: entryAttributes(caller, op, moment) }
 }
 
+interface Task {
+  readonly type: DocumentType
+  readonly op: Operation
+  readonly view: Prepared
+}
+
+interface Made {
+  readonly change: Uint8Array | undefined
+  /** The operation as it took effect. */
+  readonly effective: Operation
+}
+
 /** The entry of an operation; none if it changes nothing. */
 export function entriesOf(
   caller: Caller,
   doc: Doc,
-  operation: { readonly type: DocumentType; readonly op: Operation; readonly view: Prepared },
+  task: Task,
   moment: Moment,
   onCreated?: (id: string) => void,
 ): NewEntry[] {
-  const { type, op, view } = operation
+  const { copy } = task.view
+  const { change, effective } =
+    (copy && changeCopy(caller, doc, copy, task, moment)) ?? changePresent(caller, doc, task, moment)
+  const id = createdBy(effective)
+  if (id !== undefined) onCreated?.(id)
+  return change === undefined ? [] : [{ change, attributes: entryAttributes(caller, effective, moment) }]
+}
+
+function changePresent(caller: Caller, doc: Doc, { type, op, view }: Task, moment: Moment): Made {
   let effective = op
   const options = { ...(view.observed && { observed: view.observed }), ...noteOf(moment) }
   const change = doc.change(() => {
@@ -65,9 +90,30 @@ export function entriesOf(
     if (view.earlier === undefined) effective = applyTo(doc, type, op, context)
     else restoreDocument(doc, view.earlier, context)
   }, options)
-  const id = createdBy(effective)
-  if (id !== undefined) onCreated?.(id)
-  return change === undefined ? [] : [{ change, attributes: entryAttributes(caller, effective, moment) }]
+  return { change, effective }
+}
+
+/** Undefined for an operation that needs the present document, such as one that names an element added later. */
+function changeCopy(caller: Caller, doc: Doc, copy: OfflineCopy, task: Task, moment: Moment): Made | undefined {
+  const { type, op, view } = task
+  const { tests, rest } = splitTests(op)
+  if (tests !== undefined) changePresent(caller, doc, { ...task, op: tests }, moment)
+  const context: WriteContext = {
+    ...contextOf(caller, doc, moment, { converters: view.converters, examples: view.examples }),
+    // So that the log has ids instead of indices.
+    ...(!isPatch(op) && { seenIds: (sequence) => ({ ids: new IdList(sequence) }) }),
+    onRights: refuseRights,
+  }
+  const made = copy.attempt((earlier) => applyTo(earlier, type, rest, context), noteOf(moment))
+  if ('result' in made) return { change: made.change, effective: tests === undefined ? made.result : op }
+  // Written over the present record, its values would revert the edits of others.
+  if (setsRecord(op) && targetOf(copy.doc, type, op) !== undefined) throw made.refusal
+  return undefined
+}
+
+function refuseRights(): never {
+  const message = 'with an earlier "since", a bounded counter changes only by an operation on its own path'
+  throw new OperationError('PRECONDITION_FAILED', message)
 }
 
 /** The id of the record or node that an operation has created. */

@@ -7,11 +7,13 @@ import { hasContent } from '../rich-text/content.ts'
 import { type Converters, loadConverters } from '../rich-text/load.ts'
 import type { OpsRequest } from '../types.ts'
 import { VersionError } from '../version-errors.ts'
-import { type AuthorView, authorView } from './author-view.ts'
+import { Examples } from '../records/examples.ts'
+import { type AuthorView, authorView } from '../since/author-view.ts'
 import { documentAt } from './earlier-version.ts'
 
 export interface Prepared extends AuthorView {
   readonly converters: Converters | undefined
+  readonly examples: Examples
   /** The version that the request restores. */
   readonly earlier: Doc | undefined
 }
@@ -26,6 +28,7 @@ export async function prepare(sources: Sources, existing: ExistingDocument, requ
   return {
     ...(await authorView(sources.pasts, existing, since.version, request)),
     converters: await (isRich ? loadConverters() : convertersFor(ops)),
+    examples: new Examples(existing.doc),
     earlier: await restoredVersion(sources, existing, request),
   }
 }

@@ -26,6 +26,7 @@ import { canFollow, isConflict, takeIn } from './other-servers.ts'
 import { headAfter, type Outcome, type WriteTask } from './outcome.ts'
 import { answered, type Before, receiptFor, receiptLock, type ShortAnswer } from './receipts.ts'
 import type { DocumentRegistry } from './registry.ts'
+import { revisionOf } from './revision.ts'
 import { StoredActorNeeded } from './run-actor.ts'
 import { snapshotOf } from './since.ts'
 import type { Turns } from './turns.ts'
@@ -163,7 +164,7 @@ export class Committer {
     if (request !== undefined && before !== undefined) {
       return 'answer' in before ? before.answer : this.#again(key, before.short, request)
     }
-    const revision = revisionOf(loaded)
+    const revision = revisionOf(loaded?.doc)
     try {
       const outcome = await write(loaded)
       const next = headAfter(loaded, key, outcome, this.#options.collections.wantedOf(key))
@@ -181,7 +182,7 @@ export class Committer {
     } catch (error) {
       if (isConflict(error)) throw error
       // The document in memory may be ahead of the store. Most refusals change nothing.
-      if (!isRefusal(error) || revisionOf(loaded) !== revision) registry.drop(key)
+      if (!isRefusal(error) || revisionOf(loaded?.doc) !== revision) registry.drop(key)
       if (!(error instanceof StoreError)) await this.#requireCurrent(key, loaded)
       throw await this.#refusal(error, key)
     }
@@ -259,11 +260,6 @@ export class Committer {
     const extra = loaded?.doc === undefined ? {} : snapshotOf({ ...loaded, doc: loaded.doc }, store.identity.storeId)
     return new ServerError('SINCE_COMPACTED', refusal.message, { cause: error, extra })
   }
-}
-
-/** Changes with every change that this server makes to the document in memory. */
-function revisionOf(loaded: LoadedDocument | undefined): number | undefined {
-  return loaded?.doc?.checkOf(loaded.doc.actor.id)
 }
 
 /** Whether a request was refused, as opposed to having failed. */

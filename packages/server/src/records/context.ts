@@ -1,11 +1,13 @@
 import type { Container } from '@joinery/core'
 import { type OperationContext, OperationError, type OperationErrorCode } from '@joinery/sync'
 import type { Converters } from '../rich-text/load.ts'
+import type { Examples } from './examples.ts'
 
 export interface WriteContext extends OperationContext {
   /** Loaded if the request may contain rich text. */
   readonly converters: Converters | undefined
-  /** The document at `since`, if it has changed since. */
+  readonly examples: Examples
+  /** The document at `since`, if the operation is applied to a later one. */
   readonly past: Past | undefined
 }
 

@@ -15,7 +15,7 @@ export function applyToList(list: Rga, op: Operation, context: WriteContext): Op
 
 function create(list: Rga, op: Operation, context: WriteContext): Operation {
   onlyMembers(op, 'values', 'types', 'index', 'after', 'before')
-  const { inner: shape } = Shape.of(list, ['rga', fieldsIn(op.types ?? {})])
+  const { inner: shape } = Shape.of(list, context, ['rga', fieldsIn(op.types ?? {})])
   const { index, placed, effective } = placeIn(list, op, context)
   insertElement(list, index, { type: 'record', value: fieldsIn(op.values ?? {}), shape }, context)
   const id = list.idAt(index)
@@ -24,7 +24,7 @@ function create(list: Rga, op: Operation, context: WriteContext): Operation {
 }
 
 function insert(list: Rga, op: Operation, context: WriteContext): Operation | undefined {
-  const { inner: shape } = Shape.of(list)
+  const { inner: shape } = Shape.of(list, context)
   const type = shape.elementType
   if (type === undefined) return undefined
   onlyMembers(op, 'values', 'index', 'after')

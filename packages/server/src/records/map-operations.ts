@@ -5,14 +5,14 @@ import { newActor } from '@joinery/core/system'
 import { applyOperation, type Operation } from '@joinery/sync'
 import { array, fieldsIn, member, onlyMembers, text } from '@joinery/sync/internal'
 import { refuse, type WriteContext } from './context.ts'
-import { patchRecord } from './patch.ts'
+import { mergePatch, mergeRecord } from './patch.ts'
 import { Shape } from './shape.ts'
 import { writeKey } from './write.ts'
 
 /** Returns false for another map, and for an operation that needs no types. */
 export function applyToMap(map: OrMap, op: Operation, context: WriteContext): boolean {
   if (op.type !== 'set' && op.type !== 'merge' && op.type !== 'patch') return false
-  const { inner: shape } = Shape.of(map)
+  const { inner: shape } = Shape.of(map, context)
   if (shape.elementType !== 'record') return false
   if (op.type === 'patch') patch(map, op, shape, context)
   else if (op.type === 'merge') {
@@ -29,14 +29,12 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
 
 function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   const present = childOf(map, key)
-  const now = { ...context, past: undefined }
   if (value === null) map.remove(key)
   else if (present instanceof Struct && isObject(value) && !shape.isRichTextFor(value)) {
-    patchRecord(present, value, shape, now)
+    mergeRecord(present, value, shape, context)
   } else {
-    const plain = map.getLww(key) as JsonValue | undefined
-    const whole = isObject(plain) && isObject(value) ? { ...plain, ...value } : value
-    writeKey(map, key, { type: 'record', value: whole, shape }, now)
+    const whole = mergePatch(map.getLww(key) as JsonValue | undefined, value)
+    writeKey(map, key, { type: 'record', value: whole, shape }, context)
   }
 }
 

@@ -1,57 +1,81 @@
-/** Writes some fields of a record, or a rich text, as the difference to what the author had read. */
-import { type Container, isSameJson, type JsonValue, Struct, Text, textDifference } from '@joinery/core'
-import { isObject, isUnwritten, type JsonObject, keepPresent } from '@joinery/core/internal'
-import { applyOperation } from '@joinery/sync'
+/** Writes some fields of a record, or a rich text, and leaves alone what is unchanged. */
+import { type Container, isSameJson, type JsonValue, Struct, Tree } from '@joinery/core'
+import { childOf, isObject, isUnwritten, type JsonObject, keepPresent, placeOf } from '@joinery/core/internal'
 import { isContent } from '../rich-text/content.ts'
 import { mayBeRichText } from '../rich-text/stored.ts'
 import { convertersOf, refuse, type WriteContext } from './context.ts'
+import { withRecordIds } from './record-ids.ts'
 import type { Shape } from './shape.ts'
-import { specFor, takes, typeOf } from './types.ts'
-import { fieldTypeIn, fieldValues, writeField } from './write.ts'
+import { specFor } from './types.ts'
+import { clear, fieldTypeIn, fieldValues, holds, writeField } from './write.ts'
 
 export function patchRecord(record: Struct, values: JsonObject, shape: Shape, context: WriteContext): void {
-  keepPresent(record)
-  for (const [name, value] of fieldValues(values)) {
+  if (isUnwritten(record)) keepPresent(record)
+  for (const [name, value] of fieldValues(withoutNodeMembers(record, values))) {
     const field = record.field(name, specFor(fieldTypeIn(record, name, shape)))
     patchField(field, value, shape.field(name), context)
   }
 }
 
-export function patchRichText(target: Struct, content: JsonObject, context: WriteContext): void {
-  const path = JSON.stringify(target.path())
-  if (!mayBeRichText(target)) refuse('OP_INVALID', `expected rich text at ${path}, found a record`)
-  const seen = context.past === undefined ? target : (seenOnce(target, context) as Struct | undefined)
-  keepPresent(target)
-  convertersOf(context).writeRichText(target, seen, content)
+/** GET shows a node with `id` and `children`, which are not fields. As with `$id`, the path says which node is meant. */
+function withoutNodeMembers(record: Struct, values: JsonObject): JsonObject {
+  const { parent: tree } = placeOf(record)
+  if (!(tree instanceof Tree)) return values
+  const { id: _, children, ...fields } = values
+  if (children === undefined) return fields
+  const shown = childrenOf(tree, record)
+  if (isSameJson(children, shown) || isSameJson(children, withRecordIds(tree, shown))) return fields
+  return refuse(
+    'OP_INVALID',
+    `"children" differs from the children of the node "${record.id}": leave it out, and use the operations of the tree`,
+  )
+}
+
+function childrenOf(tree: Tree, { id }: Struct): JsonValue {
+  const nodes = tree.children(id)
+  return nodes.map((node) => ({ ...(node.toJSON() as JsonObject), id: node.id, children: childrenOf(tree, node) }))
 }
 
 function patchField(field: Container, value: JsonValue, shape: Shape, context: WriteContext): void {
   const isStruct = field instanceof Struct && isObject(value)
   if (isStruct && !shape.isRichTextFor(value)) patchRecord(field, value, shape, context)
   else if (isStruct && isContent(value)) patchRichText(field, value, context)
-  else if (context.past && field instanceof Text && typeof value === 'string') patchText(field, value, context)
-  else {
-    const merged = mergedValue(field, value, context)
-    if (merged !== undefined) writeField(field, merged, shape, context)
+  else if (!holds(field, value)) writeField(field, value, shape, context)
+}
+
+/** Applies a JSON Merge Patch (RFC 7396). */
+export function mergeRecord(record: Struct, patch: JsonObject, shape: Shape, context: WriteContext): void {
+  for (const [name, value] of Object.entries(patch)) {
+    const field = childOf(record, name)
+    const isRich = isObject(value) && shape.field(name).isRichTextFor(value)
+    if (value === null) {
+      if (field !== undefined) clear(field, context)
+    } else if (field instanceof Struct && isObject(value) && !isRich) {
+      mergeRecord(field, value, shape.field(name), context)
+    } else patchRecord(record, { [name]: isRich ? value : mergePatch(field?.toJSON(), value) }, shape, context)
   }
 }
 
-/** Undefined if the author has left the value as it was. A counter changes by as much as the author has changed it. */
-function mergedValue(field: Container, value: JsonValue, { past }: WriteContext): JsonValue | undefined {
-  const seen = past?.written.has(field) ? undefined : past?.find(field)
-  past?.written.add(field)
-  if (seen === undefined) return value
-  const was = seen.toJSON()
-  if (!isUnwritten(seen) && isSameJson(was, value)) return undefined
-  const isCount = typeOf(field).endsWith('counter') && takes(typeOf(field), value)
-  return isCount ? (value as number) + (field.toJSON() as number) - (was as number) : value
+/** Returns a plain value with a JSON Merge Patch applied. */
+export function mergePatch(value: JsonValue | undefined, patch: JsonValue): JsonValue {
+  if (!isObject(patch)) return patch
+  const members = new Map(Object.entries(isObject(value) ? value : {}))
+  for (const [key, inner] of Object.entries(patch)) {
+    const present = members.get(key)
+    // Rich text is sent in another form than it is stored in.
+    const isRich = isContent(inner) && isObject(present) && typeof present.text === 'string'
+    if (inner === null) members.delete(key)
+    else members.set(key, isRich ? inner : mergePatch(present, inner))
+  }
+  return Object.fromEntries(members)
 }
 
-function patchText(field: Text, value: string, context: WriteContext): void {
-  const was = (seenOnce(field, context)?.toJSON() ?? '') as string
-  const { start, end } = textDifference(was, value)
-  applyOperation(field, { type: 'delete', index: start, count: was.length - start - end }, context)
-  applyOperation(field, { type: 'insert', index: start, text: value.slice(start, value.length - end) }, context)
+export function patchRichText(target: Struct, content: JsonObject, context: WriteContext): void {
+  const path = JSON.stringify(target.path())
+  if (!mayBeRichText(target)) refuse('OP_INVALID', `expected rich text at ${path}, found a record`)
+  const seen = context.past === undefined ? target : (seenOnce(target, context) as Struct | undefined)
+  if (isUnwritten(target)) keepPresent(target)
+  convertersOf(context).writeRichText(target, seen, content)
 }
 
 /** A second write would need the text at `since` with the first write in it, which is nowhere. */

@@ -9,6 +9,7 @@ import {
   isMigrationActor,
   isSameJson,
   type JsonValue,
+  LwwRegister,
   MvRegister,
   OrMap,
   Rga,
@@ -25,7 +26,7 @@ import { blocksOf, isRichText, mayBeRichText, richTextOf } from '../rich-text/st
 import { arrange } from './arrange.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { specFor, typeOf } from './types.ts'
-import { clear } from './write.ts'
+import { clear, holds } from './write.ts'
 
 /** Call it inside `doc.change`. Throws `PRECONDITION_FAILED` for a version with other migrations. */
 export function restoreDocument(doc: Doc, earlier: Doc, context: WriteContext): void {
@@ -39,7 +40,7 @@ export function restoreDocument(doc: Doc, earlier: Doc, context: WriteContext): 
 }
 
 /** Compares names: after a restore from a backup, a migration may have been made again. */
-function hasMigrationBeyond(doc: Doc, other: Doc): boolean {
+export function hasMigrationBeyond(doc: Doc, other: Doc): boolean {
   const authors = new Set(other.chain().map(({ actor }) => replicaOf(actor)))
   return doc.chain().some(({ actor }) => isMigrationActor(actor) && !authors.has(replicaOf(actor)))
 }
@@ -51,7 +52,8 @@ function restore(target: Container, source: Container, context: WriteContext): v
   else if (target instanceof Text) restoreText(target, source as Text)
   else if (target instanceof Tree) {
     arrangeTree(target, source.toJSON(), (node) => restoreFields(node, childOf(source, node.id) as Struct, context))
-  } else restoreValue(target, source.toJSON(), context)
+  } else if (source instanceof LwwRegister && source.value === undefined) clear(target, context)
+  else restoreValue(target, source.toJSON(), context)
 }
 
 function restoreStruct(target: Struct, source: Struct, context: WriteContext): void {
@@ -79,7 +81,7 @@ function empty(field: Container, context: WriteContext): void {
 }
 
 function restoreValue(target: Container, value: JsonValue, context: WriteContext): void {
-  if (value !== null && isSameJson(target.toJSON(), value)) return
+  if (holds(target, value)) return
   if (target instanceof MvRegister) {
     const [first] = value as JsonValue[]
     if (first === undefined) clear(target, context)

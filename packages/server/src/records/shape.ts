@@ -2,21 +2,28 @@
  * What the schema probably says about a place in a document. The server has no schema, so it goes by the `types` of the
  * request, and otherwise by the values that the same place has in other records.
  */
-import { Container, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
-import { below, childOf, containersIn, type Found, isArray, isObject, placeOf } from '@joinery/core/internal'
+import { type Container, type JsonValue, Struct } from '@joinery/core'
+import { childOf, type Found, isArray, isObject, placeOf } from '@joinery/core/internal'
 import { isContent } from '../rich-text/content.ts'
 import { isRichText, mayBeRichText } from '../rich-text/stored.ts'
-import { refuse } from './context.ts'
+import { refuse, type WriteContext } from './context.ts'
+import { contentOf, type Examples, fieldPlace, innerPlace, isContainer, placeName } from './examples.ts'
 import { type ContentType, contentType, typeOf } from './types.ts'
 
 /** Values that decide a type. */
 const SAMPLE_SIZE = 32
-/** Elements of a collection that are searched for a field. */
+/** Elements of a collection that are searched for a field. For the others there is an index. */
 const SEARCHED_MAX = 1000
 
-const isContainer = (found: Found): found is Container => found instanceof Container
+interface Search {
+  readonly examples: Examples
+  /** Whether it has left out elements of a collection. */
+  isPartial: boolean
+}
 
 export class Shape {
+  readonly #search: Search
+  readonly #place: string
   readonly #examples: () => Iterable<Found>
   /** The name of a type, an object with the types of fields, or `[collection type, type of its elements]`. */
   readonly #declared: JsonValue | undefined
@@ -24,45 +31,64 @@ export class Shape {
   #inner: Shape | undefined
   #sampled: readonly Found[] | undefined
 
-  private constructor(examples: () => Iterable<Found>, declared?: JsonValue) {
+  private constructor(search: Search, place: string, examples: () => Iterable<Found>, declared?: JsonValue) {
+    this.#search = search
+    this.#place = place
     this.#examples = examples
     this.#declared = declared
   }
 
   /** The shape of a container's own place. */
-  static of(container: Container, declared?: JsonValue): Shape {
-    return new Shape(function* () {
+  static of(container: Container, { examples }: Pick<WriteContext, 'examples'>, declared?: JsonValue): Shape {
+    return Shape.#of({ examples, isPartial: false }, container, declared)
+  }
+
+  static #of(search: Search, container: Container, declared?: JsonValue): Shape {
+    const examples = function* (): Iterable<Found> {
+      yield search.examples.later(container)
       yield container
       const { parent, step } = placeOf(container)
       // Only records are alike: a map can have a list of records beside a list of numbers.
-      if (parent instanceof Struct) yield* Shape.of(parent).field(`${step}`).#examples()
-      else if (parent !== undefined && container instanceof Struct) yield* Shape.of(parent).inner.#examples()
-    }, declared)
+      if (parent instanceof Struct) yield* Shape.#of(search, parent).field(`${step}`).#examples()
+      else if (parent !== undefined && container instanceof Struct) yield* Shape.#of(search, parent).inner.#examples()
+    }
+    return new Shape(search, placeName(container), examples, declared)
   }
 
   /** The shape of a field of the records here. */
   field(name: string): Shape {
-    const declared = this.#declared
-    const examples = this.#examples
-    const shape =
-      this.#fields.get(name) ??
-      new Shape(
-        function* () {
-          for (const found of examples()) if (found instanceof Struct) yield childOf(found, name)
-        },
-        isObject(declared) && Object.hasOwn(declared, name) ? declared[name] : undefined,
-      )
+    const known = this.#fields.get(name)
+    if (known !== undefined) return known
+    const [search, records, place] = [this.#search, this.#examples, fieldPlace(this.#place, name)]
+    const examples = function* (): Iterable<Found> {
+      for (const found of records()) if (found instanceof Struct) yield childOf(found, name)
+      if (search.isPartial) yield search.examples.anywhere(place)
+    }
+    const types = this.#declared
+    const declared = isObject(types) && Object.hasOwn(types, name) ? types[name] : undefined
+    const shape = new Shape(search, place, examples, declared)
     this.#fields.set(name, shape)
     return shape
   }
 
   /** The shape of what the lists, maps or trees here hold. */
   get inner(): Shape {
-    const examples = this.#examples
-    const all = function* (): Iterable<Found> {
-      for (const found of examples()) yield* contentOf(found)
+    const [search, collections] = [this.#search, this.#examples]
+    const examples = function* (): Iterable<Found> {
+      let left = SEARCHED_MAX
+      for (const collection of collections()) {
+        for (const found of contentOf(collection)) {
+          if (left === 0) {
+            search.isPartial = true
+            return
+          }
+          left -= 1
+          yield found
+        }
+      }
     }
-    this.#inner ??= new Shape(() => take(all(), SEARCHED_MAX), isArray(this.#declared) ? this.#declared[1] : undefined)
+    const declared = isArray(this.#declared) ? this.#declared[1] : undefined
+    this.#inner ??= new Shape(search, innerPlace(this.#place), examples, declared)
     return this.#inner
   }
 
@@ -127,19 +153,5 @@ function* take(all: Iterable<Found>, count: number): Iterable<Found> {
     yield found
     left -= 1
     if (left === 0) return
-  }
-}
-
-function* contentOf(found: Found): Iterable<Found> {
-  if (found instanceof Tree) yield* found
-  else if (found instanceof Rga) for (let i = 0; i < found.length; i += 1) yield below(found, i)
-  else if (found instanceof OrMap) {
-    let hasContainers = false
-    for (const container of containersIn(found)) {
-      hasContainers = true
-      yield container
-    }
-    // Listing the keys takes long in a large map, and plain values alone say nothing.
-    if (hasContainers) yield* found.keys().map((key) => found.getLww(key) as Found)
   }
 }

@@ -4,8 +4,11 @@ import {
   isSameJson,
   Json,
   type JsonValue,
+  LwwRegister,
   MvRegister,
+  normalizeJson,
   OrMap,
+  OrSet,
   Rga,
   Struct,
   Text,
@@ -17,10 +20,12 @@ import {
   fieldsOf,
   fits,
   isArray,
+  isUnwritten,
   type JsonObject,
   keepPresent,
   matchElements,
   placeOf,
+  unwrite,
 } from '@joinery/core/internal'
 import { writeValue } from '@joinery/sync'
 import { arrangeTree, resetField } from '@joinery/sync/internal'
@@ -42,9 +47,23 @@ export function write(target: Container, value: JsonValue, shape: Shape, context
   else if (target instanceof Tree) {
     arrangeTree(target, value, (node, fields) => writeRecord(node, fields, shape.inner, context, true))
   } else if (target instanceof Text) target.set(value as string)
+  else if (target instanceof OrSet) writeSet(target, value as JsonValue[])
   else if (!(target instanceof MvRegister && isArray(value))) writeValue(target, value, context)
   else if (value.length === 0) clear(target, context)
   else if (!isSameJson(target.toJSON(), value)) writeValue(target, value[0] as JsonValue, context)
+}
+
+/** Whether GET shows this value for a field. */
+export function holds(field: Container, value: JsonValue): boolean {
+  if (field instanceof LwwRegister) return field.value !== undefined && isSameJson(field.value, value)
+  return !isUnwritten(field) && isSameJson(field.toJSON(), value)
+}
+
+/** Adding an element again would override its concurrent removal. */
+function writeSet(set: OrSet, elements: readonly JsonValue[]): void {
+  const wanted = new Set(elements.map((element) => JSON.stringify(normalizeJson(element))))
+  for (const element of [...set.values()]) if (!wanted.has(JSON.stringify(element))) set.remove(element)
+  for (const element of elements) if (!set.has(element)) set.add(element)
 }
 
 /** Empties a field as far as its type allows. Throws `VALUE_UNREACHABLE`. */
@@ -52,13 +71,14 @@ export function clear(field: Container, context: WriteContext): void {
   if (placeOf(field).removable) field.observedReset()
   else if (isRichText(field)) richTextOf(field as Struct).clear()
   else if (field instanceof Struct) for (const [, inner] of fieldsOf(field)) clear(inner, context)
-  else if (field.toJSON() !== null) resetField(field, context)
+  else if (field instanceof LwwRegister) unwrite(field)
+  else resetField(field, context)
 }
 
 function writeStruct(target: Struct, value: JsonObject, shape: Shape, context: WriteContext): void {
   const isRich = shape.isRichTextFor(value)
   if (isRich && isContent(value)) {
-    keepPresent(target)
+    if (isUnwritten(target)) keepPresent(target)
     convertersOf(context).writeRichText(target, target, value)
   } else if (!isRich || (!isRichText(target) && Object.keys(value).join() === 'text')) {
     writeRecord(target, value, shape, context)
@@ -83,7 +103,7 @@ export function writeRecord(
   for (const [name, field] of fieldsOf(record)) if (!Object.hasOwn(values, name)) clear(field, context)
   for (const [name, value] of fieldValues(values)) {
     const present = childOf(record, name)
-    if (present !== undefined && isSameJson(present.toJSON(), value)) continue
+    if (present !== undefined && holds(present, value)) continue
     const type = fieldTypeIn(record, name, shape)
     const isRegister = isLenient && present === undefined && !shape.field(name).declaredType && !takes(type, value)
     writeField(record.field(name, specFor(isRegister ? 'lww' : type)), value, shape.field(name), context)
@@ -92,6 +112,7 @@ export function writeRecord(
 
 /** Null empties a field that is not a register. */
 export function writeField(field: Container, value: JsonValue, shape: Shape, context: WriteContext): void {
+  context.examples.add(field)
   if (value !== null || takes(typeOf(field), value)) write(field, value, shape, context)
   else clear(field, context)
 }
@@ -109,19 +130,20 @@ export function fieldTypeIn(record: Struct, name: string, shape: Shape): Content
 
 function writeList(list: Rga, values: readonly JsonValue[], shape: Shape, context: WriteContext): void {
   const type = values.some(recordIdOf) ? 'record' : shape.inner.elementType
-  if (type === undefined) {
-    writeValue(list, values, context)
-    return
-  }
   const origins = originsOf(list, values).map((from, wanted) => {
-    const [element, value] = [from === undefined ? undefined : childOf(list, from), values[wanted] as JsonValue]
-    if (element === undefined || storedType(typeOf(element)) !== storedType(type) || !takes(type, value))
+    if (from === undefined) return undefined
+    const [element, value] = [childOf(list, from), values[wanted] as JsonValue]
+    if (element === undefined) return type === undefined && isSameJson(list.get(from), value) ? from : undefined
+    if ((type !== undefined && storedType(typeOf(element)) !== storedType(type)) || !takes(typeOf(element), value)) {
       return undefined
+    }
     if (!isSameJson(element.toJSON(), value)) write(element, value, shape.inner, context)
     return from
   })
   arrange(list, origins, (wanted, index) => {
-    insertElement(list, index, { type, value: values[wanted] as JsonValue, shape: shape.inner }, context)
+    const value = values[wanted] as JsonValue
+    if (type === undefined) list.insertAll(index, [value])
+    else insertElement(list, index, { type, value, shape: shape.inner }, context)
   })
 }
 
@@ -171,13 +193,16 @@ export function writeKey(map: OrMap, key: string, { type, value, shape }: Elemen
   if (type === 'lww' || !takes(type, value)) {
     if (type === 'record' && shape.declaredType === 'record') misfit(map, valuesOf(type), key)
     if (present !== undefined && typeOf(present) !== 'lww') map.remove(key)
+    else if (present !== undefined && holds(present, value)) return
     map.setLww(key, value, { replica: context.node })
     return
   }
   const target = map.open(key, specFor(type))
   if (present === target && isSameJson(target.toJSON(), value)) return
   // A counter that only grows starts again.
-  if (present !== target || type === 'gcounter') map.remove(key)
-  keepPresent(target)
+  if (present !== target || type === 'gcounter') {
+    map.remove(key)
+    keepPresent(target)
+  }
   write(target, value, shape, context)
 }

@@ -63,11 +63,16 @@ function namesOf(named: JsonValue | undefined, blocks: readonly Block[]): Names 
 
 const TIPTAP = /^(?:bold|italic|(?:bullet|ordered|task)List|codeBlock|hardBreak|horizontalRule|tableRow)$/
 
+/** A misspelt `content` must not pass for an empty node. */
+const NODE_MEMBERS = ['type', 'attrs', 'content', 'marks', 'text']
+
 /** Formats whose names do not begin with a letter are the structure of the stored text, so no mark may have one. */
 function checkNode(node: JsonValue, at: string): void {
   if (!isObject(node) || typeof node.type !== 'string' || !/^\p{L}/u.test(node.type)) {
     refuse('an object with a "type" that begins with a letter', at)
   }
+  const unknown = Object.keys(node).find((name) => !NODE_MEMBERS.includes(name))
+  if (unknown !== undefined) refuse(`one of ${NODE_MEMBERS.join(', ')}`, `a member of ${at}, found "${unknown}"`)
   if (node.attrs !== undefined && !isObject(node.attrs)) refuse('an object', `${at}.attrs`)
   if (node.type === 'text' && typeof node.text !== 'string') refuse('a string', `${at}.text`)
   for (const member of ['content', 'marks']) {

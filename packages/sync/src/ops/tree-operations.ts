@@ -9,7 +9,7 @@ import {
   specOf,
   type Tree,
 } from '@joinery/core'
-import { childOf } from '@joinery/core/internal'
+import { childOf, unmoved } from '@joinery/core/internal'
 import {
   invalid,
   kindOf,
@@ -108,11 +108,11 @@ export function arrangeTree(tree: Tree, value: JsonValue, writeNode: (node: Stru
     // From the last to the first, so that each is put before one that stands where it shall.
     let before: string | undefined
     const placed: [string, WantedNode][] = []
-    for (const node of list.map(wantedNode).reverse()) {
-      const id = putNode(tree, node.id, {
-        ...(parent !== undefined && { parent }),
-        ...(before !== undefined && { before }),
-      })
+    const nodes = list.map(wantedNode)
+    const staying = stayingBelow(tree, parent, nodes)
+    for (const node of nodes.reverse()) {
+      const place = { ...(parent !== undefined && { parent }), ...(before !== undefined && { before }) }
+      const id = staying.has(node.id) ? (node.id as string) : putNode(tree, node.id, place)
       if (wanted.has(id)) invalid(`the node ${JSON.stringify(id)} is there twice`)
       wanted.add(id)
       writeNode(nodeOf(tree, id), node.fields)
@@ -128,14 +128,18 @@ export function arrangeTree(tree: Tree, value: JsonValue, writeNode: (node: Stru
   }
 }
 
-/** Puts a node where it shall stand, unless it does. Answers its id. */
+/** The ids of as many children as possible that are in the wanted order. Moving them would undo the moves of others. */
+function stayingBelow(tree: Tree, parent: string | undefined, nodes: readonly WantedNode[]): Set<string | undefined> {
+  const origins = new Map(tree.children(parent).map(({ id }, from) => [id as string | undefined, { from }]))
+  return new Set(unmoved(nodes.map(({ id }) => origins.get(id))).map((index) => nodes[index]?.id))
+}
+
+/** Creates or moves a node, and returns its id. */
 function putNode(tree: Tree, id: string | undefined, place: NodePlace): string {
   if (id === undefined || !tree.has(id)) {
     return tree.create(undefined, { ...place, ...(id !== undefined && { id }) }).id
   }
-  const siblings = tree.children(place.parent).map((node) => node.id)
-  const at = siblings.indexOf(id)
-  if (at < 0 || siblings[at + 1] !== place.before) tree.move(id, place)
+  tree.move(id, place)
   return id
 }
 

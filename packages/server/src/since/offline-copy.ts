@@ -1,0 +1,53 @@
+/**
+ * A copy of a document as it was at `since`. A request edits it like a device that went offline at that version, and
+ * the document merges the changes. So what a request leaves unchanged keeps the edits of others, at any depth.
+ */
+import { type ChangeNote, Doc } from '@joinery/core'
+import { partsAt } from '@joinery/core/internal'
+import { OperationError } from '@joinery/sync'
+import { applyOwnChange } from '../documents/revision.ts'
+import { copyActor } from './copy-actor.ts'
+
+export type Attempt<R> =
+  | { readonly result: R; readonly change: Uint8Array | undefined }
+  | { readonly refusal: OperationError }
+
+export class OfflineCopy {
+  readonly #present: Doc
+  /** What the copy is loaded from: the earlier version, and the changes of the request. */
+  readonly #parts: Uint8Array[]
+  #doc: Doc
+
+  constructor(present: Doc, past: Doc) {
+    this.#present = present
+    this.#parts = [...partsAt(past, past.version())]
+    this.#doc = Doc.load(this.#parts, { actor: copyActor(present, past) })
+  }
+
+  get doc(): Doc {
+    return this.#doc
+  }
+
+  /** Makes a change, and merges it into the document. A refused one changes neither. */
+  attempt<R>(edit: (doc: Doc) => R, note: ChangeNote): Attempt<R> {
+    let outcome = {} as { result: R } | { refusal: OperationError }
+    // Throwing from a change rebuilds the whole document, even if nothing was written.
+    const change = this.#doc.change(() => {
+      try {
+        outcome = { result: edit(this.#doc) }
+      } catch (error) {
+        if (!(error instanceof OperationError)) throw error
+        outcome = { refusal: error }
+      }
+    }, note)
+    if ('refusal' in outcome) {
+      if (change !== undefined) this.#doc = Doc.load(this.#parts, { actor: this.#doc.actor })
+      return outcome
+    }
+    if (change !== undefined) {
+      this.#parts.push(change)
+      applyOwnChange(this.#present, change)
+    }
+    return { result: outcome.result, change }
+  }
+}

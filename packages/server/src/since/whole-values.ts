@@ -1,0 +1,67 @@
+/**
+ * Finds the operations that send a value as a whole and write its difference to what is stored. With `since`, that must
+ * be the difference to the author's version. All other operations name what they change.
+ */
+import { Container, type Doc, type JsonValue, OrMap, Rga, Struct, Text } from '@joinery/core'
+import { below, childOf, containersIn, type Found, isArray, isObject, type JsonObject } from '@joinery/core/internal'
+import { type DocumentType, type Operation, ROOT_FIELD } from '@joinery/sync'
+
+/** The operation that `update` wraps, with the type that it names. */
+function innermost(op: Operation): Operation {
+  if (op.type !== 'update' || !isObject(op.op)) return op
+  return innermost({ ...op.op, ...(op.op.type !== 'update' && { of: op.of ?? null }) })
+}
+
+export function typeNamedBy(op: Operation): JsonValue | undefined {
+  const { of } = innermost(op)
+  return isArray(of) ? of.at(-1) : of
+}
+
+export const isPatch = (op: Operation): boolean => ['merge', 'patch'].includes(`${innermost(op).type}`)
+
+/** What an operation edits; undefined if the document does not have it. Creates nothing. */
+export function targetOf(doc: Doc, type: DocumentType, op: Operation): Found {
+  const steps = type === 'doc' && isArray(op.path) ? [...op.path] : [ROOT_FIELD]
+  for (let at = op; at.type === 'update' && isObject(at.op); at = at.op) {
+    steps.push(...[at.id, at.key].filter((step) => step !== undefined))
+  }
+  return steps.reduce<Found>(childAt, doc.find([]))
+}
+
+export function writesDifference(doc: Doc, type: DocumentType, outer: Operation): boolean {
+  if (typeNamedBy(outer) === 'record') return true
+  const op = innermost(outer)
+  if (typeNamedBy(outer) === 'richtext' || !['set', 'merge', 'patch'].includes(`${op.type}`)) return false
+  const target = targetOf(doc, type, outer)
+  if (!(target instanceof OrMap)) return target instanceof Struct
+  for (const value of containersIn(target)) if (value instanceof Struct) return op.type !== 'set' || isObject(op.value)
+  if (op.type === 'merge') return isObject(op.value) && mergesOver(target, op.value)
+  return isArray(op.patch) && op.patch.some((step) => isObject(step) && writesOver(target, step))
+}
+
+const hasParts = (found: Found): boolean => [OrMap, Rga, Text, Struct].some((type) => found instanceof type)
+
+function mergesOver(map: OrMap, patch: JsonObject): boolean {
+  return Object.entries(patch).some(([key, value]) => {
+    const found = below(map, key)
+    return found instanceof OrMap && isObject(value) ? mergesOver(found, value) : value !== null && hasParts(found)
+  })
+}
+
+function writesOver(map: OrMap, { op, path }: JsonObject): boolean {
+  if (op === 'test' || op === 'remove' || typeof path !== 'string') return false
+  let [parent, found]: Found[] = [undefined, map]
+  for (const token of path.split('/').slice(1)) {
+    parent = found
+    found = childAt(parent, parent instanceof Rga ? Number(token) : token.replaceAll('~1', '/').replaceAll('~0', '~'))
+  }
+  return hasParts(found) && (op === 'replace' || !(parent instanceof Rga))
+}
+
+function childAt(parent: Found, step: JsonValue): Found {
+  if (!(parent instanceof Container)) return undefined
+  if (!(parent instanceof Rga)) return typeof step === 'string' ? childOf(parent, step) : undefined
+  const index = typeof step === 'string' ? parent.indexOf(step) : step
+  const isInside = typeof index === 'number' && Number.isInteger(index) && index >= 0 && index < parent.length
+  return isInside ? childOf(parent, index) : undefined
+}
