@@ -9,9 +9,12 @@ import { type Actor, type ActorId, parseActorId, replicaOf } from '@joinery/core
 const MARK = '~repaired'
 const HASH_LENGTH = 8
 
-/** Each server and each loss has its own successor, which is the same after a restart. */
-export function successorOf({ id, clock }: Actor, lossAt: number): Actor {
-  const hash = createHash('sha256').update(`${id}\n${lossAt}`).digest('base64url').slice(0, HASH_LENGTH)
+/**
+ * Each server and each reason has its own successor, which is the same after a restart.
+ * @param reason the time of the loss, or the name of another need for a second actor.
+ */
+export function successorOf({ id, clock }: Actor, reason: number | string): Actor {
+  const hash = createHash('sha256').update(`${id}\n${reason}`).digest('base64url').slice(0, HASH_LENGTH)
   return { id: parseActorId(`${replicaOf(id)}${MARK}${hash}`), clock }
 }
 

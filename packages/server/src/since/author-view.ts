@@ -11,7 +11,7 @@ import type { Past } from '../records/context.ts'
 import { hasMigrationBeyond } from '../records/restore.ts'
 import type { DocumentType, Operation } from '../types.ts'
 import { OfflineCopy } from './offline-copy.ts'
-import { typeNamedBy, writesDifference } from './whole-values.ts'
+import { overwritesRecord, typeNamedBy, writesDifference } from './whole-values.ts'
 
 export interface AuthorView {
   readonly observed: Observed | undefined
@@ -53,7 +53,8 @@ export async function authorView(
 
 /** After a migration, a copy would write to fields that nobody reads any more. */
 function copyFor({ type, ops }: Request, present: Doc, past: Doc | undefined): OfflineCopy | undefined {
-  if (ops.some(setsRecord) && hasMigrationBeyond(present, pastDocument(past))) {
+  const needsCopy = ops.some((op) => setsRecord(op) || overwritesRecord(present, type, op))
+  if (needsCopy && hasMigrationBeyond(present, pastDocument(past))) {
     throw new ServerError('PRECONDITION_FAILED', 'the document was migrated after the version in "since": read it again')
   }
   if (past === undefined) return undefined

@@ -39,6 +39,29 @@ export function writesDifference(doc: Doc, type: DocumentType, outer: Operation)
   return isArray(op.patch) && op.patch.some((step) => isObject(step) && writesOver(target, step))
 }
 
+/** Whether an operation writes over an existing record. */
+export function overwritesRecord(doc: Doc, type: DocumentType, outer: Operation): boolean {
+  const [target, op] = [targetOf(doc, type, outer), innermost(outer)]
+  if (!(target instanceof OrMap)) return target instanceof Struct && (op.type === 'set' || op.type === 'merge')
+  return writtenKeys(op).some((key) => childAt(target, key) instanceof Struct)
+}
+
+/** The keys of a map at which an operation writes an object, or writes inside the value. */
+function writtenKeys({ type, key, value, patch }: Operation): JsonValue[] {
+  if (type === 'set') return isObject(value) ? [key ?? null] : []
+  if (type === 'merge') return isObject(value) ? Object.keys(value).filter((name) => isObject(value[name])) : []
+  const steps = isArray(patch) ? patch.filter(isObject).filter(({ op }) => op !== 'test') : []
+  return steps.flatMap((step) => {
+    const tokens = tokensOf(`${step.path}`)
+    return tokens.length > 1 || isObject(step.value) ? tokens.slice(0, 1) : []
+  })
+}
+
+function tokensOf(pointer: string): string[] {
+  const [, ...tokens] = pointer.split('/')
+  return tokens.map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
+}
+
 const hasParts = (found: Found): boolean => [OrMap, Rga, Text, Struct].some((type) => found instanceof type)
 
 function mergesOver(map: OrMap, patch: JsonObject): boolean {
@@ -51,9 +74,9 @@ function mergesOver(map: OrMap, patch: JsonObject): boolean {
 function writesOver(map: OrMap, { op, path }: JsonObject): boolean {
   if (op === 'test' || op === 'remove' || typeof path !== 'string') return false
   let [parent, found]: Found[] = [undefined, map]
-  for (const token of path.split('/').slice(1)) {
+  for (const token of tokensOf(path)) {
     parent = found
-    found = childAt(parent, parent instanceof Rga ? Number(token) : token.replaceAll('~1', '/').replaceAll('~0', '~'))
+    found = childAt(parent, parent instanceof Rga ? Number(token) : token)
   }
   return hasParts(found) && (op === 'replace' || !(parent instanceof Rga))
 }

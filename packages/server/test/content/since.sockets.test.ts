@@ -1,5 +1,5 @@
 /** Requests that write whole values with an earlier `since`, and values that a schema could not use. */
-import { defineMigration, defineSchema, list, lww, struct, text } from '@joinery/core'
+import { defineMigration, defineSchema, lww, orMap, struct, text } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { until } from '../live/harness.ts'
 import { openBoard } from './board.ts'
@@ -61,19 +61,22 @@ test('a record is not set with a since from before a migration', async () => {
   const { at } = await openBoard()
   const call = async (method: string, path: string, body?: object) =>
     (await at.call('backend', method, `docs/old${path}`, body)).json
-  const value = { shapes: { type: 'rga', types: {}, value: [{ label: 'Box' }] } }
+  const value = { shapes: { type: 'ormap', types: {}, value: { a: { label: 'Box' } } } }
   const { version: since } = await call('PUT', '', { type: 'doc', value })
-  const from = defineSchema({ shapes: list(struct({ label: lww<string>() })) })
-  const to = defineSchema({ shapes: list(struct({ label: text() })) })
+  const from = defineSchema({ shapes: orMap(struct({ label: lww<string>() })) })
+  const to = defineSchema({ shapes: orMap(struct({ label: text() })) })
   const migration = defineMigration({ name: 'texts', from, to }, (root, old) => {
-    for (const { id, label } of old.shapes) root.shapes.byId(id)?.label.insert(0, label.value ?? '')
+    root.shapes.get('a')?.label.insert(0, old.shapes.get('a')?.label.value ?? '')
   })
   const doc = at.client('backend', { nodeId: 'laptop' }).open('old', to, { migrations: [migration] })
   await doc.loaded
-  await until(() => doc.root.shapes.get(0)?.label.toString() === 'Box')
+  await until(() => doc.root.shapes.get('a')?.label.toString() === 'Box')
   await doc.saved()
-  const answer = await call('POST', '/ops', { type: 'doc', since, ops: [set(['shapes', 0], { label: 'Circle' })] })
-  expect(answer).toMatchObject({ status: 409, detail: expect.stringContaining('migrated') })
+  const merge = { path: ['shapes'], of: 'ormap', type: 'merge', value: { a: { label: 'Circle' } } }
+  for (const op of [set(['shapes', 'a'], { label: 'Circle' }), merge]) {
+    const answer = await call('POST', '/ops', { type: 'doc', since, ops: [op] })
+    expect(answer).toMatchObject({ status: 409, detail: expect.stringContaining('migrated') })
+  }
 })
 
 test('a register that PUT or a merge patch leaves out is absent, not null', async () => {
