@@ -29,10 +29,10 @@ export {
   isUnwritten,
   keepPresent,
   partsAt,
-  unwrite,
   placeOf,
   tagOf,
   textPathOf,
+  unwrite,
 } from './engine-access.ts'
 export { hiddenValues } from './hidden-values.ts'
 export { dotCounterMax } from './limits.ts'

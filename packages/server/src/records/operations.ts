@@ -45,7 +45,8 @@ const pathTypes = (context: WriteContext): PathTypes => ({
 function meansRecord(parent: Container, step: JsonValue, context: WriteContext): boolean {
   if (typeof step !== 'string' || !(parent instanceof Struct || parent instanceof OrMap)) return false
   const present = childOf(parent, step)
-  if (parent instanceof OrMap) return present ? present instanceof Struct : Shape.of(parent, context).inner.isAlwaysRecord
+  if (parent instanceof OrMap)
+    return present ? present instanceof Struct : Shape.of(parent, context).inner.isAlwaysRecord
   const isMap = ([name, field]: [string, Container]): boolean => name === step && field instanceof OrMap
   return present instanceof Struct && !fieldsOf(parent).some(isMap)
 }

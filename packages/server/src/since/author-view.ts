@@ -55,7 +55,10 @@ export async function authorView(
 function copyFor({ type, ops }: Request, present: Doc, past: Doc | undefined): OfflineCopy | undefined {
   const needsCopy = ops.some((op) => setsRecord(op) || overwritesRecord(present, type, op))
   if (needsCopy && hasMigrationBeyond(present, pastDocument(past))) {
-    throw new ServerError('PRECONDITION_FAILED', 'the document was migrated after the version in "since": read it again')
+    throw new ServerError(
+      'PRECONDITION_FAILED',
+      'the document was migrated after the version in "since": read it again',
+    )
   }
   if (past === undefined) return undefined
   const isNeeded = ops.some((op) => writesDifference(past, type, op) || writesDifference(present, type, op))

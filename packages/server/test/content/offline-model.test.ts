@@ -107,7 +107,10 @@ test.each(Object.keys(REQUESTS))('%s merges like the same edit on a device', asy
     })
     const after = sentBy(author, path)
     const ops = REQUESTS[name]?.(after, before)
-    const value = { rows: { type: 'rga', value: author.root.rows.toJSON() }, named: { type: 'ormap', value: { a: after } } }
+    const value = {
+      rows: { type: 'rga', value: author.root.rows.toJSON() },
+      named: { type: 'ormap', value: { a: after } },
+    }
     const whole = ops ? [] : [entryOf(caller, server, {}, moment, (at) => put(server, 'doc', value as JsonValue, at))]
     receive(concurrent)
     for (const { change } of ops ? await send(ops) : whole) device.apply(change)

@@ -32,7 +32,10 @@ test('a refused request leaves nothing behind, and tests compare with the presen
     [set(['people', 'ann'], { age: 1, name: 2 }), 'VALUE_INVALID'],
   ]) {
     expect((await call('POST', '/ops', { type: 'doc', since, ops: [rename, op] })).json.code).toBe(code)
-    expect((await call('GET', '')).json).toMatchObject({ version, value: { people: { ann: { name: 'Ann', age: 31 } } } })
+    expect((await call('GET', '')).json).toMatchObject({
+      version,
+      value: { people: { ann: { name: 'Ann', age: 31 } } },
+    })
   }
   const patch = [
     { op: 'test', path: '/ann/age', value: 31 },
