@@ -60,9 +60,9 @@ async function start(seed: number) {
   async function openTab(user?: string) {
     const client = origin.openTab({ openStore, nodeId: 'laptop', ...(user && { user }) })
     const { context } = partsOf(client)
+    let shown = context.turn
     const doc = client.open('plan', schema)
     await doc.ready
-    let shown = context.turn
     const edit = (): void => {
       if (doc.status.connection === 'live') shown = context.turn
       const item = `edit ${made.size}`
