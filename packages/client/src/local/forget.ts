@@ -92,8 +92,9 @@ function inspect(storage: OpenStorage, context: ClientContext, id: string): Prom
 
 async function requireSent(storage: OpenStorage, context: ClientContext, id: string): Promise<void> {
   const { pending, parked, leftBehind, found } = await inspect(storage, context, id)
-  const lacking = found?.access?.lacking
-  if (lacking) refuse('CLIENT_UNSENT', lacking)
+  const { lacking, role } = found?.access ?? {}
+  // Without a role, a loss is only suspected, and applications forget documents for that very reason.
+  if (lacking && role !== 'none') refuse('CLIENT_UNSENT', lacking)
   const count = pending.length + parked.length + leftBehind.length
   if (count > 0) refuse('CLIENT_UNSENT', `${count} edits of "${id}" are not at the server`)
 }

@@ -76,7 +76,6 @@ class Model {
       if (this.#how !== 'new id') continue
       const { client, close } = site.connect(who)
       expect(await client.unsent(), this.#soon.message).toEqual(['plan'])
-      await expect(client.forget('plan')).rejects.toMatchObject({ code: 'CLIENT_UNSENT' })
       await close()
     }
     if (this.#other !== 'nothing') return
