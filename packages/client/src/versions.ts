@@ -61,18 +61,20 @@ export async function listVersions(doc: Document): Promise<readonly KeptVersion[
 /**
  * Names a version, which the server then keeps until it is deleted. Naming a version again renames it.
  * @param options.version by default the server's latest, once the edits made here are saved.
+ * @param options.replace renames a version that somebody else has named. Without it, their name stays, and the call
+ * rejects with `CLIENT_REFUSED` and the problem code `PRECONDITION_FAILED`.
  * Rejects with `CLIENT_OFFLINE`, and with `CLIENT_REFUSED` without the role `writer`, beyond a limit, or before the
  * document's first edit, when the server does not have it yet.
  */
 export async function nameVersion(
   doc: Document,
   name: string,
-  { version }: { readonly version?: number } = {},
+  { version, replace }: { readonly version?: number; readonly replace?: boolean } = {},
 ): Promise<KeptVersion> {
   if (version !== undefined) checkVersion(version)
   else if (doc.status.connection !== 'offline') await doc.saved()
   else refuse('CLIENT_OFFLINE', 'naming the latest version needs a connection to the server')
-  return fromWire(await send(doc, { method: 'POST', body: JSON.stringify({ name, version }) }))
+  return fromWire(await send(doc, { method: 'POST', body: JSON.stringify({ name, version, replace }) }))
 }
 
 /** Deletes a named version, if there is one. Rejects as `nameVersion` does. */

@@ -35,12 +35,17 @@ export interface NameRequest extends Pick<VersionRequest, 'precondition'> {
   readonly name: string
   /** The latest by default. */
   readonly version?: number | undefined
+  /** Whether to replace a name that somebody else has given the version. */
+  readonly replace?: boolean | undefined
 }
 
 /** `service.get(caller, id, { version })` reads a kept version. */
 export interface DocumentVersions {
   list(caller: Caller, id: string): Promise<VersionsAnswer>
-  /** Keeps a version until it is deleted. A version has one name, so naming it again renames it. */
+  /**
+   * Keeps a version until it is deleted. A version has one name, so naming it again renames it. Throws
+   * `PRECONDITION_FAILED` if somebody else has given it another name, unless `replace` is set.
+   */
   name(caller: Caller, id: string, request: NameRequest): Promise<DocumentState & KeptVersion>
   /** Deletes a named version, if there is one. */
   remove(caller: Caller, id: string, request: VersionRequest): Promise<void>

@@ -61,3 +61,22 @@ test('naming the latest version is refused while offline', async () => {
   doc.change(({ body }) => body.insert(0, 'Draft'))
   await expect(nameVersion(doc, 'Approved')).rejects.toMatchObject({ code: 'CLIENT_OFFLINE' })
 })
+
+test("a colleague's name is only replaced on request", async () => {
+  const at = await startPeople()
+  const ann = at.client('ann').open('plan', schema)
+  await ann.loaded
+  ann.change(({ body }) => body.insert(0, 'one'))
+  await nameVersion(ann, 'Draft')
+  await nameVersion(ann, 'Approved')
+  const ben = at.client('ben').open('plan', schema)
+  await ben.loaded
+  const problem = { code: 'PRECONDITION_FAILED', detail: expect.stringContaining('"Approved"') }
+  for (const options of [{}, { version: 1 }]) {
+    await expect(nameVersion(ben, 'Sent', options)).rejects.toMatchObject({ code: 'CLIENT_REFUSED', problem })
+  }
+  await nameVersion(ben, 'Approved')
+  expect(await listVersions(ben)).toMatchObject([{ name: 'Approved', namedBy: { who: 'user:ann' } }])
+  await nameVersion(ben, 'Sent', { replace: true })
+  expect(await listVersions(ann)).toMatchObject([{ name: 'Sent', namedBy: { who: 'user:ben' } }])
+})

@@ -31,7 +31,7 @@ test('a named version outlives the log, and is read, restored, renamed and delet
   const ops = [{ type: 'revert', version: 1 }]
   await at.service.ops(caller, 'plan', { type: 'lww', ops, since: { version: 0 }, idempotency: undefined })
   expect((await at.service.get(caller, 'plan')).value).toBe('the draft')
-  await at.versions.name(caller, 'plan', { name: 'Printed', version: 1 })
+  await at.versions.name(caller, 'plan', { name: 'Printed', version: 1, replace: true })
   expect(await at.list()).toMatchObject([{ version: 1, name: 'Printed', time: '2030-01-01T00:00:00.000Z' }])
   await at.write('later')
   await at.overrun()

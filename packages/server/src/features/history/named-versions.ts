@@ -29,6 +29,9 @@ export interface NamedVersionsOptions extends StoredReading {
 }
 
 const FULL = { title: 'The document has too many named versions', advice: 'Delete some of them first.' }
+const NAMED = { title: 'The version has a name already', advice: 'Keep that name, or set `replace` to rename it.' }
+
+type Naming = Omit<Named, 'atMs' | 'bytes'>
 
 export class NamedVersions implements DocumentVersions {
   readonly #options: NamedVersionsOptions
@@ -64,7 +67,7 @@ export class NamedVersions implements DocumentVersions {
         await keeper.prune(head.key)
         throw new ServerError('GONE', `the document "${id}" was deleted`)
       }
-      const named = await this.#store(now, { version, name, namedAtMs: nowMs(), namedBy })
+      const named = await this.#store(now, { version, name, namedAtMs: nowMs(), namedBy }, request.replace === true)
       // A deletion of the document at the same time may have missed the new slot.
       await keeper.prune(head.key)
       return { ...stateOf(now, store.identity.storeId), ...shown(named) }
@@ -104,11 +107,17 @@ export class NamedVersions implements DocumentVersions {
   }
 
   /** A named version has a slot of its own, even if it is a checkpoint, so that thinning never touches a name. */
-  async #store(head: DocumentHead, naming: Omit<Named, 'atMs' | 'bytes'>): Promise<Named> {
+  async #store(head: DocumentHead, naming: Naming, mayReplace: boolean): Promise<Named> {
     const { slots } = this.#options
     const shelf = await renumber(this.#options, head)
     const same = slotsOf(shelf, head).filter(({ kept }) => kept.version === naming.version)
     const existing = same.filter(isNamed)
+    const others = mayReplace ? undefined : existing.find(({ kept }) => !isSameNamer(kept, naming))?.kept
+    if (others?.name === naming.name) return others
+    if (others !== undefined) {
+      const detail = `somebody else has named version ${naming.version} ${JSON.stringify(others.name)}`
+      throw new ServerError('PRECONDITION_FAILED', detail, { words: NAMED })
+    }
     for (const slot of existing) await slots.describe(slot, { ...slot.kept, ...naming })
     if (existing[0] !== undefined) return { ...existing[0].kept, ...naming }
     const { snapshot, atMs = naming.namedAtMs } = await this.#content(head, naming.version, same[0])
@@ -144,6 +153,11 @@ export class NamedVersions implements DocumentVersions {
     const excess = await quotas?.excess(head.key.tenant, { documents: 0, bytes })
     if (excess !== undefined) throw quotaErrorOf(excess)
   }
+}
+
+/** A person is the same on all devices. Without one, the device counts. */
+function isSameNamer({ namedBy: one }: Naming, { namedBy: other }: Naming): boolean {
+  return one?.who === other?.who && (one?.who !== undefined || one?.node === other?.node)
 }
 
 /** The number of a lost version does not say how old it is. */
