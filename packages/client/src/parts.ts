@@ -35,7 +35,7 @@ export function partsOf(client: Client): ClientParts {
 }
 
 export interface DocumentParts extends Pick<ReplicaOptions<FieldSpecs>, 'schema' | 'types' | 'context'> {
-  readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'broadcast'>
+  readonly replica: Pick<DocReplica<FieldSpecs>, 'isLive' | 'broadcast' | 'state'>
   isClosed?: true
   /** Set by `documentEvents`. Called without a frame when the document is closed. */
   onEvent?: (frame?: EventFrame) => void

@@ -2,6 +2,7 @@
 import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
 import type { OpenWebSocket } from '@joinery/transport/websocket'
+import type { ReplicaState } from './local/replica-state.ts'
 import type { ParkedEdit } from './local/records.ts'
 
 /** Opens the storage when it is needed, and again when it was taken away, as browsers do: `browserStorage` of `@joinery/client/browser`. */
@@ -80,6 +81,8 @@ export interface DocReplica<S extends FieldSpecs> {
   /** Undefined until the server has had the document, and where tabs share it. */
   readonly incarnation?: string | undefined
   readonly doc: SchemaDoc<S, JsonValue>
+  /** The document and its unsent changes. @internal */
+  readonly state?: Pick<ReplicaState<S>, 'doc' | 'pending'>
   readonly pending: number
   /** The same as people count. */
   readonly unsaved?: number

@@ -38,6 +38,10 @@ export class ListSource {
         for (const list of this.lists) list.show(id)
       },
       onStored: (id, row) => this.#confirm(id, row),
+      onCurrent: (id, row) => {
+        // Otherwise a later offline edit would be applied to a row that is older than the copy.
+        if (this.known.get(id) !== undefined && this.sent(id) === undefined) this.known.set(id, row())
+      },
     })
     documents.removed.add((id, isDeleted) => isDeleted && id.startsWith(prefix) && this.#confirm(id, undefined))
   }

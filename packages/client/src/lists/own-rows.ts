@@ -5,6 +5,7 @@ import type { ListQuery } from '@joinery/sync'
 import type { ClientContext } from '../context.ts'
 import type { Document, Documents } from '../documents.ts'
 import { type Shown, shownDocument } from './shown-fields.ts'
+import { merged, mergingFields, uneditedRow } from './stale-copy.ts'
 
 export interface OwnRowsOptions {
   readonly context: Pick<ClientContext, 'scope'>
@@ -15,6 +16,8 @@ export interface OwnRowsOptions {
   readonly onChange: (id: string) => void
   /** The server has stored the edits of a document, which has this row now. */
   readonly onStored: (id: string, row: Shown) => void
+  /** An open document is up to date, and has no unsent edits. */
+  readonly onCurrent: (id: string, row: () => Shown) => void
 }
 
 interface Edited {
@@ -23,6 +26,10 @@ interface Edited {
   readonly names: ReadonlySet<string>
   /** Whether the document has been live since, so that all its fields are up to date. */
   readonly isCurrent: boolean
+  /** The fields whose edits merge with what the copy may lack. None if it is current. */
+  readonly merging: readonly string[]
+  /** The row of the copy without these edits, if that was needed and could be read. */
+  readonly unedited: Shown | undefined
   /** Whose edits these are. */
   readonly scope: string
 }
@@ -54,9 +61,12 @@ export class OwnRows {
   apply(id: string, sent: Shown | undefined, known: Shown | undefined): Shown | undefined {
     const edited = this.#of(id)
     if (edited === undefined) return undefined
-    const { row, names, isCurrent } = edited
+    const { row, names, isCurrent, merging, unedited } = edited
     const base = sent ?? (isCurrent ? row : (known ?? row))
-    const values = Object.keys(this.#options.fields).map((name) => [name, (names.has(name) ? row : base)[name]])
+    const values = Object.keys(this.#options.fields).map((name) => {
+      if (base === row || !names.has(name)) return [name, base[name]]
+      return [name, merging.includes(name) ? merged(base[name], unedited?.[name], row[name]) : row[name]]
+    })
     return Object.fromEntries(values.filter(([, value]) => value !== undefined))
   }
 
@@ -100,19 +110,26 @@ export class OwnRows {
     const changed = this.#changed.get(document)
     // Until it is loaded, a document reads as empty.
     if (changed === undefined || !isReady) return
-    const { context, fields, onChange, onStored } = this.#options
+    const { context, fields, onChange, onStored, onCurrent } = this.#options
     const before = this.#of(id)
     if (status.pending === 0) {
       const isStored = before !== undefined && status.storedAtMs !== undefined && status.refused === 0
       if (isStored && writtenIn(root, fields).length > 0) onStored(id, shownDocument(fields, root))
+      else if (status.connection === 'live') onCurrent(id, () => shownDocument(fields, root))
       this.#drop(id)
       return
     }
-    // Of edits that were made before this handle was watched, nothing says which fields they changed.
-    const earlier = before?.names ?? (changed.size === 0 ? writtenIn(root, fields) : [])
+    const row = shownDocument(fields, root)
     const isCurrent = before?.isCurrent === true || status.connection === 'live'
+    const merging = isCurrent ? [] : mergingFields(document, fields)
+    // No patch tells which fields were changed by edits from before this handle was watched.
+    const isUnwatched = before === undefined && changed.size === 0
+    const isNeeded = before === undefined && !isCurrent && (isUnwatched || merging.length > 0)
+    const unedited = isNeeded ? uneditedRow(document, fields) : before?.unedited
+    const differs = (name: string): boolean => unedited === undefined || unedited[name] !== row[name]
+    const earlier = isUnwatched ? writtenIn(root, fields).filter(differs) : (before?.names ?? [])
     const names = new Set([...earlier, ...changed])
-    this.#edited.set(id, { row: shownDocument(fields, root), names, isCurrent, scope: context.scope })
+    this.#edited.set(id, { row, names, isCurrent, merging, unedited, scope: context.scope })
     onChange(id)
   }
 }
