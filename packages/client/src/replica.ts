@@ -89,6 +89,11 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     return this.#isReady
   }
 
+  /** @internal */
+  get state(): ReplicaState<S> {
+    return this.#copy.state
+  }
+
   get doc(): SchemaDoc<S> {
     return this.#copy.state.doc
   }

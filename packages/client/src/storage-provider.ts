@@ -2,8 +2,8 @@
 import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
 import type { OpenWebSocket } from '@joinery/transport/websocket'
-import type { ReplicaState } from './local/replica-state.ts'
 import type { ParkedEdit } from './local/records.ts'
+import type { ReplicaState } from './local/replica-state.ts'
 
 /** Opens the storage when it is needed, and again when it was taken away, as browsers do: `browserStorage` of `@joinery/client/browser`. */
 export interface StorageProvider {

@@ -11,6 +11,7 @@ import type { ReplicaOptions } from '../context.ts'
 import { LocalCopy } from '../local/local-copy.ts'
 import { countEdits, countForPeople } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
+import type { ReplicaState } from '../local/replica-state.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 import { closedError } from '../recovery/refused-error.ts'
 import { Replica } from '../replica.ts'
@@ -99,6 +100,11 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
 
   get isReady(): boolean {
     return this.#follower.isReady || this.#replica?.isReady === true
+  }
+
+  /** @internal */
+  get state(): ReplicaState<S> {
+    return this.#copy.state
   }
 
   get doc(): SchemaDoc<S> {

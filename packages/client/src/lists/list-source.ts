@@ -2,7 +2,7 @@
 import type { ClientContext } from '../context.ts'
 import { KnownRows } from './known-rows.ts'
 import { OwnRows, type OwnRowsOptions } from './own-rows.ts'
-import type { Shown } from './shown-fields.ts'
+import { isSameRow, type Shown } from './shown-fields.ts'
 
 /** What an open list offers to its source. */
 export interface OpenList {
@@ -26,6 +26,8 @@ export class ListSource {
   readonly known: KnownRows
   readonly own: OwnRows
   readonly lists: Set<OpenList> = new Set()
+  /** Open documents that have changed their known row. */
+  readonly #refreshed = new Set<string>()
 
   constructor(options: ListSourceOptions) {
     const { context, prefix, documents } = options
@@ -38,11 +40,10 @@ export class ListSource {
         for (const list of this.lists) list.show(id)
       },
       onStored: (id, row) => this.#confirm(id, row),
-      onCurrent: (id, row) => {
-        // Otherwise a later offline edit would be applied to a row that is older than the copy.
-        if (this.known.get(id) !== undefined && this.sent(id) === undefined) this.known.set(id, row())
-      },
+      onCurrent: (id, row) => this.#refresh(id, row),
     })
+    // No list may be open to write the row when the client closes.
+    documents.ended.add(({ id }) => this.#refreshed.delete(id) && this.known.flush())
     documents.removed.add((id, isDeleted) => isDeleted && id.startsWith(prefix) && this.#confirm(id, undefined))
   }
 
@@ -53,6 +54,16 @@ export class ListSource {
       if (row !== undefined) return row
     }
     return undefined
+  }
+
+  /** Keeps a known row as new as the copy of its document, since offline edits of the copy are applied to it. */
+  #refresh(id: string, read: () => Shown): void {
+    const known = this.known.get(id)
+    if (known === undefined || this.sent(id) !== undefined) return
+    const row = read()
+    if (isSameRow(row, known)) return
+    this.known.set(id, row)
+    this.#refreshed.add(id)
   }
 
   #confirm(id: string, row: Shown | undefined): void {

@@ -33,7 +33,7 @@ test.each([
   }
   const list = async (): Promise<void> => {
     const all = boards().find()
-    await expect.poll(() => all.items, OFTEN).toMatchObject([theirs.toJSON()])
+    await expect.poll(() => all.items, OFTEN).toMatchObject([{ fields: theirs.toJSON() }])
     all.close()
   }
   const theirs = collection(at.client('anna'), 'board/', options).open('1')
@@ -63,7 +63,8 @@ test.each([
     root.votes.increment(1)
     root.name.append('!')
   })
-  const row = { id: 'board/1', name, votes: 6, status: 'done' }
+  const fields = { name, votes: 6, status: 'done' }
+  const row = { id: 'board/1', fields }
   await expect.poll(() => shown.items, OFTEN).toEqual([row])
 
   await client.close()
@@ -73,5 +74,5 @@ test.each([
 
   line.restore()
   await expect.poll(() => theirs.root.votes.value, OFTEN).toBe(6)
-  await expect.poll(() => shown.items, OFTEN).toEqual([{ ...row, name: `${theirs.root.name}` }])
+  await expect.poll(() => shown.items, OFTEN).toEqual([{ ...row, fields: { ...fields, name: `${theirs.root.name}` } }])
 })

@@ -76,11 +76,20 @@ function addName(to: Endpoints, versions: DocumentVersions): void {
     path: VERSIONS,
     operationId: 'nameVersion',
     summary: 'Name a version, and keep it until it is deleted',
-    description: 'For writers. A request with `version` is safe to repeat. Renaming what somebody else has named needs `replace`.',
+    description:
+      'For writers. A request with `version` is safe to repeat. Renaming what somebody else has named needs `replace`.',
     query: noQuery,
     body: nameRequest,
     answers: { 200: { description: 'The version is kept.', schema: namedVersion } },
-    refusals: ['NOT_FOUND', 'GONE', 'VERSION_UNKNOWN', 'VERSION_GONE', 'LIMIT_EXCEEDED', 'PRECONDITION_FAILED', 'CONDITION_FAILED'],
+    refusals: [
+      'NOT_FOUND',
+      'GONE',
+      'VERSION_UNKNOWN',
+      'VERSION_GONE',
+      'LIMIT_EXCEEDED',
+      'PRECONDITION_FAILED',
+      'CONDITION_FAILED',
+    ],
     handle: async ({ caller, document, body, conditions }) => ({
       status: 200,
       body: await versions.name(caller, document, { ...body, precondition: preconditionOf(conditions) }),
