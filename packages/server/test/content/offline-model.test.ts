@@ -1,15 +1,17 @@
 /** A request means what the same edit means on a device that went offline at the version that its author read. */
-import { actorId, Doc, HybridClock, type JsonValue, openChange, replicaId } from '@joinery/core'
-import { isObject, type JsonObject } from '@joinery/core/internal'
+import { actorId, Doc, HybridClock, type JsonValue, openChange, replicaId, Struct } from '@joinery/core'
+import { type Found, fieldsOf, isObject, type JsonObject } from '@joinery/core/internal'
 import { seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import { entriesOf, entryOf } from '../../src/api/entries.ts'
 import { prepare } from '../../src/api/prepare.ts'
 import { Arrivals } from '../../src/documents/arrivals.ts'
 import type { ExistingDocument } from '../../src/documents/loaded-document.ts'
+import { contentOf, placeName } from '../../src/records/examples.ts'
 import { put } from '../../src/records/operations.ts'
 import { withRecordIds } from '../../src/records/record-ids.ts'
 import { restoreDocument } from '../../src/records/restore.ts'
+import { typeOf } from '../../src/records/types.ts'
 import type { Caller, Operation, OpsRequest } from '../../src/types.ts'
 import { type Canvas, editRandomly, fill, schema } from './shapes.ts'
 
@@ -69,6 +71,12 @@ function unordered(value: JsonValue): JsonValue {
   return isObject(value) ? Object.fromEntries(Object.entries(value).map(([k, v]) => [k, unordered(v)])) : value
 }
 
+/** The type of each field by its place. `toJSON` also shows a field whose type is not that of the schema. */
+function typesIn(found: Found): string[] {
+  if (!(found instanceof Struct)) return [...contentOf(found)].flatMap(typesIn)
+  return fieldsOf(found).flatMap(([, field]) => [`${placeName(field)} ${typeOf(field)}`, ...typesIn(field)])
+}
+
 const named = { path: ['named'], of: 'ormap' }
 const replace = (path: string, value: JsonValue) => ({ op: 'add', path, value })
 
@@ -122,6 +130,8 @@ test.each(Object.keys(REQUESTS))('%s merges like the same edit on a device', asy
       ])
     expect(tied(device), `seed ${seed}`).toEqual(tied(author))
     expect(device.toJSON(), `seed ${seed}`).toEqual(server.toJSON())
+    const untyped = Doc.load(author.snapshot(), { actor: actor('reader') })
+    expect(new Set(typesIn(server.find([]))), `seed ${seed}`).toEqual(new Set(typesIn(untyped.find([]))))
   }
 })
 
