@@ -115,3 +115,12 @@ it.each([1, 17])('a document that was deleted and recreated %i times is replaced
     expect([doc.refused.list, doc.status.lastError, warnings]).toEqual([[], undefined, []])
   }
 })
+
+it('a device that waits in a new document is no sign of a restore when another one creates it', async () => {
+  const { server, warnings } = await startServer()
+  const { doc } = await device('anna')(server.url)
+  await doc.loaded
+  await write(device('ben'), server.url, 'first')
+  await expect.poll(() => doc.toJSON()).toEqual({ items: ['first'] })
+  expect([doc.refused.list, doc.status.lastError, warnings]).toEqual([[], undefined, []])
+})

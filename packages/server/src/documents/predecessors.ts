@@ -37,13 +37,15 @@ export function isLostIncarnation(from: From, head: DocumentHead, storeId: strin
 /** Whether a client has received another incarnation than that of the head, which no deletion here may have ended. */
 export function outlivesDeletion(from: From, head: DocumentHead, storeId: string): boolean {
   if (from.by === 'nothing' || from.incarnation === head.incarnation || wasDeleted(from.incarnation, head)) return false
-  if (from.by === 'position') return from.storeId !== storeId || isLostIncarnation(from, head, storeId)
-  return hasReceived(from)
+  if (!hasReceived(from)) return false
+  return from.by !== 'position' || from.storeId !== storeId || isLostIncarnation(from, head, storeId)
 }
 
 /** Whether a server has stored anything that a client has. */
 export function hasReceived(from: From): boolean {
-  if (from.by !== 'vector') return from.by === 'position'
+  if (from.by === 'nothing') return false
+  // A client that follows a missing document is at version 0, with an incarnation of its own.
+  if (from.by === 'position' && from.version > 0) return true
   // Seeds are made on each device.
-  return from.entries.some(([actor, counter]) => counter > 0 && !isReservedActor(actor as ActorId))
+  return (from.entries ?? []).some(([actor, counter]) => counter > 0 && !isReservedActor(actor as ActorId))
 }
