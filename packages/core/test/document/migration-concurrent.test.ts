@@ -234,4 +234,20 @@ describe('the limits that the guide states', () => {
     const { pages } = meet(step, (root) => root.pages.move('page', { before: 'folder' }))
     expect(pages.children().map(({ id }) => id)).toEqual(['page', 'folder'])
   })
+
+  it('an element that it assigns to outlives its deletion', () => {
+    const { data } = meet(
+      (root) => root.data.set(['position', 0], 100),
+      (root) => root.data.set(['position'], []),
+    )
+    expect(data.get(['position'])).toEqual([100])
+  })
+
+  it('edits of a text count beside its own, and beside its deletion', () => {
+    const type: Edit = ({ cards }) => cards.open('a').notes.append('B')
+    expect(meet(({ cards }) => cards.open('a').notes.insert(0, '>'), type).cards.toJSON()).toEqual({
+      a: { notes: '>AB' },
+    })
+    expect(meet(({ cards }) => void cards.delete('a'), type).cards.toJSON()).toEqual({ a: { notes: 'B' } })
+  })
 })
