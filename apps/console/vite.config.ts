@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import react from '@vitejs/plugin-react'
-import { defineConfig } from 'vite'
+import { defaultClientConditions, defineConfig } from 'vite'
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url))
 
@@ -9,6 +9,8 @@ export default defineConfig({
   // Sync servers have an application at `/`, and this page at `/console/`.
   base: './',
   plugins: [react()],
+  // The packages are compiled at the same time, so their sources are used.
+  resolve: { conditions: ['@joinery/source', ...defaultClientConditions] },
   server: {
     proxy: {
       '/api': { target: 'http://127.0.0.1:8080', rewrite: (path) => `/console${path}` },
