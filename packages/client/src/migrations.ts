@@ -67,11 +67,6 @@ export function incarnationSuffixOf(migrations: readonly Migration[] = []): stri
 
 /** The types that documents have before, between and after these. */
 export function typesOfMigrations(migrations: readonly Migration[]): TypeTable {
-  return (tag, place) => {
-    for (const { types } of migrations) {
-      const made = types(tag, place)
-      if (made !== undefined) return made
-    }
-    return undefined
-  }
+  return (tag, place) =>
+    migrations.reduce<ReturnType<TypeTable>>((made, { types }) => made ?? types(tag, place), undefined)
 }

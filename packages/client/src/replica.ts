@@ -95,19 +95,19 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get doc(): SchemaDoc<S> {
-    return this.#copy.state.doc
+    return this.state.doc
   }
 
   get incarnation(): string | undefined {
-    return this.#copy.state.synced ? this.doc.incarnation : undefined
+    return this.state.synced ? this.doc.incarnation : undefined
   }
 
   get pending(): number {
-    return countEdits(this.#copy.state.pending)
+    return countEdits(this.state.pending)
   }
 
   get unsaved(): number {
-    return countForPeople(this.#copy.state.pending)
+    return countForPeople(this.state.pending)
   }
 
   get undurable(): number {
@@ -119,7 +119,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get refusal(): SessionRefusal | undefined {
-    return this.#copy.state.refusal
+    return this.state.refusal
   }
 
   get held(): string | undefined {
@@ -131,13 +131,13 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get contact(): ServerContact {
-    const { refusal, remote } = this.#copy.state
+    const { refusal, remote } = this.state
     if (this.#copy.hasSeenServer) return 'seen'
     return refusal !== undefined && remote?.followable === false ? 'refused' : 'none'
   }
 
   get isLive(): boolean {
-    return this.#copy.state.remote?.state === 'live'
+    return this.state.remote?.state === 'live'
   }
 
   sow(seed: Seed): void {
@@ -145,11 +145,11 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   broadcast(id: string, payload: Uint8Array): void {
-    this.#copy.state.remote?.broadcast(id, payload)
+    this.state.remote?.broadcast(id, payload)
   }
 
   present(state: Uint8Array): void {
-    this.#copy.state.remote?.present(state)
+    this.state.remote?.present(state)
   }
 
   change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean {
@@ -184,7 +184,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   async retry(id?: string): Promise<void> {
     if (id !== undefined && (await (await this.#settling()).retryFirst(this.#refused, id))) return
-    this.#copy.state.refusal = undefined
+    this.state.refusal = undefined
     this.#options.onStatus()
     this.#subscription.retry()
     return this.saved()
@@ -203,7 +203,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (this.#closed) return
     this.#closed = true
     this.#cancelAttempt?.()
-    this.#copy.state.unsubscribe()
+    this.state.unsubscribe()
     this.#subscription.end()
     this.#copy.waiters.reject(closedError())
     await this.loaded.catch(() => {
@@ -224,7 +224,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   /** There is a storage at last, which may have this document: what was made here in memory goes on top of that. */
   async #join(): Promise<void> {
-    const before = this.#copy.state
+    const before = this.state
     const handover = { copy: this.#copy, isTakingOver: true, isLate: true }
     await retryUntil(
       () => this.#closed,
@@ -260,7 +260,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const isOver = (): boolean => !handover.isTakingOver || (this.#closed && this.#copy.undurable === 0)
     await retryUntil(isOver, () => this.#read(handover), context)
     this.#isReady = true
-    if (!this.#closed && !this.#correctTimes()) this.#subscription.begin(this.#copy.state)
+    if (!this.#closed && !this.#correctTimes()) this.#subscription.begin(this.state)
     this.#options.onStatus()
   }
 
@@ -302,7 +302,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (!this.#isReady || this.#closed) return
     this.#correctTimes()
     const { storeId } = this.#subscription
-    const { refusal, remote } = this.#copy.state
+    const { refusal, remote } = this.state
     if (!refusal || remote?.followable || !storeId || storeId === this.#refusedIn) return
     // A restore may have undone a deletion, or the end of a role.
     this.#refusedIn = storeId
@@ -355,7 +355,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   #react(state: ReplicaState<S>, refusal: SessionRefusal): void {
     const { remote } = state
-    if (state !== this.#copy.state || this.#closed || remote?.refusal !== refusal) return
+    if (state !== this.state || this.#closed || remote?.refusal !== refusal) return
     const isEvicted = refusal.code === 'permission_denied' && !remote.followable
     if (isEvicted) {
       // Without a role, this device cannot find out whether another store has what it has.
@@ -418,7 +418,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const { context } = this.#options
     this.#cancelAttempt?.()
     this.#cancelAttempt = context.host.setTimer(connectWaitMs(context, this.#attempts), () => {
-      if (state === this.#copy.state && state.remote === remote) this.#renew(state)
+      if (state === this.state && state.remote === remote) this.#renew(state)
     })
   }
 

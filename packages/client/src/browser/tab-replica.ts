@@ -108,18 +108,18 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get doc(): SchemaDoc<S> {
-    return this.#copy.state.doc
+    return this.state.doc
   }
 
   get pending(): number {
     return Math.max(
-      countEdits(this.#copy.state.pending),
+      countEdits(this.state.pending),
       this.#replica === undefined ? (this.#follower.status?.pending ?? 0) : 0,
     )
   }
 
   get unsaved(): number {
-    const own = countForPeople(this.#copy.state.pending)
+    const own = countForPeople(this.state.pending)
     const { status } = this.#follower
     return this.#replica === undefined ? Math.max(own, status?.unsaved ?? status?.pending ?? 0) : own
   }
@@ -133,7 +133,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   get refusal(): SessionRefusal | undefined {
-    return this.#copy.state.refusal
+    return this.state.refusal
   }
 
   get held(): string | undefined {
@@ -209,7 +209,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   async retry(id?: string): Promise<void> {
     if (this.#replica !== undefined) return this.#replica.retry(id)
     if (id !== undefined) return this.#follower.settle({ is: 'retry-one', edit: id })
-    this.#copy.state.refusal = undefined
+    this.state.refusal = undefined
     this.#follower.post({ is: 'retry' })
     return this.saved()
   }
@@ -239,7 +239,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     if (this.#replica === undefined && this.#follower.hasLeader) await this.#handedOver()
     if (this.#replica === undefined) {
       this.#copy.waiters.reject(closedError())
-      this.#copy.state.unsubscribe()
+      this.state.unsubscribe()
       this.#follower.post({ is: 'leave' })
     }
     this.#tabLeader?.stopTaking()
@@ -273,7 +273,7 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   /** The tab that led is gone, or there was none. */
   #lead(): void {
     if (this.#isDone) return
-    const claim = (actor: ActorId): Promise<boolean> => this.#lock.claim(actor, this.#copy.state.actor.id)
+    const claim = (actor: ActorId): Promise<boolean> => this.#lock.claim(actor, this.state.actor.id)
     const replica = new Replica<S>(this.#options, { copy: this.#copy, isTakingOver: this.#follower.isReady, claim })
     this.#replica = replica
     this.#follower.end()
