@@ -13,10 +13,8 @@ const SUFFIXES_MAX = 6
 
 const tools: MigratorTools = { connectWaitMs, mayWrite, planOf, showsOnlySeed }
 
-export type MigrationState = Pick<
-  Migrator<FieldSpecs>,
-  'error' | 'failure' | 'isBehind' | 'isWaiting' | 'touch' | 'close'
->
+export type MigrationState = Pick<Migrator<FieldSpecs>, 'isBehind' | 'isWaiting' | 'touch' | 'close'> &
+  Partial<Pick<Migrator<FieldSpecs>, 'error' | 'failure'>>
 
 /** Returns the state until the migrator is loaded, and then passes that to `onLoad`. */
 export function loadMigrator<S extends FieldSpecs>(
@@ -27,9 +25,7 @@ export function loadMigrator<S extends FieldSpecs>(
   const blank = showsOnlySeed(replica.doc) ? replica.doc.incarnation : undefined
   let isClosed = false
   let cancel: (() => void) | undefined
-  const state = {
-    error: undefined,
-    failure: undefined as ClientError | undefined,
+  const state: MigrationState = {
     get isBehind() {
       return !showsOnlySeed(replica.doc) && migrations.at(-1)?.isDone(replica.doc) === false
     },
