@@ -17,6 +17,7 @@ import { FileLedger } from './files/ledger.ts'
 import { defaultFileLimits, type FileLimits } from './files/limits.ts'
 import { presentOrigin } from './files/origin.ts'
 import { FileOwner } from './files/owner.ts'
+import { idOf } from './files/selection.ts'
 import { sendAgainIfGone } from './files/send-again.ts'
 import { type FileKey, type FileStorage, memoryFileStorage, nameOfKey } from './files/storage.ts'
 import { Transfer } from './files/transfer.ts'
@@ -60,8 +61,6 @@ export function openFiles(client: Client, options: FilesOptions = {}): Files {
 
 /** How exactly it is known when a file was last used. */
 const USED_MS = 3_600_000
-
-const idOf = (document: DocumentOfFile): string => (typeof document === 'string' ? document : document.id)
 
 class ClientFiles implements Files {
   /** What the application gets. */

@@ -14,4 +14,5 @@ export {
 } from './files/expected-files.ts'
 export { type FilesOwner, filesOwner, markFiles, standingOf } from './files/ownership.ts'
 export { writePiece } from './files/saved-files.ts'
+export { endServicePeriod } from './files/service-period.ts'
 export { countWebhooks } from './webhooks/webhook-book.ts'

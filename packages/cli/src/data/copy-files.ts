@@ -1,7 +1,7 @@
 /** `joinery copy-files`: copies the files of documents to another place, also while a server uses them. */
 import { existsSync } from 'node:fs'
 import { copyFiles, type DamagedFile, hasFiles, UNKNOWN_FILES_PLACE } from '@joinery/server'
-import { type ExpectedFile, missingFiles } from '@joinery/server/internal'
+import { type DocumentDeletion, type ExpectedFile, missingFiles } from '@joinery/server/internal'
 import { type FilesUrl, formatFilesUrl } from '@joinery/storage/files'
 import type { StoreUrl } from '@joinery/storage/url'
 import type { FileStore } from '@joinery/sync'
@@ -29,6 +29,7 @@ interface End {
   readonly of?: Pick<KnownFiles, 'known' | 'owner'> & {
     readonly store: StoreUrl
     readonly files: readonly ExpectedFile[]
+    readonly deletions: readonly DocumentDeletion[]
   }
 }
 
@@ -50,6 +51,7 @@ export async function copyFilesBetween({ from, to, json }: CopyFilesOptions, env
     target = await openPlace(targetUrl, variables, { advice: 'Check the address of --to.', isTarget: true })
     const damaged: DamagedFile[] = []
     const copying = copyFiles(source, target, {
+      deletions: start.of?.deletions ?? [],
       onDamaged: (file) => damaged.push(file),
       onProgress: (done) => shown.update('copying', done, undefined, 'pieces'),
     })
@@ -70,8 +72,9 @@ async function endAt(address: string, role: 'source' | 'target', { stderr }: Env
   try {
     const opened = await openOrRunning(store, stderr)
     try {
-      const { expected, ...known } = await filesKnownTo(opened)
-      return { named, of: { ...known, store, files: role === 'source' ? await expected({}) : [] } }
+      const { expected, deletions, ...known } = await filesKnownTo(opened)
+      if (role === 'target') return { named, of: { ...known, store, files: [], deletions: [] } }
+      return { named, of: { ...known, store, files: await expected({}), deletions: await deletions({}) } }
     } finally {
       if ('store' in opened) await opened.store.close()
     }

@@ -13,6 +13,7 @@ import {
 } from '@joinery/server'
 import {
   type DocumentDeletion,
+  endServicePeriod,
   filesOwner,
   listLostFiles,
   listServedFiles,
@@ -101,6 +102,7 @@ export class DocumentFiles {
   async openFor(store: Store, url: StoreUrl, { files }: FilesFlag): Promise<void> {
     const opened = await this.open(url, { known: await filesPlace(store), ...(files !== undefined && { files }) }, true)
     if (opened && files !== undefined) await setFilesPlace(store, formatFilesUrl(opened))
+    await endServicePeriod(store)
     this.#target = store
   }
 
@@ -166,6 +168,7 @@ export class DocumentFiles {
     if (!this.#store || !target.#store) return
     if (await hasFiles(this.#store, {})) await target.#mark(target.#store)
     const { files } = await copyFiles(this.#store, target.#store, {
+      deletions: this.#deletions,
       onDamaged: (file) => this.#damaged.push(file),
       onProgress: () => this.#proceed('copying files'),
     })

@@ -14,25 +14,43 @@ const CONTENTS = 'contents'
 
 /** Without IndexedDB, as in frames without an origin, files are in memory until the page ends. */
 export function browserFileStorage(name: string): FileStorage {
-  let opening: Promise<FileStorage>
-  const open = (): void => {
-    // The browser closes it when the user clears what the site has stored.
-    opening = openDatabase(name, open).then(storageIn, (error: unknown) => {
-      console.warn(`cannot open the database ${name}: files that are not sent yet will be lost with this page`, error)
-      return memoryFileStorage()
-    })
+  // The browser closes the database when the user clears what the site has stored, and refuses to open it until that
+  // is done. So it is opened again when it is needed, and never replaced by memory, which other tabs cannot see.
+  const forget = (): void => {
+    opening = undefined
   }
-  open()
+  const reopen = (): Promise<FileStorage> =>
+    openDatabase(name, forget).then(storageIn, (error: unknown) => {
+      forget()
+      throw error
+    })
+  let isShared = true
+  const first = openDatabase(name, forget).then(storageIn, (error: unknown) => {
+    console.warn(`cannot open the database ${name}: files that are not sent yet will be lost with this page`, error)
+    isShared = false
+    return memoryFileStorage()
+  })
+  let opening: Promise<FileStorage> | undefined = first
+  const opened = (): Promise<FileStorage> => {
+    opening ??= reopen()
+    return opening
+  }
   const tabs = tabsOf(name)
+  // A tab that keeps its files in memory sends them itself, and does not hold up the others.
+  const turn: FileTabs['turn'] = (scope) => first.then(() => (tabs && isShared ? tabs.turn(scope) : () => {}))
   return {
-    list: async () => (await opening).list(),
-    content: async (key) => (await opening).content(key),
-    put: async (file, content) => (await opening).put(file, content),
-    remove: async (key) => (await opening).remove(key),
-    ...(tabs && { tabs }),
+    list: async () => (await opened()).list(),
+    content: async (key) => (await opened()).content(key),
+    put: async (file, content) => (await opened()).put(file, content),
+    remove: async (key) => (await opened()).remove(key),
+    ...(tabs && { tabs: { ...tabs, turn } }),
     close() {
       tabs?.close()
-      void opening.then((storage) => storage.close())
+      opening
+        ?.then((storage) => storage.close())
+        .catch(() => {
+          // The call that needed the database has got the error.
+        })
     },
   }
 }

@@ -66,10 +66,19 @@ export interface Uploads {
   readonly list: readonly Upload[]
   /** Calls back when `list` changed. Answers a function that ends it. */
   subscribe(listener: () => void): () => void
-  /** Sends refused files again. @param hash of one file; by default all. */
-  retry(hash?: string): Promise<void>
-  /** Gives up files: they are removed from this device. @param hash of one file; by default all that were refused. */
-  discard(hash?: string): Promise<void>
+  /**
+   * Sends refused files again.
+   * @param hash of one file; by default all.
+   * @param document that it was added to; by default any.
+   */
+  retry(hash?: string, document?: DocumentOfFile): Promise<void>
+  /**
+   * Gives up files: they are removed from this device.
+   * @param hash of one file; by default all that were refused.
+   * @param document that it was added to. Without it, an unsent file is given up only if no other entry with this hash
+   * was refused or is being sent again.
+   */
+  discard(hash?: string, document?: DocumentOfFile): Promise<void>
 }
 
 export interface Upload {

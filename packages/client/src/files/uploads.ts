@@ -9,11 +9,12 @@ import { Holds } from './holds.ts'
 import type { FileLedger } from './ledger.ts'
 import { openDocument } from './origin.ts'
 import type { FileOwner, OwnFiles } from './owner.ts'
+import { entriesOf, entriesToDiscard, isRefused } from './selection.ts'
 import { sendAgain } from './send-again.ts'
 import { type FileTabs, type KeptFile, nameOfKey, type PendingUpload, type TabNote } from './storage.ts'
 import type { Transfer } from './transfer.ts'
 import { trimFiles } from './trim.ts'
-import type { Upload, Uploads } from './types.ts'
+import type { DocumentOfFile, Upload, Uploads } from './types.ts'
 import { bindFiles, watchDocuments } from './watch-documents.ts'
 
 export interface UploadQueueOptions {
@@ -142,31 +143,26 @@ export class UploadQueue implements Uploads {
     })
   }
 
-  async retry(hash?: string): Promise<void> {
-    for (const each of this.#refused(hash)) {
+  async retry(hash?: string, document?: DocumentOfFile): Promise<void> {
+    for (const each of entriesOf(this.#pending, hash, document).filter(isRefused)) {
       const isMoved = OF_ORIGIN.has(refusedError(each.upload).problem?.code)
       const upload = {
         addedMs: each.upload.addedMs,
         movedFrom: isMoved ? (each.incarnation ?? each.upload.movedFrom) : each.upload.movedFrom,
       }
-      await this.#options.ledger.update(each, (kept) => ({
-        ...kept,
-        upload,
-        ...(isMoved && { incarnation: undefined, seen: {} }),
-      }))
+      const retried = { upload, ...(isMoved && { incarnation: undefined, seen: {} }) }
+      await this.#options.ledger.update(each, (kept) => (isRefused(kept) ? { ...kept, ...retried } : undefined))
     }
     await this.changed()
     this.#holds.release()
   }
 
-  async discard(hash?: string): Promise<void> {
-    const all = hash === undefined ? this.#refused() : this.#pending.filter((each) => each.hash === hash)
-    for (const each of all) await this.#options.ledger.remove(each)
+  async discard(hash?: string, document?: DocumentOfFile): Promise<void> {
+    for (const each of entriesToDiscard(this.#pending, hash, document)) {
+      // A refused file may have been added again or retried meanwhile, also in another tab.
+      await this.#options.ledger.remove(each, (kept) => isRefused(kept) || !isRefused(each))
+    }
     await this.changed()
-  }
-
-  #refused(hash?: string): readonly Pending[] {
-    return this.#pending.filter((each) => each.upload.refusal && (hash ?? each.hash) === each.hash)
   }
 
   /** Resolves when nothing waits that waits now. */

@@ -91,6 +91,18 @@ test('one tab sends, and the others show the progress', async () => {
   await first.call('saved')
 })
 
+test('after the browser has cleared IndexedDB, the files of the tab that does not send are sent', async () => {
+  const context = await browser.browser.newContext()
+  const [first, second] = [await open('tablet', context), await open('tablet', context)]
+  await create('notes', {})
+  await second.call('attach', 'notes', 10)
+  await Promise.all([first.call('saved'), second.call('saved')])
+  const session = await context.newCDPSession(second.page)
+  await session.send('Storage.clearDataForOrigin', { origin: new URL(pages.url).origin, storageTypes: 'indexeddb' })
+  await second.call('attach', 'notes', 20)
+  await expect.poll(() => second.call('uploads'), { timeout: 15_000 }).toEqual([])
+})
+
 test('React shows a picture once it has arrived', async () => {
   const [phone, laptop] = [await open('phone'), await open('laptop', await browser.browser.newContext())]
   line.cut()

@@ -32,6 +32,24 @@ test.each(['removed', 'damaged'])(
   },
 )
 
+test('discarding a file spares the same content in another document', async () => {
+  const world = await startWorld()
+  const ann = await world.device('ann')
+  await ann.attach('old', 'first')
+  await ann.saved('old')
+  await world.call('ann', 'DELETE', '/docs/old')
+  const { hash } = await ann.files.add('old', new Blob(['a scan']))
+  await expect(ann.files.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
+  await ann.disconnect()
+  for (const id of ['new', 'other']) await ann.attach(id, 'a scan')
+  await ann.files.uploads.discard(hash)
+  await ann.files.uploads.discard(hash, 'other')
+  expect(ann.files.uploads.list).toMatchObject([{ document: 'new', state: 'waiting' }])
+  await ann.connect()
+  await ann.saved('new')
+  expect(await world.get('ann', 'new', 'a scan')).toBe(200)
+})
+
 test('a damaged copy is downloaded again, and stays a file that this device has added', async () => {
   const folder = join(directory, 'cached')
   const ann = await (await startWorld()).device('ann', fileFolder(folder))

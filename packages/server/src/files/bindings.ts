@@ -21,6 +21,13 @@ export function bindingsOf({ incarnation, version, boundMs, others = [] }: FileR
   return [{ incarnation, version, boundMs }, ...others]
 }
 
+/** Whether the file was added only to other documents than the present one with its id, if there is one. */
+export function isBoundElsewhere(record: FileRecord, { head }: Pick<DocumentState, 'head'>): boolean {
+  // Earlier releases wrote no version, and did not change the record of a file that was added again.
+  if (record.incarnation === undefined || record.version === undefined) return false
+  return head?.deleted !== false || bindingsOf(record).every(({ incarnation }) => incarnation !== head.incarnation)
+}
+
 const timeOf = ({ boundMs = 0 }: Binding): number => boundMs
 
 /** The newest binding of each incarnation, except the record's own. Without a version, any deletion ends one. */

@@ -8,7 +8,7 @@ import type { DocumentLoader } from '../documents/loaded-document.ts'
 import { boundTo } from './bindings.ts'
 import { hasEnded } from './deletions.ts'
 import { damagedFile } from './errors.ts'
-import { isListed, listFile, unlistFile } from './expected-files.ts'
+import { isListed, isWithheld, listFile, unlistFile } from './expected-files.ts'
 import type { FileLocks } from './file-locks.ts'
 import { advanceToken } from './history-token.ts'
 import { ownedSinceMs } from './ownership.ts'
@@ -16,6 +16,7 @@ import { folderOfDocument, folderOfTenant } from './pieces.ts'
 import { type Binding, DAMAGED, readRecord, writeRecord } from './record.ts'
 import { isInHistory, keptReferences, readReferrer } from './referrer.ts'
 import { type RemovalContext, removeListed } from './removal.ts'
+import type { ServicePeriod } from './service-period.ts'
 import { type StoredFile, storedFile, storedFiles } from './stored-files.ts'
 import { judgeComplete, judgeIncomplete, type Referrer, type Verdict } from './verdict.ts'
 
@@ -24,6 +25,7 @@ export interface SweepOptions extends RemovalContext {
   readonly loader: Pick<DocumentLoader, 'load'>
   readonly keptVersions?: KeptVersions | undefined
   readonly locks: FileLocks
+  readonly period: ServicePeriod
   readonly filesKeptMs: number
   readonly nowMs: () => number
   /** Ends the sweep before the next file. */
@@ -101,7 +103,7 @@ export class Sweep {
     const { files, store, signal } = this.#options
     const tenant = this.#shortage === undefined ? '' : folderOfTenant(this.#shortage.tenant)
     const within = this.#deletion === undefined ? tenant : folderOfDocument(this.#deletion.key)
-    const sinceMs = await ownedSinceMs(files, store.identity.storeId)
+    const sinceMs = await this.#countsSinceMs()
     for await (const file of storedFiles(files, within, (name) => this.foreign.add(name))) {
       if (signal.aborted) return
       this.files += 1
@@ -119,6 +121,13 @@ export class Sweep {
     }
   }
 
+  /** Undefined while no file may be removed. */
+  async #countsSinceMs(): Promise<number | undefined> {
+    const { files, store, period } = this.#options
+    const ownedMs = await ownedSinceMs(files, store.identity.storeId)
+    return ownedMs === undefined ? undefined : Math.max(ownedMs, await period.sinceMs())
+  }
+
   /** If a copy of the store has used the place, it is no longer owned afterwards. */
   async #advanceOnce(): Promise<void> {
     if (!this.#hasAdvanced) await advanceToken(this.#options)
@@ -129,7 +138,7 @@ export class Sweep {
     const { files, store, locks } = this.#options
     return locks.run(folder, async (renew) => {
       const file = await storedFile(files, folder)
-      const sinceMs = await ownedSinceMs(files, store.identity.storeId)
+      const sinceMs = await this.#countsSinceMs()
       if (file === undefined || sinceMs === undefined) return
       await this.#forgetIfChanged()
       const { verdict, key } = await this.#judge(file, sinceMs)
@@ -145,12 +154,15 @@ export class Sweep {
   async #judge(file: StoredFile, sinceMs: number): Promise<Judged> {
     const { files, store, nowMs, filesKeptMs } = this.#options
     const heldMs = this.#shortage === undefined ? Math.min(HELD_MS, filesKeptMs) : 0
-    const times = { nowMs: nowMs(), filesKeptMs, heldMs, ownedSinceMs: sinceMs }
+    const times = { nowMs: nowMs(), filesKeptMs, heldMs, countsSinceMs: sinceMs }
     const record = await readRecord(files, file.folder)
     if (record === DAMAGED) throw damagedFile(file.folder, 'its record is invalid')
     if (record !== undefined) {
       const key = { tenant: record.tenant, id: record.document }
       const referrer = await this.#referrerOf(key, file.hash)
+      if (!hasEnded(record, referrer) && (await isWithheld(store, file.folder, record, referrer))) {
+        return { key, verdict: { action: 'keep', isOrphan: true } }
+      }
       const { head, text } = referrer
       const isReferred = text.includes(file.hash)
       const since = record.unusedSinceMs === undefined ? undefined : (record.unusedVersion ?? record.version ?? 0)

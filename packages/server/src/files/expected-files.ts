@@ -5,11 +5,11 @@
  */
 import { type DocumentKey, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
 import { unlessDamaged } from '../damage/watched-store.ts'
-import { boundTo } from './bindings.ts'
+import { boundTo, isBoundElsewhere } from './bindings.ts'
 import { type DocumentState, hasEnded, isDeletedSince, readState } from './deletions.ts'
 import { GIVEN_UP } from './marks.ts'
 import { folderOfFile } from './pieces.ts'
-import { type Binding, DAMAGED, readRecord } from './record.ts'
+import { type Binding, DAMAGED, type FileRecord, readRecord } from './record.ts'
 import { type DamagedFile, type FileScope, folderOfScope } from './saved-files.ts'
 import { storedFiles } from './stored-files.ts'
 import { referencesOf } from './stored-references.ts'
@@ -49,6 +49,21 @@ export async function isListed(store: Store, folder: string, state: DocumentStat
   return entry !== undefined && state.head?.deleted === false && !isDeletedSince(entry, state)
 }
 
+/**
+ * Whether a file belongs to a document that a restore has lost, and whose id another one has taken. The list knows
+ * better than the record if a store that shares the place has bound the file since it was uploaded here.
+ */
+export async function isWithheld(
+  store: Store,
+  folder: string,
+  record: FileRecord,
+  state: DocumentState,
+): Promise<boolean> {
+  if (state.head?.deleted !== false || !isBoundElsewhere(record, state)) return false
+  const entry = await readEntry(store, folder)
+  return entry === undefined || (entry.incarnation ?? state.head.incarnation) !== state.head.incarnation
+}
+
 interface Listing {
   readonly scope?: FileScope
   readonly nowMs: number
@@ -66,6 +81,7 @@ export async function listServedFiles(store: Store, files: FileStore, options: L
     const { tenant, document } = record
     const state = await unlessDamaged(readState(store, { tenant, id: document }))
     if (state?.head?.deleted !== false || hasEnded(record, state)) continue
+    if (await isWithheld(store, folder, record, state)) continue
     await listFile(store, { tenant, document, hash }, boundTo(state, nowMs))
     count += 1
   }

@@ -11,9 +11,10 @@ import { listServedFilesOnce, unlistEndedFiles } from './expected-files.ts'
 import { advanceToken } from './history-token.ts'
 import { filesOwner, followStore, type Standing, settleStanding, standingOf } from './ownership.ts'
 import { folderOfTenant } from './pieces.ts'
+import { ServicePeriod } from './service-period.ts'
 import { SEARCHED } from './stored-files.ts'
 
-export interface MaintenanceOptions extends Omit<SweepOptions, 'signal'> {
+export interface MaintenanceOptions extends Omit<SweepOptions, 'signal' | 'period'> {
   readonly filesSearchMs: number
   readonly onWarning?: ((message: string, cause: unknown) => void) | undefined
 }
@@ -50,15 +51,15 @@ export class FileMaintenance {
   #doubtedMs = Number.NEGATIVE_INFINITY
 
   constructor(options: MaintenanceOptions) {
-    this.#options = { ...options, signal: this.#stop.signal }
+    this.#options = { ...options, signal: this.#stop.signal, period: new ServicePeriod(options) }
   }
 
   /** Reports a place that cannot be used or is not the store's own, in the background. */
   check(): void {
     this.#background(WHOLE_PLACE, 'the place for files cannot be used', async () => {
-      const { files, store, nowMs, signal } = this.#options
+      const { files, store, nowMs, signal, period } = this.#options
       await followStore(files, store)
-      await this.#isOwned()
+      if (await this.#isOwned()) await period.sinceMs()
       await listServedFilesOnce(store, files, { nowMs: nowMs(), signal })
     })
   }
@@ -73,9 +74,10 @@ export class FileMaintenance {
   }
 
   async collectWhenDue(): Promise<Collected | undefined> {
-    const { files, nowMs, filesSearchMs } = this.#options
+    const { files, nowMs, filesSearchMs, period } = this.#options
     const isDue = await this.#tasks.run(WHOLE_PLACE, async () => {
       if (this.#stop.signal.aborted || !(await this.#isOwnedAgain())) return false
+      await period.tick()
       const lastMs = Number(Buffer.from((await files.read(SEARCHED)) ?? '0').toString())
       if (nowMs() - lastMs < filesSearchMs) return false
       await files.write(SEARCHED, Buffer.from(String(nowMs())))

@@ -1,6 +1,5 @@
 /** Reads what a document says about its files, at present and in its history. */
 import type { Doc } from '@joinery/core'
-import { hiddenValues } from '@joinery/core/internal'
 import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
 import type { KeptVersions } from '../documents/kept-versions.ts'
 import type { DocumentLoader } from '../documents/loaded-document.ts'
@@ -23,9 +22,13 @@ export async function readReferrer(
   return { head, tombstone, text: doc === undefined ? '' : referringText(doc) }
 }
 
-/** Everything in which a document can refer to a file, as JSON. */
+/**
+ * Everything in which a document can refer to a file. Its snapshot is all that a new replica gets, and has every string
+ * as plain UTF-8, whether it shows or not. Throws `CORE_FORMAT_UNSUPPORTED` if the document has unknown types.
+ */
 export function referringText(doc: Doc): string {
-  return JSON.stringify([doc.toJSON(), hiddenValues(doc)])
+  const { buffer, byteOffset, length } = doc.snapshot()
+  return `${JSON.stringify(doc.toJSON())} ${Buffer.from(buffer, byteOffset, length).toString('latin1')}`
 }
 
 /** Every run of digits that can contain a hash. */

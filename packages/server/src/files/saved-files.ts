@@ -55,19 +55,19 @@ export async function* readFiles(
 ): AsyncGenerator<FilePiece, void, undefined> {
   const states = new Map(deletions.map((deletion) => [folderOfDocument(deletion), deletion]))
   for await (const file of storedFiles(store, folderOfScope(scope))) {
-    if (!file.record || !(await wants(file))) continue
+    if (!file.record) continue
     const { folder, hash } = file
     const record = await readRecord(store, folder)
     // It may have been removed since it was listed.
     if (record === undefined) continue
+    const state = states.get(`${folder.split('/', 2).join('/')}/`)
+    if ((record !== DAMAGED && state && hasEnded(record, state)) || !(await wants(file))) continue
     if (record === DAMAGED) {
       const [tenant = '', document = ''] = folder.split('/')
       onDamaged({ tenant, document, hash })
       continue
     }
     const named = { tenant: record.tenant, document: record.document, hash }
-    const state = states.get(folderOfDocument({ tenant: record.tenant, id: record.document }))
-    if (state !== undefined && hasEnded(record, state)) continue
     if ((await examine(store, folder, piecesOf(record)))?.hash === hash) yield* piecesIn(store, folder, record)
     else if (await readRecord(store, folder)) onDamaged(named)
   }
@@ -93,7 +93,7 @@ export interface CopiedFiles {
   readonly present: number
 }
 
-export interface CopyFilesOptions extends Pick<ReadFilesOptions, 'onDamaged'> {
+export interface CopyFilesOptions extends Pick<ReadFilesOptions, 'onDamaged' | 'deletions'> {
   /** Called before each piece that is copied; it may throw to stop. */
   readonly onProgress?: (done: number) => void
 }
@@ -147,7 +147,7 @@ async function hasPiece(store: FileStore, { name, bytes }: FilePiece): Promise<b
 export async function copyFiles(
   from: FileStore,
   to: FileStore,
-  { onDamaged, onProgress = () => {} }: CopyFilesOptions,
+  { onDamaged, deletions = [], onProgress = () => {} }: CopyFilesOptions,
 ): Promise<CopiedFiles> {
   let [files, copied, present] = [0, 0, 0]
   const wants = async (file: StoredFile): Promise<boolean> => {
@@ -156,7 +156,7 @@ export async function copyFiles(
     present += file.pieces.length + 1
     return false
   }
-  for await (const piece of readFiles(from, { wants, onDamaged })) {
+  for await (const piece of readFiles(from, { wants, deletions, onDamaged })) {
     onProgress(copied + present)
     if (isEndOfFile(piece)) files += 1
     if (!(await writePiece(to, piece))) {

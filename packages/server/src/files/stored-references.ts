@@ -1,5 +1,5 @@
 /** Reads from a store, with or without a server, whether a document refers to a file. Damaged records are skipped. */
-import { actorId, Doc, HybridClock, replicaId } from '@joinery/core'
+import { actorId, CoreError, Doc, HybridClock, replicaId } from '@joinery/core'
 import { blocksOf, type DocumentKey, readConsistently, readContent, type Store } from '@joinery/sync'
 import { companionPrefix, companionTenant } from '@joinery/sync/internal'
 import { unlessDamaged } from '../damage/watched-store.ts'
@@ -38,6 +38,16 @@ async function companionReferences(store: Store, key: DocumentKey): Promise<stri
   return [...runs].join(' ')
 }
 
+function knownReferences(doc: Doc): string {
+  try {
+    return referringText(doc)
+  } catch (error) {
+    if (!(error instanceof CoreError && error.code === 'CORE_FORMAT_UNSUPPORTED')) throw error
+    // A type of a later release must not stop a backup. The collector keeps all files of such a document.
+    return JSON.stringify(doc.toJSON())
+  }
+}
+
 async function textOf(store: Store, key: DocumentKey): Promise<string> {
   const read = readConsistently(store, key, async (head) => {
     if (head.deleted) return ''
@@ -46,7 +56,7 @@ async function textOf(store: Store, key: DocumentKey): Promise<string> {
     const blocks = blocksOf(content)
     if (blocks.length === 0) return ''
     const actor = { id: actorId(replicaId('reader'), new Uint8Array(12)), clock: new HybridClock(() => 0) }
-    return referringText(Doc.load(blocks, { actor }))
+    return knownReferences(Doc.load(blocks, { actor }))
   })
   return (await unlessDamaged(read)) ?? ''
 }

@@ -6,7 +6,7 @@
 import type { DocumentKey, Store } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import type { FileUpload } from '../files.ts'
-import { boundTo, keepingBindings } from './bindings.ts'
+import { boundTo, isBoundElsewhere, keepingBindings } from './bindings.ts'
 import { hasEnded, readState, readTombstone } from './deletions.ts'
 import { FileError } from './errors.ts'
 import { examine } from './examine.ts'
@@ -131,8 +131,10 @@ export class Upload {
       if (arrived(staged).length > 0) return await this.#assemble(staged, renew)
       const record = await readRecord(files, this.#folder)
       const isValid = typeof record === 'object'
-      // Knowing its hash must not bring a deleted file back: it has to be sent again.
-      if (isValid && hasEnded(record, await readState(store, this.#key))) return await this.#assemble(staged, renew)
+      const state = await readState(store, this.#key)
+      // Knowing its hash must not yield the file of a deleted or lost document: it has to be sent again.
+      const needsContent = isValid && (hasEnded(record, state) || isBoundElsewhere(record, state))
+      if (needsContent) return await this.#assemble(staged, renew)
       if (isValid && (await this.#isIntact(record, renew))) {
         await this.#record(record, renew)
         await this.#discard(staged, renew, 'leftover')

@@ -1,6 +1,6 @@
 /**
- * Decides what becomes of a stored file. A document refers to a file if its value contains the hash anywhere: as a
- * value, a key, or within a text. The file stays for a time after that ended, for undo and for devices that were offline.
+ * Decides what becomes of a stored file. A document refers to a file if its state contains the hash anywhere. The file
+ * stays for a time after that ended, for undo and for devices that were offline.
  */
 import type { DocumentHead } from '@joinery/sync'
 import { boundTo, keepingBindings } from './bindings.ts'
@@ -22,8 +22,8 @@ export interface Times {
   readonly filesKeptMs: number
   /** How long the files of a deleted document are held. */
   readonly heldMs: number
-  /** References were not followed before the store owned the place, so no time before this counts as unused. */
-  readonly ownedSinceMs: number
+  /** No earlier time counts towards a removal: the store did not own the place, or was not being served. */
+  readonly countsSinceMs: number
 }
 
 export type Verdict =
@@ -51,7 +51,7 @@ export function judgeComplete(
   times: Times,
 ): Verdict {
   const { head, text, wasUsed } = referrer
-  const { unusedSinceMs, unusedVersion: _, deletedMs, ...rest } = record
+  const { unusedSinceMs, unusedVersion = 0, deletedMs, ...rest } = record
   if (head === undefined && record.incarnation !== undefined) return { action: 'keep', isOrphan: true }
   const rebound = (from: FileRecord) => keepingBindings({ ...from, ...boundTo(referrer, times.nowMs) }, from)
   // Something has put an older record in the place of that of the last upload.
@@ -59,7 +59,7 @@ export function judgeComplete(
   if (deletedMs !== undefined) {
     // A copy of this store has deleted the document, or the store was restored to an earlier time.
     if (!hasEnded(record, referrer)) return { action: 'update', record: rest }
-    const isOver = times.heldMs === 0 || times.nowMs - Math.max(deletedMs, times.ownedSinceMs) > times.heldMs
+    const isOver = times.heldMs === 0 || times.nowMs - lastMs(file, deletedMs, times) > times.heldMs
     return isOver ? { action: 'remove', reason: 'deleted', listed: file } : { action: 'keep' }
   }
   if (text.includes(file.hash) && !hasEnded(record, referrer)) {
@@ -71,7 +71,9 @@ export function judgeComplete(
     if (times.heldMs === 0) return { action: 'remove', reason: 'deleted', listed: file }
     return { action: 'update', record: { ...rest, deletedMs: times.nowMs } }
   }
-  if (unusedSinceMs === undefined || wasUsed) {
+  // After a set-back, the history would be searched for references from a version of another history.
+  const isOutdated = (unusedSinceMs ?? 0) < times.countsSinceMs || unusedVersion > (head?.version ?? 0)
+  if (unusedSinceMs === undefined || wasUsed || isOutdated) {
     return { action: 'update', record: { ...rest, unusedSinceMs: times.nowMs, unusedVersion: head?.version ?? 0 } }
   }
   if (isExpired(file, unusedSinceMs, times)) return { action: 'remove', reason: 'unused', listed: file }
@@ -82,9 +84,14 @@ export function judgeComplete(
 }
 
 /** Whether nothing has used or written the file for `filesKeptMs`. */
-function isExpired({ record, pieces }: StoredFile, usedMs: number, times: Times): boolean {
-  const moments = [usedMs, times.ownedSinceMs, record?.writtenMs ?? 0, ...pieces.map(({ writtenMs }) => writtenMs)]
-  return moments.every((ms) => times.nowMs - ms > times.filesKeptMs)
+function isExpired(file: StoredFile, usedMs: number, times: Times): boolean {
+  return times.nowMs - lastMs(file, usedMs, times) > times.filesKeptMs
+}
+
+/** When a countdown began. A record that was copied into the place brings its times along, but was written later. */
+function lastMs({ record, pieces }: StoredFile, recordedMs: number, { countsSinceMs }: Times): number {
+  const first = Math.max(recordedMs, countsSinceMs, record?.writtenMs ?? 0)
+  return pieces.reduce((last, { writtenMs }) => Math.max(last, writtenMs), first)
 }
 
 function judgeLeftovers(file: StoredFile, record: FileRecord, { nowMs }: Times): Verdict {

@@ -1,8 +1,9 @@
 /** Documents that are created again before the collector has seen their deletion. */
+import { migrate } from '@joinery/storage/archive'
 import { memoryStore } from '@joinery/storage/memory'
 import { expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
-import { expectedFiles, missingFiles } from '../../src/files/expected-files.ts'
+import { expectedFiles, listServedFiles, missingFiles } from '../../src/files/expected-files.ts'
 import { folderOfFile } from '../../src/files/pieces.ts'
 import { type FileRecord, readRecord, writeRecord } from '../../src/files/record.ts'
 import { caller, fileServer, hashOf, namesIn } from './file-server.ts'
@@ -74,12 +75,13 @@ test('a late reference to a removed file is noticed, until the document is delet
 async function restored() {
   const clock = { nowMs: 1_800_000_000_000 }
   const files = memoryFiles(() => clock.nowMs)
-  const original = fileServer({ store: memoryStore(), files, clock })
+  const from = memoryStore()
+  const original = fileServer({ store: from, files, clock })
   for (let i = 0; i < 8; i += 1) await original.write('plan', [Buffer.from([i])])
   await original.add('plan', contract)
   clock.nowMs += 1
   const store = memoryStore()
-  return { store, server: fileServer({ store, files, clock }) }
+  return { store, original: from, server: fileServer({ store, files, clock }) }
 }
 
 test('a deletion ends a file from before a restore, although its version is higher', async () => {
@@ -90,9 +92,22 @@ test('a deletion ends a file from before a restore, although its version is high
   await expect(server.read('plan', contract)).rejects.toMatchObject({ code: 'FILE_UNKNOWN' })
 })
 
-test('a server lists the files that it finds at its start', async () => {
+test('another document with the id of a lost one gets its file only with the content', async () => {
   const { server, store } = await restored()
+  expect(await server.send('plan', contract, [])).toMatchObject({ complete: false })
   await server.write('plan', [contract])
+  await listServedFiles(store, server.place, { nowMs: 0 })
+  await server.pass(1)
+  expect(await server.send('plan', contract, [])).toMatchObject({ complete: false })
+  await expect(server.read('plan', contract)).rejects.toMatchObject({ code: 'FILE_UNKNOWN' })
+  await server.send('plan', contract)
+  expect(await server.read('plan', contract)).toEqual(contract)
+})
+
+test('a lost document that comes back has its file, and a server lists it at its start', async () => {
+  const { server, store, original } = await restored()
+  await migrate({ from: original, to: store, nowMs: 0 })
+  expect(await server.read('plan', contract)).toEqual(contract)
   server.files.check?.()
   await expect.poll(async () => (await expectedFiles(store, {}).next()).value).toMatchObject({ document: 'plan' })
 })

@@ -168,8 +168,10 @@ class Run {
 
   async #restartAfter(days: number): Promise<void> {
     await this.#servers[0]!.files.collect()
-    await this.stop()
     this.#clock.nowMs += days * DAY_MS
+    // The time passes while the servers run. A pause would restart all countdowns.
+    await this.#servers[0]!.files.collect()
+    await this.stop()
     for (const { promised, referred } of this.#documents) {
       for (const [content, usedMs] of promised) {
         if (referred?.includes(content)) promised.set(content, this.#clock.nowMs)

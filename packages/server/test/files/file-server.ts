@@ -48,6 +48,7 @@ export function fileServer({ store, files: place, clock, limits }: FileServerOpt
   return {
     service,
     files,
+    place,
     lines,
     metrics,
     send,

@@ -1,0 +1,27 @@
+/** Which entries of the queue a call of the application means. The same content may be queued for several documents. */
+import type { Pending } from './attempt.ts'
+import type { KeptFile } from './storage.ts'
+import type { DocumentOfFile } from './types.ts'
+
+export const idOf = (document: DocumentOfFile): string => (typeof document === 'string' ? document : document.id)
+
+export const isRefused = ({ upload }: KeptFile): boolean => upload?.refusal !== undefined
+
+export function entriesOf(all: readonly Pending[], hash?: string, document?: DocumentOfFile): readonly Pending[] {
+  return all.filter(
+    (each) => (hash ?? each.hash) === each.hash && (document === undefined || idOf(document) === each.document),
+  )
+}
+
+/** Where several entries match, those whose loss costs least: the device has the only copy of an unsent file. */
+export function entriesToDiscard(
+  all: readonly Pending[],
+  hash?: string,
+  document?: DocumentOfFile,
+): readonly Pending[] {
+  const matching = entriesOf(all, hash, document)
+  const refused = matching.filter(isRefused)
+  if (hash === undefined || refused.length > 0) return refused
+  const savedBefore = matching.filter(({ upload }) => upload.isAgain)
+  return savedBefore.length > 0 ? savedBefore : matching
+}
