@@ -37,7 +37,7 @@ test('discarding a file spares the same content in another document', async () =
   const ann = await world.device('ann')
   await ann.attach('old', 'first')
   await ann.saved('old')
-  await world.call('ann', 'DELETE', '/docs/old')
+  await world.call('backend', 'DELETE', 'docs/old')
   const { hash } = await ann.files.add('old', new Blob(['a scan']))
   await expect(ann.files.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
   await ann.disconnect()

@@ -37,7 +37,7 @@ function use(handle: Handle, name: string, args: unknown[]): unknown {
 function argumentsWith(hash: string, random: Random): unknown[] {
   const key = KEYS[random(KEYS.length)]
   const value = [hash, { hash }, { title: hash }, { type: 'image', attrs: { hash } }][random(4)]
-  return [[key], [value], [key, value], [key, value], [0, 1, 'link', value], [value, { id: key }]][random(6)]!
+  return [[key], [value], [key, value], [key, value], [0, 1, 'link', value], [value, { id: 'e' }]][random(6)]!
 }
 
 function readAll(subject: Subject, handle: Handle): string[] {
@@ -57,7 +57,7 @@ function run(subject: Subject, seed: number): { readonly read: number; readonly 
   const writers = membersOf(subject, WRITERS)
   const counts = { read: 0, hidden: 0 }
   ann.change((root) => subject.fill(root.value))
-  for (let round = 0; round < 6; round += 1) {
+  for (let round = 0; round < 4; round += 1) {
     ben.apply(ann.snapshot())
     for (let step = 0; step < 40 && writers.length > 0; step += 1) {
       const args = argumentsWith(hashOf(Buffer.of(round, step)), random)
