@@ -268,3 +268,11 @@ export interface DocUndo extends Undo, UndoGestures {
    */
   group<R>(run: () => R): R
 }
+
+// Vue's `ref()` and `reactive()` leave a document as it is. Programs without Vue ignore this declaration.
+// @ts-expect-error Vue is not a dependency.
+declare module '@vue/reactivity' {
+  interface RefUnwrapBailTypes {
+    joineryClient: Pick<LiveDoc, 'isReady' | 'saved' | 'refused'>
+  }
+}

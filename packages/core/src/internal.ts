@@ -1,21 +1,11 @@
 /** What the other packages need of this one beyond its public API. It is not published. */
 
+export { isArray, isObject, type JsonObject } from './codec/json-shapes.ts'
 export { truncate } from './codec/truncate.ts'
 export { toWellFormed } from './codec/utf8.ts'
 export { writtenFields } from './document/change-fields.ts'
-export { matchElements, unmoved } from './document/json/match-elements.ts'
 export { sawAllInsertions, sawElement, sawValue } from './document/json/seen.ts'
-export {
-  below,
-  type Found,
-  fits,
-  isArray,
-  isList,
-  isMap,
-  isObject,
-  type JsonObject,
-  jsonOf,
-} from './document/json/values.ts'
+export { below, type Found, fits, isList, isMap, jsonOf } from './document/json/values.ts'
 export { storedMigration } from './document/migration.ts'
 export { planOf } from './document/migration-plan.ts'
 export { separatorOf } from './document/seed.ts'
@@ -35,6 +25,7 @@ export {
   unwrite,
 } from './engine-access.ts'
 export { hiddenValues } from './hidden-values.ts'
+export { matchElements, unmoved } from './kernel/match-elements.ts'
 export { dotCounterMax } from './limits.ts'
 export { isPlain } from './reads/is-plain.ts'
 export { readTools } from './reads/read-tools.ts'

@@ -2,7 +2,6 @@
  * The effects of a change on the plain values of a document's maps, one write at a time, for hosts that pass them on to other programs. An entry
  * of its own, so that other applications do not load it.
  */
-import { replicaOf } from './causality/actor.ts'
 import { type Dot, dotActor, dotCounter, packDot } from './causality/dot.ts'
 import { HybridClock } from './causality/hybrid-clock.ts'
 import { Reader } from './codec/reader.ts'
@@ -13,7 +12,7 @@ import { Interval } from './kernel/dots.ts'
 import * as $ from './kernel/members.ts'
 import { ListOrder, readPart } from './kernel/parts.ts'
 import { Site } from './kernel/site.ts'
-import type { Write } from './kernel/writes.ts'
+import { replicaOfWrite, type Write } from './kernel/writes.ts'
 import { readWrites, writesOf } from './kernel/writes-delta.ts'
 import * as limits from './limits.ts'
 import type { KeyWrite } from './types/or-map.ts'
@@ -79,7 +78,7 @@ function readMap(input: Decoder, field: string): PlainEffect[] {
 
 function keyWrite(site: Site, { value, time, by, dot: packed }: Write): KeyWrite {
   const dot = dotOf(site, packed)
-  return { value, timeMicros: time, replica: by ?? replicaOf(dot.actor), dot }
+  return { value, timeMicros: time, replica: replicaOfWrite(by, dot.actor), dot }
 }
 
 function dotOf(site: Site, packed: number): Dot {

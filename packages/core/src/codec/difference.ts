@@ -1,7 +1,6 @@
 /** Where two values differ. */
-import { isPlain, type JsonValue } from './json.ts'
-
-type JsonObject = { readonly [key: string]: JsonValue }
+import type { JsonValue } from './json.ts'
+import { isObject } from './json-shapes.ts'
 
 /** Whether two values are the same JSON. */
 export function isSameJson(a: JsonValue | undefined, b: JsonValue): boolean {
@@ -13,10 +12,6 @@ export function isSameJson(a: JsonValue | undefined, b: JsonValue): boolean {
   const names = Object.keys(a)
   const isSameMember = (name: string): boolean => Object.hasOwn(b, name) && isSameJson(a[name], b[name] as JsonValue)
   return names.length === Object.keys(b).length && names.every(isSameMember)
-}
-
-function isObject(value: JsonValue | undefined): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) && isPlain(value)
 }
 
 /** How many elements two sequences begin and end with alike. */

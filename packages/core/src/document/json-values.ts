@@ -4,6 +4,7 @@
  */
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { isArray, isObject, isScalar, type JsonObject } from '../codec/json-shapes.ts'
 import { refuse } from '../errors.ts'
 import { enableAssignments } from '../kernel/assign.ts'
 import type { Container } from '../kernel/container.ts'
@@ -16,18 +17,7 @@ import type { Rga } from '../types/rga.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
 import { checkElements, checkValue, formatPath } from './json/check-value.ts'
-import {
-  below,
-  type Found,
-  isArray,
-  isContainer,
-  isList,
-  isMap,
-  isObject,
-  isScalar,
-  type JsonObject,
-  jsonOf,
-} from './json/values.ts'
+import { below, type Found, isContainer, isList, isMap, jsonOf } from './json/values.ts'
 import { insertAll, LIST, MAP, replaceMember, unfold, writeElement, writeInto, writeMember } from './json/write.ts'
 import { text } from './schema.ts'
 

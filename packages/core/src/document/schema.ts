@@ -8,6 +8,7 @@
 
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
+import { enableAssignments } from '../kernel/assign.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
@@ -172,6 +173,8 @@ type Removable<H> = Unless<
 /** A map with removable keys. Throws `CORE_SCHEMA_INVALID` for values that cannot be reset. */
 export function orMap<H = unknown>(values?: Spec<H> & Removable<H>): Spec<OrMap<H, PlainJson<H>>> {
   if (values !== undefined) requireResettable(values)
+  // `set` assigns to the elements of lists in its value.
+  enableAssignments()
   return {
     tag: tags.ormap,
     resettable: true,

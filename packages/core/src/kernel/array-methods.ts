@@ -2,6 +2,7 @@
  * The methods that a list shares with arrays. Callbacks get an element and its index. Methods that remove elements
  * return their plain data, because the handle of a deleted record cannot be used any more.
  */
+import { difference, isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { ListContent } from './list-content.ts'
 import * as $ from './members.ts'
@@ -93,15 +94,19 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
     return typeof given === 'object' ? super.join(given) : this.slice().join(given)
   }
 
-  /** Deletes elements and inserts others in their place, as in an array. Returns the plain data of the deleted ones. */
+  /**
+   * Deletes elements and inserts others in their place, as in an array. Returns the plain data of the deleted ones.
+   * Elements at the start and the end of the range that equal their replacements stay, with what others edit in them.
+   */
   splice(...args: [start: number, count?: number, ...values: V[]]): J[] {
     const [start, count = args.length === 1 ? this.length : 0, ...values] = args
     const from = this[$.clamped](start)
     const length = Math.min(count, this.length - from)
     const deleted = Array.from({ length }, (_, i) => this[$.jsonAt](from + i))
+    const { start: head, end: tail } = difference<JsonValue>(deleted, values as JsonValue[], isSameJson)
     // First, so that values which are refused leave the list as it was.
-    this.insertAll(from, values)
-    this.delete(from + values.length, deleted.length)
+    this.insertAll(from + head, values.slice(head, values.length - tail))
+    this.delete(from + values.length - tail, deleted.length - head - tail)
     return deleted
   }
 

@@ -82,10 +82,11 @@ export class Copies {
     runs.splice(from, to - from, ...kept.filter((run) => run !== undefined))
   }
 
-  /** Forgets the copies that the local actor made from a counter on. */
-  dropFrom(copy: number): void {
+  /** Forgets the runs with ids of the local actor from a counter on. */
+  dropFrom(counter: number): void {
+    const stays = (id: number): boolean => id < counter || id > limits.dotCounterMax
     for (const [group, runs] of this.#groups) {
-      const kept = runs.filter((run) => run.copy < copy || run.copy > limits.dotCounterMax)
+      const kept = runs.filter((run) => stays(run.copy) && stays(run.first))
       if (kept.length < runs.length) this.#groups.set(group, kept)
     }
   }

@@ -6,7 +6,7 @@ import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import { ChunkedBuffer } from './chunked-buffer.ts'
-import { type Container, type Decoder, type Encoder, emit, isShared, isTakenBack, type Parent } from './container.ts'
+import { type Container, type Decoder, type Encoder, emit, isTakenBack, type Parent } from './container.ts'
 import type { Apply } from './contract.ts'
 import { ElementContainers } from './element-containers.ts'
 import { formatElementId } from './element-id.ts'
@@ -16,7 +16,8 @@ import { Movable } from './movable.ts'
 import type { Path } from './patch.ts'
 import type { Source } from './pending-runs.ts'
 import { isPending } from './seen.ts'
-import { type ContainerCopy, copyOf, isKeptByUndo, markSharedEdit } from './shared-edit-marks.ts'
+import { type ContainerCopy, copyOf, markSharedEdit, noteOthersEdit, settleOthersEdit } from './shared-edit-marks.ts'
+import { SELF } from './site.ts'
 import { jsonBy, type Spec } from './spec.ts'
 import { listJson, passList } from './unread-list.ts'
 
@@ -72,6 +73,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
     if (this[$.shownAt](dot) === undefined || this.#children.get(dot) !== child) {
       refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
     }
+    if (this[$.place].site.joint !== undefined) settleOthersEdit(child)
     this.#children.touch(child)
   }
 
@@ -109,24 +111,17 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   /** @internal */
   override [$.visitAuthors](visit: (actor: number) => void): void {
     super[$.visitAuthors](visit)
+    // Whoever has moved an element of another author.
+    for (const dot of this[$.hasMoves] ? this[$.visibleDots]() : []) {
+      const mover = dotActor(this[$.slotOf](dot))
+      if (mover !== dotActor(dot)) visit(mover)
+    }
     for (const child of this.#children.values()) if (this[$.showsChild](child)) child[$.visitAuthors](visit)
   }
 
   /** @internal */
-  protected override get [$.holdsContainers](): boolean {
+  protected get [$.holdsContainers](): boolean {
     return this.#children.size > 0
-  }
-
-  /** @internal */
-  protected override [$.isOthersAt](position: number, isReplaced = false): boolean {
-    const { joint, selves } = this[$.place].site
-    // A copy by another user may be a value that they have assigned.
-    if (isReplaced && joint?.isRedoing !== true) return true
-    const child = this[$.find](position)
-    if (child === undefined) return false
-    // Redo deletes what undo restored, even where the copy of another user replaces one's own.
-    if (joint?.isRedoing === true && !selves.has(dotActor(child[$.place].step as number))) return false
-    return isShared(child) || isKeptByUndo(child)
   }
 
   /** @internal */
@@ -317,10 +312,12 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
     const { containers, steps } = this.#children.read(input, count, (tag, dot) =>
       site.types?.(tag, this[$.placeOf](dot, false)),
     )
+    const isByOthers = site.joint !== undefined && input.author !== undefined && !site.selves.has(input.author)
     return () => {
       applyRuns()
       for (const [dot, child] of containers) {
         site.mentioned.add(dotActor(dot))
+        if (isByOthers) noteOthersEdit(child, dotActor(dot) === SELF)
         const isNew = this.#children.find(dot) !== child
         if (isNew && !(isDelta && this.#isTooLate(dot))) this.#children.set(dot, child)
       }

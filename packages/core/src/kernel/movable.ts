@@ -112,12 +112,17 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     const slot = site.dots(1)
     this.#arrive(element, item, slot, this[$.insertSlotsBehind](behind, slot, 1))
     // So that the move before this one can be undone, too.
-    if (place !== undefined && this.#moves.at(place) !== undefined) this[$.isCopy](place, slot, 1)
+    if (place === undefined) return
+    if (this[$.standIn](place) === element) this[$.isCopy](slot, element, 1)
+    else if (this.#moves.at(place) !== undefined) this[$.isCopy](place, slot, 1)
   }
 
-  /** Whether an element is still at the slot that a move gave it, or at a copy of that. A copied element has its own id until it is moved. */
+  /**
+   * Whether an element is still at the slot that a move gave it, or at a copy of that. A copied element has its own id
+   * as its slot. A slot that undo has put in the place of that id leads back to it.
+   */
   #standsAt(element: number, put: string, isCopy: boolean): boolean {
-    const slot = this[$.slotOf](element)
+    const slot = this[$.standIn](this[$.slotOf](element))
     const there = findElementId(this[$.place].site, put)
     return (there !== undefined && slot === this[$.standIn](there)) || (isCopy && slot === element)
   }

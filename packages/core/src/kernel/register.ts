@@ -19,7 +19,7 @@ import * as $ from './members.ts'
 import { readRegister } from './register-block.ts'
 import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
 import { isSharedEdit, markSharedEdit, unmarkSharedEdit } from './shared-edit-marks.ts'
-import { checkStamp, type Stamp, type Write } from './writes.ts'
+import { after, checkStamp, RESTORED, type Stamp, type Write } from './writes.ts'
 
 /**
  * A register that keeps only its winning write cannot lose that. To undo its first write, it gets null with this name
@@ -97,9 +97,11 @@ export abstract class Register extends CausalContainer {
    */
   #takeBack(written: JsonValue, former: readonly JsonValue[], shared: boolean, beside = 0): void {
     const live = this.#state.live()
-    const own = live.find(({ dot, value }) => this.#isOwn(dot) && valueKey(value) === valueKey(written))
+    const own = live.find(
+      ({ dot, by, value }) => (this.#isOwn(dot) || by === RESTORED) && valueKey(value) === valueKey(written),
+    )
     if (own === undefined) return
-    if (live.some(({ dot }) => !this.#isOwn(dot))) {
+    if (live.some((write) => write !== own && !this.#isOwn(write.dot))) {
       this[$.touch]()
       noteInverse(this, 'write beside', written)
       const { site, parent, step } = this[$.place]
@@ -111,7 +113,7 @@ export abstract class Register extends CausalContainer {
       this.#writeAll(live.filter((write) => write !== own).map(({ value }) => value))
       markSharedEdit(this)
     } else if (former.length > 0) {
-      this.#writeAll(former)
+      this.#writeAll(former, shared)
       if (shared) markSharedEdit(this)
     } else this.#unwrite()
   }
@@ -130,19 +132,30 @@ export abstract class Register extends CausalContainer {
     const { parent } = this[$.place]
     if (this.#keep === 'winner') {
       noteInverse(this, 'rewrite', this[$.copy]())
-      unrecorded(this, () => this[$.write](null, { replica: UNWRITTEN }))
+      unrecorded(this, () => this[$.write](null, this.#stampBy(UNWRITTEN)))
     } else if (parent?.[$.removeChild] === undefined) this.observedReset()
     else parent[$.removeChild](this)
   }
 
-  /** Writes values that were concurrent, the winner first. */
-  #writeAll([winner, ...others]: readonly JsonValue[]): void {
+  /**
+   * Writes values that were concurrent, the winner first.
+   * @param mayBeOthers whether another user may have written the winner, and may want to undo that.
+   */
+  #writeAll([winner, ...others]: readonly JsonValue[], mayBeOthers = false): void {
     if (winner === undefined) return
     this[$.touch]()
     if (this[$.place].site.inverses !== undefined) this[$.noteWrite](winner, others.length)
-    unrecorded(this, () => this[$.write](winner))
+    unrecorded(this, () => this[$.write](winner, this.#stampBy(mayBeOthers ? RESTORED : undefined)))
     for (const value of others) this.#state.add(this[$.place].site, value)
     if (others.length > 0) emitValue(this)
+  }
+
+  /** Among writes of one time the name of the replica decides, so one that follows in the same change is later. */
+  #stampBy(replica: string | undefined): Stamp | undefined {
+    const { time, by } = this.#state
+    const named = replica === undefined ? undefined : { replica }
+    const isTied = this.#keep === 'winner' && (replica ?? by) !== undefined && time === this[$.place].site.time()
+    return isTied ? { ...named, timeMicros: after(time) } : named
   }
 
   /** The values of all concurrent writes, the winner first. @internal */
@@ -152,7 +165,8 @@ export abstract class Register extends CausalContainer {
 
   /** @internal */
   [$.paste](copied: JsonValue): void {
-    if (isUnwritten(this.#state)) this.#writeAll(copied as JsonValue[])
+    const { actors, selves } = this[$.place].site
+    if (isUnwritten(this.#state)) this.#writeAll(copied as JsonValue[], actors.ids.length > selves.size)
   }
 
   /** @deprecated Not part of the public API. */

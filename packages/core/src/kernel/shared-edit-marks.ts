@@ -13,8 +13,52 @@ export function addressOf(container: Container): Address {
   return address.reverse()
 }
 
-/** Whether undo has restored a shared edit in a container, or as an element of a set. */
+/**
+ * Elements, values of keys and nodes that another user has edited, with how many pieces this user had in them before.
+ * Deleting or restoring leaves no author in the content, but another number. Infinity stands for an unknown one.
+ * Markers cost an address each, so only the containers that a stored step needs get one.
+ */
+const piecesBefore = /* @__PURE__ */ new WeakMap<Container, number>()
+
+function ownPieces(container: Container): number {
+  const { selves } = container[$.place].site
+  let count = 0
+  container[$.visitAuthors]((actor) => {
+    if (selves.has(actor)) count += 1
+  })
+  return count
+}
+
+function hasOtherPieces(container: Container): boolean {
+  const before = piecesBefore.get(container)
+  return before === Number.POSITIVE_INFINITY || (before !== undefined && ownPieces(container) !== before)
+}
+
+/** @param counts whether the edit is yet to be applied, and counting is worth reading all of the container once. */
+export function noteOthersEdit(container: Container, counts = false): void {
+  if (!piecesBefore.has(container))
+    piecesBefore.set(container, counts ? ownPieces(container) : Number.POSITIVE_INFINITY)
+}
+
+/**
+ * To be called before a local edit changes the number of pieces. What two users edit in turn is not counted again.
+ * @returns whether there was a count.
+ */
+export function settleOthersEdit(container: Container): boolean {
+  if (!Number.isFinite(piecesBefore.get(container))) return false
+  if (hasOtherPieces(container) || isShared(container)) piecesBefore.set(container, Number.POSITIVE_INFINITY)
+  else piecesBefore.delete(container)
+  return true
+}
+
+/** Gives a container a marker if nothing else would tell after a restart that another user has deleted in it. */
+export function persistOthersEdit(container: Container | undefined): void {
+  if (container !== undefined && hasOtherPieces(container) && !isShared(container)) markSharedEdit(container)
+}
+
+/** Whether a container, or an element of a set, has an edit by another user that its content does not show. */
 export function isSharedEdit(container: Container, ...element: string[]): boolean {
+  if (element.length === 0 && hasOtherPieces(container)) return true
   const { joint } = container[$.place].site
   return joint?.isEmpty === false && joint.has([...addressOf(container), ...element])
 }
@@ -31,6 +75,7 @@ export function markSharedEdit(container: Container, ...element: string[]): void
 
 /** Removes the marker of a container or element that is deleted or made anew: what stands there from now on is something else. */
 export function unmarkSharedEdit(container: Container, ...element: string[]): void {
+  if (element.length === 0) piecesBefore.delete(container)
   const { joint } = container[$.place].site
   if (joint?.isEmpty === false) joint.delete([...addressOf(container), ...element])
 }

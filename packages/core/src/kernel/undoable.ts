@@ -70,16 +70,6 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   }
 
   /** @internal */
-  [$.renew]([does, ...needs]: Inverse): Inverse {
-    if (does !== 'insert') return [does, ...needs]
-    const runs = (needs as unknown as Deleted[]).map(([id, size, at, copied, moved = id]) => {
-      const element = findElementId(this[$.place].site, moved)
-      return [id, size, at, element === undefined ? copied : this[$.latest](element, copied as Content), moved]
-    })
-    return [does, ...runs]
-  }
-
-  /** @internal */
   override [$.revert]([does, ...needs]: Inverse): void {
     if (does === 'insert') {
       for (const run of needs as unknown as Deleted[]) this.#insertDeleted(run)
@@ -88,21 +78,6 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     const [id, count] = needs as unknown as IdRun
     const first = findElementId(this[$.place].site, id)
     if (first !== undefined) this.#deleteInserted(first, count)
-  }
-
-  /** @internal */
-  [$.spared]([does, id, count]: Inverse): readonly string[] {
-    const first = does === 'delete' ? findElementId(this[$.place].site, id as string) : undefined
-    if (first === undefined) return []
-    const elements = Array.from({ length: this[$.holdsContainers] ? (count as number) : 0 }, (_, i) => first + i)
-    return elements
-      .filter((element) => this.#isLeft(element))
-      .map((element) => formatElementId(this[$.place].site, element))
-  }
-
-  #isLeft(element: number): boolean {
-    const at = this[$.shownNow](element)
-    return at !== undefined && this[$.isOthersAt](at, this.#isReplacedByOthers(element))
   }
 
   /** Undoes an insertion: deletes the elements that still show, except those that others have edited. */
@@ -123,31 +98,15 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   #ownAt(element: number): number | undefined {
     const at = this[$.shownNow](element)
-    return at === undefined || this[$.isOthersAt](at, this.#isReplacedByOthers(element)) ? undefined : at
-  }
-
-  /** Whether another user has made one of the copies that lead from an element to its stand-in. */
-  #isReplacedByOthers(element: number): boolean {
-    const { selves } = this[$.place].site
-    for (let at = this.#copyOf(element); at !== undefined; at = this.#copyOf(at)) {
-      if (!selves.has(dotActor(at))) return true
-    }
-    return false
+    return at === undefined || this[$.isOthersAt]?.(at, element) ? undefined : at
   }
 
   #copyOf(element: number): number | undefined {
     return this[$.restored].get(element) ?? this[$.place].site.copies?.get(element)
   }
 
-  /** Whether elements may be containers. @internal */
-  protected get [$.holdsContainers](): boolean {
-    return false
-  }
-
-  /** Whether undo must keep the element at a position because others have edited it. @internal */
-  protected [$.isOthersAt](_position: number, _isReplaced?: boolean): boolean {
-    return false
-  }
+  /** Whether undo must keep the element at a position, where elements can be edited. @internal */
+  protected [$.isOthersAt]?(position: number, inserted?: number): boolean
 
   /** @internal */
   [$.copy](): JsonValue {

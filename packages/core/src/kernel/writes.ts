@@ -1,5 +1,5 @@
 /** Writes of registers, and the order of their timestamps. */
-import { epochOf, replicaId, replicaOf } from '../causality/actor.ts'
+import { type ActorId, epochOf, replicaId, replicaOf } from '../causality/actor.ts'
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { compareUtf8 } from '../codec/utf8.ts'
@@ -60,4 +60,12 @@ export function compareWrites(site: Site, a: Omit<Write, 'value'>, b: Omit<Write
 export function mentionsActor(dots: Iterable<number>, actor: number): boolean {
   for (const dot of dots) if (dotActor(dot) === actor) return true
   return false
+}
+
+/** Names the replica in the timestamp of a value that undo has written again, so that its first author can undo it. */
+export const RESTORED = 'restored'
+
+/** The replica that applications see as the author of a write. */
+export function replicaOfWrite(by: string | undefined, actor: ActorId): string {
+  return by === undefined || by === RESTORED ? replicaOf(actor) : by
 }

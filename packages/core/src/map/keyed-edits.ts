@@ -9,6 +9,7 @@ import {
   copyOf,
   isKeptByUndo,
   markSharedEdit,
+  persistOthersEdit,
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
 import { specIn } from '../kernel/spec-in.ts'
@@ -17,6 +18,7 @@ import { KeyedValues } from '../types/keyed-values.ts'
 import { NOTHING } from '../types/presences.ts'
 import type { Slot } from '../types/slots.ts'
 import * as tags from '../types/tag-numbers.ts'
+import { beforeOwnEdit, noteLastEditor } from './last-editor.ts'
 
 /** A key, a copy of the value that shows, and copies of its values of other types. */
 type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...hidden: ContainerCopy[]]
@@ -39,7 +41,10 @@ export abstract class KeyedEdits extends KeyedValues {
     if (slot.child !== undefined && slot.state.dot === 0) {
       unmarkSharedEdit(slot.child)
       noteInverse(this, 'disappear', slot.key, slot.tag)
-    } else if (site.inverses !== undefined && this.#isOthersEmpty(slot)) markSharedEdit(child)
+    } else if (site.joint !== undefined) {
+      if (site.inverses !== undefined && this.#isOthersEmpty(slot)) markSharedEdit(child)
+      beforeOwnEdit(slot)
+    }
     const isKept = site.migration !== undefined && slot.state.dot !== 0
     if (slot.child !== undefined && !refreshed && !isKept) slot.state.set(site, null, undefined, 'unseen')
     this.slots.enqueue(slot)
@@ -103,6 +108,7 @@ export abstract class KeyedEdits extends KeyedValues {
   }
 
   #copyOf(key: string, tag: number): ContainerCopy {
+    noteLastEditor(this.slots.get(key, tag))
     const [, copied, shared] = copyOf(this[$.findTyped](key, tag) as Container)
     return [tag, copied, shared || this.#isOthersEmpty(this.slots.get(key, tag))]
   }
@@ -194,16 +200,28 @@ export abstract class KeyedEdits extends KeyedValues {
     const container = does === 'disappear' ? this[$.findTyped](key, tag as number) : undefined
     if (container === undefined) return []
     if (this.observer?.keeps?.(key)) return [key]
-    if (!isShared(container) && !isKeptByUndo(container)) return []
+    if (!this.#isKept(container)) return []
     // If two users have made the value concurrently, each can undo their own part.
     const made = this.slots.get(key, container[$.tag])?.state.live() ?? []
     return new Set(made.map((write) => this.#isOwn(write))).size > 1 ? [] : [key]
   }
 
+  #isKept(container: Container): boolean {
+    noteLastEditor(this.slots.get(container[$.place].step as string, container[$.tag]))
+    return isShared(container) || isKeptByUndo(container)
+  }
+
+  /** @internal */
+  [$.renew](inverse: Inverse): Inverse {
+    const [does, key, tag] = inverse
+    if (does === 'disappear') persistOthersEdit(this[$.findTyped](key as string, tag as number))
+    return inverse
+  }
+
   /** Undoes making a value under a key, unless others have edited it. */
   #disappear(key: string, tag: number): void {
     const container = this[$.findTyped](key, tag)
-    if (container === undefined || isShared(container) || isKeptByUndo(container)) return
+    if (container === undefined || this.#isKept(container)) return
     if (!this.observer?.keeps?.(key)) this[$.removeChild](container)
   }
 }

@@ -5,6 +5,7 @@ import { type Container, noteInverse, unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { type ContainerCopy, copyOf, markSharedEdit } from '../kernel/shared-edit-marks.ts'
 import type { Site } from '../kernel/site.ts'
+import { noteLastEditor } from '../map/last-editor.ts'
 import { slotName } from '../types/sibling-order.ts'
 import { ROOT, type TreeNode } from '../types/tree-shape.ts'
 import type { TreeNodes } from './nodes.ts'
@@ -26,6 +27,7 @@ interface CopiedTree {
 
 export function copyNodes(tree: TreeNodes, site: Site, copied: Iterable<TreeNode>): JsonValue {
   const nodes = Array.from(copied, ({ id, parent, slot, isPresent }): CopiedNode => {
+    noteLastEditor(tree.slotOf(id))
     const [tag, content, isShared] = copyOf(tree.recordFor(id))
     const shared = isShared || !site.selves.has(dotActor(slot))
     return [id, parent?.id ?? ROOT, tag, content, shared, slotName(site, slot), isPresent, tree.places.isDeleted(id)]

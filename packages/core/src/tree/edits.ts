@@ -21,6 +21,7 @@ import {
   markSharedEdit,
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
+import { noteLastEditor } from '../map/last-editor.ts'
 import { slotName } from '../types/sibling-order.ts'
 import { ROOT, type TreeNode } from '../types/tree-shape.ts'
 import type { TreeNodes } from './nodes.ts'
@@ -109,6 +110,7 @@ export class TreeEdits {
     unrecorded(this.#tree, () =>
       nodes.layout.settling(() => {
         for (const [id, isPresent, isMarked] of states) {
+          if (this.#site.joint !== undefined) noteLastEditor(nodes.slotOf(id))
           if (isPresent) this.#bringBack(nodes.recordFor(id))
           else nodes.conceal(id)
           nodes.places.markDeleted(id, isMarked)
@@ -203,6 +205,7 @@ export class TreeEdits {
     if (top === undefined) return false
     for (const node of subtree(top)) {
       const record = this.#nodes.recordFor(node.id)
+      noteLastEditor(this.#nodes.slotOf(node.id))
       if (isShared(record) || isKeptByUndo(record) || this.#isPlacedByOthers(node.id)) return true
     }
     return false

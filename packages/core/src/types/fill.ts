@@ -97,7 +97,7 @@ function fillKeys(to: Target, type: Spec | undefined, values: Members): void {
 }
 
 /** Zero is what a new counter has. */
-function count(to: Target, tag: number, value: number): void {
+export function count(to: Pick<Target, 'increment' | 'decrement'>, tag: number, value: number): void {
   if (value < 0 && tag !== tags.gcounter) to.decrement(-value)
   else if (value !== 0) to.increment(value)
 }

@@ -20,6 +20,7 @@ import { isRest, jsonBy, requireResettable, type Spec, typesOf } from '../kernel
 import { readSingle } from '../kernel/write-block.ts'
 import type { Write } from '../kernel/writes.ts'
 import { readWrites, type WritesDelta } from '../kernel/writes-delta.ts'
+import { beforeArrival } from '../map/last-editor.ts'
 import { NOTHING, Presences } from './presences.ts'
 import { isRegister, openRegister } from './registers.ts'
 import { Slot, type Slots } from './slots.ts'
@@ -307,6 +308,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return () => {
       const { site } = this[$.place]
       const was = this[$.heard](slot.key)
+      beforeArrival(slot, input.author)
       const wasThere = slot.state.dot !== 0
       const changed = slot.state.join(input, delta, 'unseen')
       this.#observer?.changed(slot.key, this[$.hidesRests] || wasThere !== (slot.state.dot !== 0))

@@ -13,17 +13,20 @@
  * columns of `KeyedWrites`, all others in `Slots`.
  */
 
-import { type Actor, replicaOf } from '../causality/actor.ts'
+import type { Actor } from '../causality/actor.ts'
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
+import { HybridClock } from '../causality/hybrid-clock.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import * as $ from '../kernel/members.ts'
 import { copyOf } from '../kernel/shared-edit-marks.ts'
+import { SELF } from '../kernel/site.ts'
 import { requireResettable, type Spec } from '../kernel/spec.ts'
-import { checkStamp, type Stamp } from '../kernel/writes.ts'
+import { checkStamp, replicaOfWrite, type Stamp } from '../kernel/writes.ts'
 import { KeyedEdits } from '../map/keyed-edits.ts'
+import { changedPart, rewrite } from '../map/rewrite.ts'
 import { fill } from './fill.ts'
 import type { MapInput, MapValue, MemberJson, PlainJson } from './json-of.ts'
 import { checkKey } from './struct.ts'
@@ -78,17 +81,29 @@ export class OrMap<
   }
 
   /**
-   * Replaces the value under a key, and returns the map. A map of containers takes plain data as `toJSON` returns it;
-   * what others write under the key at the same time is merged with it. Throws `CORE_VALUE_INVALID`.
+   * Replaces the value under a key, and returns the map. A map of containers takes plain data as `toJSON` returns it,
+   * and writes only what differs from the present value, so that the edits of others inside it stay.
+   * Throws `CORE_VALUE_INVALID`.
    */
   set(key: string, value: S): this {
     const spec = this.values
-    if (spec !== undefined && spec.tag !== tags.lww) this.#replace(key, spec, value as JsonValue)
-    else {
-      this.setLww(key, value as unknown as V)
-      for (const { tag, state } of this.slots.of(key)) if (state.dot !== 0) this[$.removeKey](key, tag)
+    if (spec === undefined || spec.tag === tags.lww) this.setLww(key, value as unknown as V)
+    else if (this[$.presences].shown(key) === spec.tag) this.#rewrite(key, spec, value as JsonValue)
+    else this.#replace(key, spec, value as JsonValue)
+    for (const { tag } of this.slots.isEmpty ? [] : this[$.presences].of(key)) {
+      if (tag !== (spec?.tag ?? tags.lww)) this[$.removeChild](this[$.findTyped](key, tag) as Container)
     }
     return this
+  }
+
+  #rewrite(key: string, spec: Spec, value: JsonValue): void {
+    this[$.requireOpen]()
+    const { actors, types } = this[$.place].site
+    const present = this[$.json](key, spec.tag)
+    // Tried in another map first, so that a value which is refused changes nothing.
+    const trial = new OrMap({ id: actors.id(SELF), clock: new HybridClock(() => 0) }, spec, types)
+    trial.#replace(key, spec, changedPart(spec, present, value))
+    rewrite(this.#open(key, spec), spec, present, value)
   }
 
   #replace(key: string, spec: Spec, value: JsonValue): void {
@@ -140,7 +155,7 @@ export class OrMap<
     const { actors } = this[$.place].site
     return this.plain.live(key).map(({ dot, time, by, value }) => {
       const actor = actors.id(dotActor(dot))
-      return { value, timeMicros: time, replica: by ?? replicaOf(actor), dot: { actor, counter: dotCounter(dot) } }
+      return { value, timeMicros: time, replica: replicaOfWrite(by, actor), dot: { actor, counter: dotCounter(dot) } }
     })
   }
 

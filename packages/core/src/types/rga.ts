@@ -18,6 +18,7 @@ import type { Container, Inverse, Place, TypeTable } from '../kernel/container.t
 import { lookUpElementId } from '../kernel/element-id.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { type Item, Nested } from '../kernel/items.ts'
+import { isOthersAt, renewElements, sparedElements } from '../kernel/list-undo.ts'
 import * as $ from '../kernel/members.ts'
 import { type Spec, typesOf } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
@@ -252,8 +253,18 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   }
 
   /** @internal */
-  override [$.spared](inverse: Inverse): readonly string[] {
-    return super[$.spared](inverse[0] === 'assign' ? ['delete', inverse[1] as string, 1] : inverse)
+  [$.spared](inverse: Inverse): readonly string[] {
+    return sparedElements(this, inverse)
+  }
+
+  /** @internal */
+  [$.renew](inverse: Inverse): Inverse {
+    return renewElements(this, inverse)
+  }
+
+  /** @internal */
+  protected override [$.isOthersAt](position: number, inserted?: number): boolean {
+    return isOthersAt(this, position, inserted)
   }
 
   /**

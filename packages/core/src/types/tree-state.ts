@@ -21,7 +21,9 @@ import type { Path } from '../kernel/patch.ts'
 import { readRegister } from '../kernel/register-block.ts'
 import { RemovableCounterState } from '../kernel/removable-counter-state.ts'
 import { isPrivate } from '../kernel/seen.ts'
+import { persistOthersEdit } from '../kernel/shared-edit-marks.ts'
 import { readWrites } from '../kernel/writes-delta.ts'
+import { beforeArrival, beforeOwnEdit } from '../map/last-editor.ts'
 import { copyNodes, eraseNodes, pasteNodes } from '../tree/copy.ts'
 import { TreeEdits } from '../tree/edits.ts'
 import { TreeJson } from '../tree/json.ts'
@@ -33,7 +35,6 @@ import { Slot, type Slots } from './slots.ts'
 import * as tags from './tag-numbers.ts'
 import { depthOf } from './tree-shape.ts'
 
-// biome-ignore lint/performance/noBarrelFile: this module is published, and a release exported the constant from it.
 /** The name of the list of children in paths and plain data. */
 export const CHILDREN = 'children'
 
@@ -125,6 +126,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     }
     const { site } = this[$.place]
     const slot = this.#records.get(child[$.place].step as string, child[$.tag]) as Slot
+    if (site.joint !== undefined) beforeOwnEdit(slot)
     // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
     const isRenewed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
     if (slot.state.dot === 0) {
@@ -167,6 +169,14 @@ export abstract class TreeState extends TreeOperations implements Parent {
   /** Nodes that undo keeps because others have edited them since. @internal */
   [$.spared]([does, id]: Inverse): readonly string[] {
     return does === 'unmake' && this[$.edits].isKept(id as string) ? [id as string] : []
+  }
+
+  /** @internal */
+  [$.renew](inverse: Inverse): Inverse {
+    const [does, id] = inverse as readonly [string, string]
+    const nodes = this[$.nodes]
+    if (does === 'unmake' && nodes.shape.get(id) !== undefined) persistOthersEdit(nodes.slotOf(id)?.child)
+    return inverse
   }
 
   /** @internal */
@@ -289,6 +299,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     const apply = slot.child?.[$.read](input)
     return () => {
       const wasPresent = slot.state.dot !== 0
+      beforeArrival(slot, input.author)
       slot.state.join(input, delta, 'unseen')
       apply?.()
       if (wasPresent !== (slot.state.dot !== 0)) this[$.nodes].layout.noteChanged(slot.key)

@@ -48,6 +48,10 @@ const RECORD: Spec<Struct> = {
   handle: (container) => container as Struct,
 }
 
+/** An id stands for the last place below that node. */
+const placeFrom = (place: NodePlace | string): NodePlace =>
+  typeof place === 'string' ? { parent: place || undefined } : place
+
 /** @typeParam N the handle of a node's content. */
 export class Tree<N = Struct> extends TreeState {
   #nodes: Spec<N>
@@ -77,10 +81,12 @@ export class Tree<N = Struct> extends TreeState {
   /**
    * Creates a node and answers its handle, of which `id` is the name of the node for good.
    * @param values initial content, as `toJSON` has it.
-   * @param place by default the last at the top. Throws `CORE_POSITION_INVALID` where that is not in the tree, `CORE_VALUE_INVALID` for an id that cannot
-   * be one, and `CORE_PRECONDITION_FAILED` for one that the tree has. A deleted node with the id is replaced.
+   * @param at a place, or the id of the parent; by default the last at the top. Throws `CORE_POSITION_INVALID` where
+   * that is not in the tree, `CORE_VALUE_INVALID` for an id that cannot be one,
+   * and `CORE_PRECONDITION_FAILED` for one that the tree has. A deleted node with the id is replaced.
    */
-  create(values?: InitialValues<N>, { id: name, ...place }: NewNode = {}): N {
+  create(values?: InitialValues<N>, at: NewNode | string = {}): N {
+    const { id: name, ...place }: NewNode = placeFrom(at)
     const { parent, before } = this.#target(place)
     if (name !== undefined) this.#checkNew(name)
     const id = name ?? this.#newId()
@@ -133,8 +139,10 @@ export class Tree<N = Struct> extends TreeState {
   /**
    * Moves a node with everything below it. Of concurrent moves of one node the last one holds. Throws `CORE_POSITION_INVALID` for nodes that are not
    * in the tree, and where the node would stand below itself. Throws `CORE_LIMIT_EXCEEDED` if the tree would get too deep.
+   * @param to a place, or the id of the new parent; by default the last at the top.
    */
-  move(id: string, place: NodePlace = {}): void {
+  move(id: string, to: NodePlace | string = {}): void {
+    const place = placeFrom(to)
     const node = this.#node(id)
     if (place.before === id) return
     const { parent, before } = this.#target(place, node)

@@ -11,10 +11,12 @@ import {
   list,
   lww,
   mvRegister,
+  type OrMap,
   orMap,
   orSet,
   type Path,
   pnCounter,
+  type Rga,
   richText,
   type Spec,
   type StructSpec,
@@ -104,6 +106,14 @@ export const leaves: readonly Kind[] = [
     ifAny((at, i, e) => at.move(i, e.below(at.length))),
     ifAny((at, i, e) => at.splice(i, 1, e.token())),
   ]),
+  kind('reordered', orMap(list<string>()), asJson, [
+    (at, e) => at.open('k').push(e.token(), e.token()),
+    rarely((at) => at.remove('k')),
+    ...thrice<OrMap<Rga<string, string>>>((at, e) =>
+      ifAny<Rga<string, string>>((items, i) => items.move(i, e.below(items.length)))(at.open('k'), e),
+    ),
+    (at, e) => at.set('k', e.shuffle(at.get('k')?.toJSON() ?? [])),
+  ]),
   kind('mixedMap', orMap(), (at) => [at.toJSON(), at.keys().sort().map(at.conflicts, at)], [
     (at, e) => at.setLww(key(e), e.token()),
     (at, e) => at.open(key(e), text()).append(e.token()),
@@ -119,6 +129,7 @@ export const leaves: readonly Kind[] = [
       else if (Array.isArray(value) && choice < 4 && value.length > 1) at.move(path, 0, e.below(value.length))
       else if (path.length === 0) at.set([key(e)], randomJson(e))
       else if (choice === 4) at.delete(path)
+      else if (Array.isArray(value) && e.below(2) === 0) at.set(path, value.toReversed())
       else at.set(path, randomJson(e))
     },
   ]),

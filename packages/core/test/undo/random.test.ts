@@ -1,7 +1,7 @@
 /** Random histories of every type, nested in each other: undo is exact for one user, and respects a second one. */
 import { historyRuns, historySeed, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
-import { Doc, defineSchema, type JsonValue, type UndoManager } from '../../src/index.ts'
+import { Doc, defineSchema, type JsonValue, list, orMap, type UndoManager } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { bounded, type Editor, holders, type Kind, leaves } from './kinds.ts'
 
@@ -113,6 +113,14 @@ const alone: Play = (kind, seeds, log) => {
 const nameOf = (action: number): string =>
   action < 11 ? 'edit' : action < 16 ? 'undo' : action < 19 ? 'redo' : 'restart'
 
+/** Leaves the value as it was, but what the edit replaced or deleted is now written by this user. */
+function editAndUndo(user: User, seed: number): void {
+  const [before, steps] = [user.read(), user.stepCount()]
+  user.edit(seed)
+  if (user.stepCount() > steps) user.undo.undo()
+  must(user.read() === before, `his undo left ${user.read()}`)
+}
+
 const withBob: Play = (kind, seeds, log) => {
   const [ann, bob] = [new User(kind, 'ann'), new User(kind, 'bob')]
   /** What Ann's own edits removed or brought back, so that redo or undo may remove it. */
@@ -123,7 +131,8 @@ const withBob: Play = (kind, seeds, log) => {
     const action = seed % 20
     const [author, other] = action < 4 ? [bob, ann] : [ann, bob]
     const before = ann.tokens()
-    if (action < 11) author.edit(seed)
+    if (action === 0) editAndUndo(bob, seed)
+    else if (action < 11) author.edit(seed)
     else if (action < 16) ann.undo.undo()
     else if (action < 19) ann.undo.redo()
     else ann.restart()
@@ -143,6 +152,50 @@ const withBob: Play = (kind, seeds, log) => {
     if (author === bob) for (const token of gone) removedByBob.add(token)
     else if (action < 11) for (const token of [...gone, ...come]) handledByAnn.add(token)
   }
+}
+
+function send(author: User, other: User, log: string[], what: string): void {
+  other.doc.apply(author.doc.changesSince(other.doc.version()) ?? author.doc.snapshot())
+  log.push(`${what} ${author.read()}`)
+}
+
+/** Both users undo and redo, and receive each other's changes late. */
+const apart: Play = (kind, seeds, log) => {
+  const users = [new User(kind, 'ann'), new User(kind, 'bob')] as const
+  for (const seed of [...seeds, 19, 39, 19]) {
+    const [author, other] = seed % 40 < 20 ? users : ([users[1], users[0]] as const)
+    const action = seed % 20
+    if (action < 9) author.edit(seed)
+    else if (action < 14) author.undo.undo()
+    else if (action < 16) author.undo.redo()
+    else send(author, other, log, 'sent')
+  }
+  must(users[0].read() === users[1].read(), `Bob has ${users[1].read()}`)
+}
+
+/** Ann adds an item in one step. Whatever Bob does in it, deletions included, her undo leaves the item there. */
+const editedByBob: Play = (kind, [seed = 0, ...seeds], log) => {
+  const [ann, bob] = [new User(kind, 'ann'), new User(kind, 'bob')]
+  const token = (): string => String.fromCharCode(FIRST_TOKEN + 2 * log.push('token'))
+  const editor: Editor = { ...seededRandom(seed), token }
+  const itemsOf = (user: User) => user.doc.field('items', list(kind.spec))
+  const valuesOf = (user: User) => user.doc.field('values', orMap(kind.spec))
+  const read = (): string => JSON.stringify([itemsOf(ann).map(kind.read), kind.read(valuesOf(ann).open('k'))])
+  ann.doc.change(() => {
+    for (const item of [itemsOf(ann).create(), valuesOf(ann).open('k')]) {
+      for (let i = 0; i < 6; i += 1) kind.edit(item, editor)
+    }
+  })
+  send(ann, bob, log, 'added')
+  const edits = [itemsOf(bob).get(0), valuesOf(bob).open('k')].map((item, i) =>
+    bob.doc.change(() => kind.edit(item, { ...seededRandom(seeds[i] ?? 0), token })),
+  )
+  if (edits.includes(undefined)) return
+  send(bob, ann, log, 'bob')
+  const before = read()
+  if (seed % 2 === 0) ann.restart()
+  ann.undo.undo()
+  must(read() === before, `expected ${before}, got ${read()}`)
 }
 
 /** What is wrong in a history, with its steps; undefined if nothing is. */
@@ -173,6 +226,13 @@ test.each(
   Object.entries(groups).flatMap(([name, kinds]) => [
     { name, kinds, play: alone, rule: 'undo and redo give back exactly the earlier and the later value' },
     { name, kinds, play: withBob, rule: 'undo neither removes nor revives what belongs to another user' },
+    { name, kinds, play: apart, rule: 'replicas agree when edits arrive after an undo' },
+    {
+      name,
+      kinds: kinds.filter((kind) => kind !== bounded),
+      play: editedByBob,
+      rule: 'undo keeps an item that another user has edited',
+    },
   ]),
 )('$name: $rule', ({ kinds, play }) => {
   const random = seededRandom(historySeed)

@@ -1,11 +1,11 @@
 /** Checks a value before any of it is written, so that a refusal is quick and names the path. */
 import { type JsonValue, jsonKind, normalizeJson } from '../../codec/json.ts'
 import * as JsonKind from '../../codec/json-kinds.ts'
+import { isArray, isObject } from '../../codec/json-shapes.ts'
 import { isWellFormed } from '../../codec/utf8.ts'
 import { CoreError, refuse } from '../../errors.ts'
 import type { Path } from '../../kernel/patch.ts'
 import * as limits from '../../limits.ts'
-import { isArray, isObject } from './values.ts'
 
 /** Longest path in an error message. */
 const PATH_UNITS_MAX = 200

@@ -1,13 +1,11 @@
 /** Reads JSON that is stored as containers, as plain values, or as a mix of both. */
-import { isPlain, type JsonValue } from '../../codec/json.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import { isArray, isObject } from '../../codec/json-shapes.ts'
 import { Container } from '../../kernel/container.ts'
 import * as $ from '../../kernel/members.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import type { Rga } from '../../types/rga.ts'
 import * as tags from '../../types/tag-numbers.ts'
-
-export type JsonObject = { readonly [key: string]: JsonValue }
-export type JsonArray = readonly JsonValue[]
 
 /** What is at a path: a container, a plain value, or nothing. */
 export type Found = Container | JsonValue | undefined
@@ -15,13 +13,6 @@ export type Found = Container | JsonValue | undefined
 export const isContainer = (found: Found): found is Container => found instanceof Container
 export const isMap = (found: Found): found is OrMap => isContainer(found) && found[$.tag] === tags.ormap
 export const isList = (found: Found): found is Rga => isContainer(found) && found[$.tag] === tags.rga
-export const isArray = (found: Found): found is JsonArray => Array.isArray(found)
-
-/** False for instances of classes, such as a `Date`. */
-export const isObject = (found: Found): found is JsonObject =>
-  typeof found === 'object' && found !== null && !Array.isArray(found) && isPlain(found)
-
-export const isScalar = (value: JsonValue): boolean => typeof value !== 'object' || value === null
 
 export const jsonOf = (found: Found): JsonValue | undefined => (isContainer(found) ? found.toJSON() : found)
 

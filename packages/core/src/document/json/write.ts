@@ -1,30 +1,20 @@
 /** Writes JSON into maps, lists and texts, as the difference to what they hold. */
 import { isSameJson } from '../../codec/difference.ts'
 import { type JsonValue, normalizeJson } from '../../codec/json.ts'
+import { isArray, isObject, isScalar, type JsonArray, type JsonObject } from '../../codec/json-shapes.ts'
 import { assignElement } from '../../kernel/assign.ts'
 import type { Container } from '../../kernel/container.ts'
+import { haveOtherIds } from '../../kernel/match-elements.ts'
 import * as $ from '../../kernel/members.ts'
 import type { Spec } from '../../kernel/spec.ts'
+import { writeElements } from '../../kernel/write-elements.ts'
 import type { KeyWrite, OrMap } from '../../types/or-map.ts'
 import type { Rga } from '../../types/rga.ts'
 import type { Text } from '../../types/text.ts'
 import { list, orMap } from '../schema.ts'
 import { located } from './check-value.ts'
-import { haveOtherIds, matchElements, type Origin, unmoved } from './match-elements.ts'
 import { sawElement } from './seen.ts'
-import {
-  below,
-  fits,
-  isArray,
-  isContainer,
-  isList,
-  isMap,
-  isObject,
-  isScalar,
-  type JsonArray,
-  type JsonObject,
-  jsonOf,
-} from './values.ts'
+import { below, fits, isContainer, isList, isMap, jsonOf } from './values.ts'
 
 export const MAP: Spec<OrMap> = /* @__PURE__ */ orMap()
 export const LIST: Spec<Rga> = /* @__PURE__ */ list()
@@ -104,7 +94,7 @@ function assign(into: Rga, index: number, value: JsonValue): Container | undefin
 
 export function writeInto(container: Container, value: JsonValue): void {
   if (isMap(container)) writeMembers(container, value as JsonObject)
-  else if (isList(container)) writeElements(container, value as JsonArray)
+  else if (isList(container)) writeArray(container, value as JsonArray)
   else (container as Text).set(value as string)
 }
 
@@ -113,57 +103,18 @@ function writeMembers(map: OrMap, members: JsonObject): void {
   for (const [key, value] of Object.entries(members)) writeMember(map, key, value)
 }
 
-/** Elements that the author of the change had not seen are left alone, as concurrent insertions are. */
-function writeElements(into: Rga, values: JsonArray): void {
+/** Elements that the author of the change had not seen are left alone. */
+function writeArray(into: Rga, values: JsonArray): void {
   if (into.length === 0) {
     insertAll(into, 0, values)
     return
   }
-  const all = into.toJSON() as JsonArray
-  if (isSameJson(all, values)) return
-  const seen = [...all.keys()].filter((index) => sawElement(into, index))
-  const present = seen.map((index) => all[index] as JsonValue)
-  const origins = matchElements(present, values)
-  const removed = new Set(seen)
-  for (const [to, origin] of origins.entries()) {
-    if (origin === undefined) continue
-    const [index, value] = [seen[origin.from] as number, values[to] as JsonValue]
-    removed.delete(index)
-    if (origin.replaces) assign(into, index, value)
-    else if (!isSameJson(all[index], value)) writeElement(into, index, value)
-  }
-  const ids = into.ids()
-  for (const index of [...removed].reverse()) into.delete(index)
-  arrange(into, values, origins, ({ from }) => ids[seen[from] as number] as string)
-}
-
-/** Puts each element that is new or out of order behind the one that precedes it in `values`. */
-function arrange(
-  into: Rga,
-  values: JsonArray,
-  origins: readonly (Origin | undefined)[],
-  idOf: (origin: Origin) => string,
-): void {
-  const staying = new Set(unmoved(origins))
-  const behind = (id: string | undefined): number => (id === undefined ? 0 : (into.indexOf(id) as number) + 1)
-  let previous: string | undefined
-  for (let to = 0; to < values.length; ) {
-    const origin = origins[to]
-    let end = to + 1
-    if (origin === undefined) {
-      while (end < values.length && origins[end] === undefined) end += 1
-      const index = behind(previous)
-      insertAll(into, index, values.slice(to, end))
-      previous = into.idAt(index + end - to - 1)
-    } else {
-      if (!staying.has(to)) {
-        const [from, index] = [behind(idOf(origin)) - 1, behind(previous)]
-        into.move(from, from < index ? index - 1 : index)
-      }
-      previous = idOf(origin)
-    }
-    to = end
-  }
+  writeElements(into, values, {
+    mayChange: (index) => sawElement(into, index),
+    edit: (index, value) => writeElement(into, index, value),
+    assign: (index, value) => assign(into, index, value),
+    insert: (index, inserted) => insertAll(into, index, inserted),
+  })
 }
 
 /** Scalars that follow each other are inserted together. */

@@ -9,11 +9,11 @@
  *
  * What remains between the same neighbours, as many before as after, was assigned: it is replaced, not edited.
  */
-import { difference, isSameJson } from '../../codec/difference.ts'
-import type { JsonValue } from '../../codec/json.ts'
-import { pushTo } from '../../lists.ts'
-import { firstWhere } from '../../search.ts'
-import { isArray, isObject, isScalar, type JsonArray } from './values.ts'
+import { difference, isSameJson } from '../codec/difference.ts'
+import type { JsonValue } from '../codec/json.ts'
+import { isArray, isObject, isScalar, type JsonArray } from '../codec/json-shapes.ts'
+import { pushTo } from '../lists.ts'
+import { firstWhere } from '../search.ts'
 
 /** Where an element of the new array comes from. */
 export interface Origin {

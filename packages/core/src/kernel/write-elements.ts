@@ -1,0 +1,69 @@
+/** Writes an array into a list, as the difference to what the list holds. */
+import { isSameJson } from '../codec/difference.ts'
+import type { JsonValue } from '../codec/json.ts'
+import type { JsonArray } from '../codec/json-shapes.ts'
+import type { ArrayMethods } from './array-methods.ts'
+import { matchElements, type Origin, unmoved } from './match-elements.ts'
+import * as $ from './members.ts'
+
+type List = ArrayMethods<unknown, JsonValue, JsonValue>
+
+/** How the elements of one list are written. */
+export interface ElementWriter {
+  /** Whether the element at an index may be changed. Others are left alone, as concurrent insertions are. */
+  mayChange(index: number): boolean
+  /** Writes a new value of the same element. */
+  edit(index: number, value: JsonValue): void
+  /** Puts another element in its place. */
+  assign(index: number, value: JsonValue): void
+  insert(index: number, values: JsonArray): void
+}
+
+export function writeElements(into: List, values: JsonArray, writer: ElementWriter): void {
+  const all = into.toJSON()
+  if (isSameJson(all, values)) return
+  const seen = [...all.keys()].filter(writer.mayChange)
+  const present = seen.map((index) => all[index] as JsonValue)
+  const origins = matchElements(present, values)
+  const removed = new Set(seen)
+  for (const [to, origin] of origins.entries()) {
+    if (origin === undefined) continue
+    const [index, value] = [seen[origin.from] as number, values[to] as JsonValue]
+    removed.delete(index)
+    if (origin.replaces) writer.assign(index, value)
+    else if (!isSameJson(all[index], value)) writer.edit(index, value)
+  }
+  const ids = into.ids()
+  for (const index of [...removed].reverse()) into.delete(index)
+  arrange(into, values, origins, ({ from }) => ids[seen[from] as number] as string, writer)
+}
+
+/** Puts each element that is new or out of order behind the one that precedes it in `values`. */
+function arrange(
+  into: List,
+  values: JsonArray,
+  origins: readonly (Origin | undefined)[],
+  idOf: (origin: Origin) => string,
+  writer: ElementWriter,
+): void {
+  const staying = new Set(unmoved(origins))
+  const behind = (id: string | undefined): number => (id === undefined ? 0 : (into[$.namedAt](id) as number) + 1)
+  let previous: string | undefined
+  for (let to = 0; to < values.length; ) {
+    const origin = origins[to]
+    let end = to + 1
+    if (origin === undefined) {
+      while (end < values.length && origins[end] === undefined) end += 1
+      const index = behind(previous)
+      writer.insert(index, values.slice(to, end))
+      previous = into.idAt(index + end - to - 1)
+    } else {
+      if (!staying.has(to)) {
+        const [from, index] = [behind(idOf(origin)) - 1, behind(previous)]
+        into.move(from, from < index ? index - 1 : index)
+      }
+      previous = idOf(origin)
+    }
+    to = end
+  }
+}

@@ -1,0 +1,186 @@
+/**
+ * Writes plain data into a container that has content, as the difference to that. What stays the same is not written,
+ * so it neither doubles nor overwrites what others write at the same time. `fill` does the same for new containers.
+ */
+import { isSameJson } from '../codec/difference.ts'
+import { type JsonValue, normalizeJson } from '../codec/json.ts'
+import { isObject, type JsonArray } from '../codec/json-shapes.ts'
+import { valueKey } from '../codec/value-key.ts'
+import type { ArrayMethods } from '../kernel/array-methods.ts'
+import { assignElement } from '../kernel/assign.ts'
+import type { Container } from '../kernel/container.ts'
+import { haveOtherIds, unmoved } from '../kernel/match-elements.ts'
+import * as $ from '../kernel/members.ts'
+import { jsonBy, type Spec } from '../kernel/spec.ts'
+import { writeElements } from '../kernel/write-elements.ts'
+import { count, fill } from '../types/fill.ts'
+import * as tags from '../types/tag-numbers.ts'
+
+/** The mutators of all types. Their classes are not imported, so that a bundle only holds the types that it uses. */
+interface Target extends Container {
+  set(...args: JsonValue[]): void
+  add(elem: JsonValue): void
+  remove(elem: JsonValue): void
+  increment(by: number): void
+  decrement(by: number): void
+  field(name: string, spec: Spec): Container
+}
+
+/** The same of a tree. */
+interface Nodes extends Container, Iterable<{ readonly id: string }> {
+  has(id: string): boolean
+  children(id: string | undefined): { readonly id: string }[]
+  create(values: Members, place: object): { readonly id: string }
+  move(id: string, place: object): void
+  delete(id: string): void
+}
+
+type List = ArrayMethods<unknown, JsonValue, JsonValue>
+type Members = Readonly<Record<string, JsonValue | undefined>>
+type NodeValue = Members & { readonly id?: string; readonly children?: readonly NodeValue[] }
+
+const memberOf = (members: Members, name: string): JsonValue | undefined =>
+  Object.hasOwn(members, name) ? members[name] : undefined
+
+/** The fields of a record; undefined for other types, also for those that are stored as one. */
+const fieldsOf = (spec: Spec): Spec['fields'] => ('fill' in spec ? undefined : spec.fields)
+
+/** A record without the fields that stay the same, which need no check and may be unknown to the schema. */
+export function changedPart(spec: Spec | undefined, present: JsonValue | undefined, value: JsonValue): JsonValue {
+  const fields = spec && fieldsOf(spec)
+  if (fields === undefined || !isObject(present) || !isObject(value)) return value
+  return Object.fromEntries(
+    Object.entries(value)
+      .filter(([name, member]) => !isSameJson(memberOf(present, name), member))
+      .map(([name, member]) => [name, changedPart(fields[name], memberOf(present, name), member)]),
+  )
+}
+
+/**
+ * @param present the plain data of the container; undefined for an empty field.
+ * @param value was checked against the type.
+ */
+export function rewrite(container: Container, spec: Spec, present: JsonValue | undefined, value: JsonValue): void {
+  if (isSameJson(present, value)) return
+  const { tag, inner: [inner] = [] } = spec
+  const to = container as Target
+  // Makes a container that was received know the type of what it holds.
+  spec.handle(container)
+  if (tag === tags.lww || typeof value === 'boolean') to.set(value)
+  else if (present === undefined || 'fill' in spec) fill(to, spec, value)
+  else if (typeof value === 'string') to.set(value)
+  else if (typeof value === 'number') recount(to, tag, present as number, value)
+  else if (tag === tags.struct) rewriteFields(to, spec, present as Members, value as Members)
+  else if (tag === tags.ormap) rewriteKeys(to, present as Members, value as Members)
+  else if (tag === tags.rga) rewriteList(container as List, inner, value as JsonArray)
+  else if (tag === tags.tree) rewriteTree(container as Nodes, inner as Spec, value as readonly NodeValue[])
+  else if (tag === tags.mvreg) rewriteValues(to, spec, value as JsonArray)
+  else rewriteSet(to, present as JsonArray, value as JsonArray)
+}
+
+/** A register that shows concurrent writes. Under a key it is removed with that, which undo can restore. */
+function rewriteValues(to: Target, spec: Spec, values: JsonArray): void {
+  if (values.length === 1) {
+    to.set(values[0] as JsonValue)
+    return
+  }
+  const { parent } = to[$.place]
+  if (parent?.[$.removeChild] === undefined) to.observedReset()
+  else parent[$.removeChild](to)
+  fill(to, spec, values)
+}
+
+function recount(to: Target, tag: number, present: number, value: number): void {
+  const beginsAnew = tag === tags.gcounter && value < present
+  if (beginsAnew) to.observedReset()
+  count(to, tag, beginsAnew ? value : value - present)
+}
+
+/** Fields that the schema does not have stay. */
+function rewriteFields(to: Target, { fields = {} }: Spec, present: Members, values: Members): void {
+  for (const [name, spec] of Object.entries(fields)) {
+    const [former, value] = [memberOf(present, name), memberOf(values, name)]
+    if (value === undefined ? former === undefined : isSameJson(former, value)) continue
+    const field = to.field(name, spec)
+    // An empty field may show the value of another type, from another version of the schema.
+    if (value !== undefined) rewrite(field, spec, field.isBottom() ? undefined : former, value)
+    else if (!field.isBottom()) field.observedReset()
+  }
+}
+
+function rewriteKeys(to: Target, present: Members, values: Members): void {
+  for (const key of Object.keys(present)) if (memberOf(values, key) === undefined) to.remove(key)
+  for (const [key, value] of Object.entries(values)) {
+    if (value !== undefined && !isSameJson(memberOf(present, key), value)) to.set(key, value)
+  }
+}
+
+function rewriteSet(to: Target, present: JsonArray, values: JsonArray): void {
+  const keyOf = (elem: JsonValue): unknown => valueKey(normalizeJson(elem))
+  const [had, wanted] = [new Set(present.map(keyOf)), new Set(values.map(keyOf))]
+  for (const elem of present) if (!wanted.has(keyOf(elem))) to.remove(elem)
+  for (const elem of values) if (!had.has(keyOf(elem))) to.add(elem)
+}
+
+function rewriteList(list: List, type: Spec | undefined, values: JsonArray): void {
+  const assign = (index: number, value: JsonValue): void => {
+    const content = type === undefined ? ([normalizeJson(value)] as const) : ([type.tag, null, false] as const)
+    // Only documents know copies.
+    if (list[$.place].site.standalone) {
+      list[$.pasteContent]([content], list[$.slotOf](list[$.dotAt](index)))
+      list.delete(index)
+    } else assignElement(list, index, content)
+    if (type !== undefined) fill(list[$.find](index) as Container, type, value)
+  }
+  const edit = (index: number, value: JsonValue): void => {
+    const [element, present] = [list[$.find](index), list[$.jsonAt](index)]
+    const isEditable = type !== undefined && element?.[$.tag] === type.tag && !haveOtherIds(present, value)
+    if (isEditable && !needsReset(type, present, value)) rewrite(element, type, present, value)
+    else assign(index, value)
+  }
+  writeElements(list, values, { mayChange: () => true, edit, assign, insert: list.insertAll.bind(list) })
+}
+
+/** Whether a value lacks something that cannot be removed from an element of a list, where not all types can be reset. */
+function needsReset(spec: Spec, present: JsonValue | undefined, value: JsonValue | undefined): boolean {
+  if (present === undefined) return false
+  if (value === undefined) return true
+  const fields = fieldsOf(spec)
+  if (fields !== undefined) {
+    return Object.entries(fields).some(([name, field]) =>
+      needsReset(field, memberOf(present as Members, name), memberOf(value as Members, name)),
+    )
+  }
+  if (spec.tag === tags.gcounter) return (value as number) < (present as number)
+  return !spec.resettable && !isSameJson(present, value)
+}
+
+/** Nodes are recognised by their ids. */
+function rewriteTree(tree: Nodes, type: Spec, top: readonly NodeValue[]): void {
+  const unlisted = new Set(Array.from(tree, ({ id }) => id))
+  // Parents get their places first, so that no move closes a circle.
+  const families: [parent: string | undefined, children: readonly NodeValue[]][] = [[undefined, top]]
+  for (const [parent, nodes] of families) {
+    const staying = inPlace(tree.children(parent), nodes)
+    let before: string | undefined
+    for (const [index, { id, children = [], ...values }] of [...nodes.entries()].reverse()) {
+      const place = { parent, before }
+      if (id === undefined || !tree.has(id)) before = tree.create(values, { id, ...place }).id
+      else {
+        const record = tree[$.find]?.(id) as Container
+        if (!staying.has(index)) tree.move(id, place)
+        rewrite(record, type, jsonBy(type, record), values as JsonValue)
+        unlisted.delete(id)
+        before = id
+      }
+      families.push([before, children])
+    }
+  }
+  for (const id of unlisted) tree.delete(id)
+}
+
+/** The indices of the nodes that need not move. */
+function inPlace(present: readonly { readonly id: string }[], nodes: readonly NodeValue[]): Set<number> {
+  const origins = new Map(present.map(({ id }, from) => [id as string | undefined, { from }]))
+  return new Set(unmoved(nodes.map(({ id }) => origins.get(id))))
+}

@@ -1,0 +1,171 @@
+/** Undo of an item that another user has deleted in, or has deleted and restored. */
+import { describe, expect, test } from 'vitest'
+import { Doc, defineSchema, graph, json, list, lww, orMap, orSet, struct, text, tree } from '../../src/index.ts'
+import { testActor } from '../fuzz/actors.ts'
+
+const shape = struct({ x: lww<number>(), label: text(), tags: orSet<string>(), points: list<number>(), more: json() })
+const schema = defineSchema({ list: list(shape), map: orMap(shape), tree: tree(shape), graph: graph({ node: shape }) })
+type Board = Doc<typeof schema.fields>
+type Root = Board['root']
+type Shape = NonNullable<ReturnType<Root['list']['get']>>
+const values = { x: 0, label: 'helllo', tags: ['a'], points: [1, 2], more: { a: 1 } }
+
+const holders: Record<string, { add(r: Root): unknown; get(r: Root): Shape | undefined; remove(r: Root): unknown }> = {
+  list: { add: (r) => r.list.create(values), get: (r) => r.list.get(0), remove: (r) => r.list.delete(0) },
+  map: { add: (r) => r.map.set('s', values), get: (r) => r.map.get('s'), remove: (r) => r.map.delete('s') },
+  tree: {
+    add: (r) => r.tree.create(values, { id: 's' }),
+    get: (r) => r.tree.get('s'),
+    remove: (r) => r.tree.delete('s'),
+  },
+  graph: {
+    add: (r) => r.graph.create(values, { id: 's' }),
+    get: (r) => r.graph.get('s'),
+    remove: (r) => r.graph.delete('s'),
+  },
+}
+
+function users(): [Board, Board] {
+  const docs = ['ann', 'ben'].map((name) => new Doc({ schema, actor: testActor(name), incarnation: 'first' }))
+  for (const doc of docs) doc.undoManager({ groupMs: 0 })
+  return docs as [Board, Board]
+}
+
+function sync(a: Board, b: Board): void {
+  b.apply(a.changesSince(b.version()) as Uint8Array)
+  a.apply(b.changesSince(a.version()) as Uint8Array)
+  expect(a.toJSON()).toEqual(b.toJSON())
+}
+
+function restarted(doc: Board): Board {
+  const steps = doc.undoManager().steps()
+  const next = Doc.load(doc.snapshot(), { schema, actor: testActor('ann', 1, 1_700_000_100_000) })
+  next.undoManager({ groupMs: 0, steps })
+  return next
+}
+
+const deletions: Record<string, (shape: Shape) => unknown> = {
+  'a letter': ({ label }) => label.delete(2, 1),
+  'an element of a set': ({ tags }) => tags.delete('a'),
+  'an element of a list': ({ points }) => points.pop(),
+  'a key': ({ more }) => more.delete(['a']),
+}
+
+describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) => {
+  const at = (root: Root): Shape => get(root) as Shape
+
+  function shared(): [Board, Board] {
+    const [ann, ben] = users()
+    ann.change(add)
+    sync(ann, ben)
+    return [ann, ben]
+  }
+
+  test.each(Object.entries(deletions))('undo keeps an item in which another user has deleted %s', (_, edit) => {
+    const [ann, ben] = shared()
+    ben.change((root) => edit(at(root)))
+    sync(ann, ben)
+    for (const doc of [restarted(ann), ann]) {
+      doc.undoManager().undo()
+      expect(doc.toJSON()).toEqual(ben.toJSON())
+    }
+  })
+
+  test.each([
+    ['edit', (root: Root) => at(root).x.set(1)],
+    ['deletion', remove],
+  ])('it does so after an own %s was undone, too', (_, edit) => {
+    const [ann, ben] = shared()
+    ben.change((root) => at(root).label.delete(2, 1))
+    sync(ann, ben)
+    ann.change(edit)
+    for (const doc of [restarted(ann), ann]) {
+      doc.undoManager().undo()
+      doc.undoManager().undo()
+      expect(doc.toJSON()).toEqual(ben.toJSON())
+    }
+  })
+
+  test('undo removes an item from which another user has only removed their own edit', () => {
+    const [ann, ben] = shared()
+    ben.change((root) => at(root).label.append('!'))
+    sync(ann, ben)
+    ben.undoManager().undo()
+    sync(ann, ben)
+    ann.undoManager().undo()
+    expect(get(ann.root)).toBeUndefined()
+  })
+
+  test('undo reverts a value in an item that another user has deleted and restored', () => {
+    const [ann, ben] = shared()
+    ann.change((root) => at(root).x.set(1))
+    ann.change((root) => at(root).more.set(['a'], 2))
+    sync(ann, ben)
+    ben.change(remove)
+    ben.undoManager().undo()
+    sync(ann, ben)
+    ann.undoManager().undo()
+    ann.undoManager().undo()
+    sync(ann, ben)
+    expect(at(ben.root).toJSON()).toEqual(values)
+    ann.undoManager().redo()
+    expect(at(ann.root).x.value).toBe(1)
+  })
+
+  test('undo leaves a value that another user has written again on purpose', () => {
+    const [ann, ben] = shared()
+    ann.change((root) => at(root).x.set(1))
+    sync(ann, ben)
+    for (const x of [2, 1, 3]) ben.change((root) => at(root).x.set(x))
+    ben.undoManager().undo()
+    sync(ann, ben)
+    ann.undoManager().undo()
+    expect(at(ann.root).x.value).toBe(1)
+  })
+
+  // In a list the edit names the deleted element, and the format cannot say that it belongs to the copy.
+  test(`an edit that arrives after a deletion and its undo is ${name === 'list' ? 'lost' : 'kept'}`, () => {
+    const [ann, ben] = shared()
+    ben.change((root) => at(root).label.append('!'))
+    ann.change(remove)
+    ann.undoManager().undo()
+    sync(ann, ben)
+    expect(at(ann.root).label.toString()).toBe(name === 'list' ? 'helllo' : 'helllo!')
+  })
+})
+
+test('a restored value names the replica that restored it', () => {
+  const [ann, ben] = users()
+  ann.change((root) => root.list.create(values))
+  sync(ann, ben)
+  const plain = (doc: Board) => doc.field('plain', orMap())
+  ann.change(() => plain(ann).set('k', 1))
+  sync(ann, ben)
+  ben.change(() => plain(ben).set('k', 2))
+  ben.undoManager().undo()
+  expect(plain(ben).writes('k')).toMatchObject([{ value: 1, replica: 'ben' }])
+})
+
+test('a move is undone after its list was deleted and restored, and another move in it was undone', () => {
+  const [ann] = users()
+  const data = ann.field('data', json())
+  const undo = ann.undoManager()
+  ann.change(() => data.push(['a'], { id: 1 }, { id: 2 }))
+  ann.change(() => data.set(['a'], [{ id: 2 }, { id: 1 }]))
+  ann.change(() => data.delete(['a']))
+  undo.undo()
+  ann.change(() => data.move(['a'], 0, 1))
+  undo.undo()
+  undo.undo()
+  expect(data.toJSON()).toEqual({ a: [{ id: 1 }, { id: 2 }] })
+})
+
+test.each(['ann', 'zoe'])('two writes of one step are undone and redone on a device named %s', (name) => {
+  const doc = new Doc({ actor: testActor(name), incarnation: 'first' })
+  const [value, undo] = [doc.field('value', lww()), doc.undoManager()]
+  doc.change(() => [1, 2].map((each) => value.set(each)))
+  undo.undo()
+  expect(value.value).toBeUndefined()
+  undo.redo()
+  expect(value.value).toBe(2)
+})
