@@ -24,7 +24,6 @@ export {
   textPathOf,
   unwrite,
 } from './engine-access.ts'
-export { hiddenValues } from './hidden-values.ts'
 export { matchElements, unmoved } from './kernel/match-elements.ts'
 export { dotCounterMax } from './limits.ts'
 export { isPlain } from './reads/is-plain.ts'

@@ -18,7 +18,7 @@ const BELOW = '/'
 /** Former places that are kept of each node, besides concurrent ones: it returns there if it has to give way. */
 const KEPT = 4
 
-export const isNodeId = (id: string): boolean => id !== '' && !id.includes(BELOW)
+export const isNodeId = (id: unknown): boolean => typeof id === 'string' && id !== '' && !id.includes(BELOW)
 
 export class NodePlaces {
   readonly writes: KeyedWrites = new KeyedWrites()

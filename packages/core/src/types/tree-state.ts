@@ -86,14 +86,6 @@ export abstract class TreeState extends TreeOperations implements Parent {
     return levels
   }
 
-  /** The content of all nodes that were not purged. @internal */
-  *[$.records](): Generator<{ readonly record: Container; readonly shows: boolean }> {
-    for (const { id, shows } of this[$.nodes].shape.all()) {
-      const record = this[$.childAt](id)
-      if (record !== undefined) yield { record, shows }
-    }
-  }
-
   /** The content of a node by its id, or by its index at the top. @internal */
   protected [$.findChild](step: string | number): Container | undefined {
     const nodes = this[$.nodes]

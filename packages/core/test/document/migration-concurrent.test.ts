@@ -250,4 +250,12 @@ describe('the limits that the guide states', () => {
     })
     expect(meet(({ cards }) => void cards.delete('a'), type).cards.toJSON()).toEqual({ a: { notes: 'B' } })
   })
+
+  it('a record that it replaces with `set` stays deleted', () => {
+    const { cards } = meet(
+      (root) => void root.cards.set('a', { notes: 'AB' }),
+      (root) => void root.cards.delete('a'),
+    )
+    expect(cards.has('a')).toBe(false)
+  })
 })

@@ -111,3 +111,9 @@ test('concurrent moves make a tree of any depth, whose JSON and patches have a l
   expect(levels(mirror.toJSON())).toEqual(levels(ann.toJSON()))
   expect(levels(ann.toJSON()).length).toBe(limits.treeLevelsMax)
 })
+
+test('an id that is not a string is refused, as no snapshot could hold it', () => {
+  const ann = open('ann')
+  const create = () => ann.change(({ pages }) => void pages.create({}, { id: [] as never }))
+  expect(create).toThrow(expect.objectContaining({ code: 'CORE_VALUE_INVALID' }))
+})
