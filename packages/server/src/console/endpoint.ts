@@ -52,6 +52,8 @@ export function addConsoleEndpoint<Query, Body = undefined>(
     const visit = to.load.enter(viewer.tenant ?? '')
     try {
       const sent = body === undefined ? undefined : checkValue(await bodyOf(c, to, viewer), body)
+      // The key may have been revoked while the body arrived.
+      if (body !== undefined) admitted(c, to)
       return c.json(await handle({ viewer, query: checkQuery(c, query), body: sent as Body }))
     } finally {
       visit.leave()

@@ -29,7 +29,9 @@ export function checkAuthor(change: Change, { node, subject }: Principal, arriva
   const owner = arrivals.ownerOf(actor)
   if (owner === SERVER) refuse('only a server writes under this actor')
   if (owner !== undefined && owner !== subject) {
-    refuse('the changes of this device belong to somebody else: give each person a storage of their own')
+    refuse(
+      'the changes of this device belong to somebody else, or to a person who was erased: give each person a storage of their own, and a new one after an erasure',
+    )
   }
 }
 

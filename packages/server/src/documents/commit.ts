@@ -11,6 +11,7 @@ import {
   type Receipt,
   StoreError,
 } from '@joinery/sync'
+import { requireAdmitted } from '../access/admission.ts'
 import { audited, auditedRevocation } from '../audit/audit.ts'
 import { ServerError } from '../errors.ts'
 import type { Caller, DocumentState, Idempotency } from '../types.ts'
@@ -76,11 +77,15 @@ export class Committer {
   }
 
   /** The same for a request, which gets its first answer again if it is repeated. */
-  async commitRequest<A extends DocumentState>(request: WriteRequest<A>, write: WriteTask<A>): Promise<A> {
+  async commitRequest<A extends DocumentState>(request: WriteRequest<A>, task: WriteTask<A>): Promise<A> {
     if (this.draining) throw new ServerError('SHUTTING_DOWN', 'the server is stopping')
     const { caller, id } = request
     const { mutex, registry } = this.#options
     const key = { tenant: caller.tenant, id }
+    const write: WriteTask<A> = (loaded) => {
+      requireAdmitted(caller)
+      return task(loaded)
+    }
     const repeatable = this.#repeatable(request)
     if (repeatable === undefined) return this.commit(key, write)
     return mutex.run(repeatable.lock, async () => {

@@ -23,6 +23,7 @@ import {
   type Visit,
 } from '@joinery/http'
 import type { Context } from 'hono'
+import { keepUnderReview, requireAdmitted, whileAdmitted } from '../access/admission.ts'
 import { type DamageErrorCode, damageErrors } from '../damage/errors.ts'
 import { errorTable, ServerError, type ServerErrorCode } from '../errors.ts'
 import { type FileErrorCode, fileErrors } from '../files/errors.ts'
@@ -105,17 +106,20 @@ export function addEndpoint<Query, Body = undefined>(to: Endpoints, endpoint: En
   app.openAPIRegistry.registerPath(describe(endpoint, options))
   app.on([endpoint.method.toUpperCase()], [endpoint.path.replaceAll(/\{(\w+)\}/g, ':$1')], async (c) => {
     const { quotas } = options.service
-    const caller = endpoint.isForOperators ? operatorOf(c, options) : await callerOf(c, options)
+    const caller = await admit(c, to, endpoint.isForOperators)
     if (!endpoint.isForOperators) countRequest(c, quotas, caller.tenant)
     const visit = to.load.enter(caller.tenant)
     try {
       const input = await inputOf(c, to, endpoint, { caller, visit })
+      requireAdmitted(caller)
       countOperations(quotas, caller.tenant, input.body)
       const { status, body, headers } = await (endpoint.takesBytes
         ? readingAll(c, endpoint.handle(input))
         : endpoint.handle(input))
       if (status === 304 || body === undefined) return c.body(null, status, headers)
       if (body instanceof ReadableStream) return c.body(body, status, headers)
+      // A read acts by answering. A write is answered once it is made, and may have revoked its own credential.
+      if (endpoint.method === 'get') requireAdmitted(caller)
       const shown = input.accepted.idRuns ? body : withEachId(body)
       return shown instanceof ReadableStream
         ? c.body(shown, status, { ...headers, 'Content-Type': 'application/json' })
@@ -124,6 +128,18 @@ export function addEndpoint<Query, Body = undefined>(to: Endpoints, endpoint: En
       visit.leave()
     }
   })
+}
+
+/** Authenticates a request, and keeps its caller under review for as long as it takes. */
+async function admit(c: HttpContext, { options, grants }: Endpoints, isForOperators = false): Promise<Caller> {
+  const review = grants.forRequest()
+  const caller = isForOperators ? operatorOf(c, options) : await callerOf(c, options)
+  keepUnderReview(caller, () => {
+    // The keys of operators count whichever way the server authenticates others.
+    if (isForOperators) operatorOf(c, options)
+    return review(caller)
+  })
+  return caller
 }
 
 const sourceOf = (c: HttpContext): BodySource => c.env?.incoming ?? c.req.raw.body
@@ -157,7 +173,7 @@ async function inputOf<Query, Body>(
   const accepted = acceptedBy(c.req.header('accept'))
   const lastEventId = c.req.header('last-event-id')
   const gone = c.req.raw.signal
-  const content = bodyChunks(endpoint.takesBytes ? sourceOf(c) : null)
+  const content = whileAdmitted(caller, bodyChunks(endpoint.takesBytes ? sourceOf(c) : null))
   const made = { caller, document, who, hash, query, body: body as Body, content, header, idempotency, conditions }
   return { ...made, accepted, lastEventId, gone, visit }
 }

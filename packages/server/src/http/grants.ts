@@ -40,8 +40,15 @@ export class Grants {
     return () => this.#holders.delete(holder)
   }
 
+  /** Returns a function that says why the caller of a request that begins now has lost access, if it has. */
+  forRequest(): (principal: Principal) => string | undefined {
+    // A sign-out in this millisecond may have been answered already, and must not concern whoever is identified next.
+    const sinceMs = this.#options.nowMs() + 1
+    return (principal) => this.#refusalFor({ principal, sinceMs })?.message
+  }
+
   /** Why a client is no longer let in; undefined while it is. */
-  #refusalFor({ principal, sinceMs }: Holder): SessionRefusal | undefined {
+  #refusalFor({ principal, sinceMs }: Omit<Holder, 'onRevoked'>): SessionRefusal | undefined {
     const { access, signOuts } = this.#options
     if (!access.admits(principal.key)) {
       return new SessionRefusal('unauthenticated', 'the key was revoked, or a key is now required')

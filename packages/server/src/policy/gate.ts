@@ -1,6 +1,7 @@
 /** The only place that calls the policy, and interprets its answers. */
 import { truncate } from '@joinery/core/internal'
 import { SessionRefusal } from '@joinery/sync'
+import { requireAdmitted } from '../access/admission.ts'
 import { ServerError } from '../errors.ts'
 import { type Deadline, inTime } from './in-time.ts'
 import type { PolicyRequest, PolicyVerdict, PreviewedRequest, PreviewingPolicy, WritePreview } from './policy.ts'
@@ -37,9 +38,10 @@ export class Gate {
     return this.#options.policy === undefined
   }
 
-  /** Throws `PERMISSION_DENIED`, `POLICY_UNAVAILABLE`. */
+  /** Throws `PERMISSION_DENIED`, `POLICY_UNAVAILABLE`, `UNAUTHENTICATED`. */
   async require(request: PolicyRequest, preview?: Preview): Promise<void> {
     const denial = await this.ask(request, preview)
+    requireAdmitted(request.principal)
     if (denial === undefined) return
     throw new ServerError(denial.kind === 'denied' ? 'PERMISSION_DENIED' : 'POLICY_UNAVAILABLE', denial.reason)
   }
