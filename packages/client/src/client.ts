@@ -224,8 +224,8 @@ class LiveClient implements Client {
 
   async unsent(): Promise<readonly string[]> {
     const storage = await this.#storage.storage
-    // The server says whose edits these are.
-    if (this.#user.isShared && this.#options.user === undefined) await this.#connections.firstAttempt
+    // The edits are somebody's, and only the server says whether that person is still signed in.
+    if (this.#user.turn.person && this.#options.user === undefined) await this.#connections.firstAttempt
     try {
       const found = storage === undefined ? [] : await unsentIn(storage, this.#context)
       return found.filter((id) => !this.#documents.isOpen(id))

@@ -8,8 +8,6 @@ import { userName } from '../local/records.ts'
 interface Users {
   readonly first: string
   readonly last: string
-  /** Present once a second person has used the storage. */
-  readonly isShared?: boolean
 }
 
 /** The time from one person's sign-in to the next one's. */
@@ -37,8 +35,6 @@ export class DeviceUser {
   #first: string | undefined
   /** Whether the storage is in use, and had no record of anybody when it was opened. */
   #isUnclaimed = false
-  /** Whether a second person has used the storage. */
-  isShared = false
   turn: Turn
 
   constructor(options: DeviceUserOptions) {
@@ -78,7 +74,6 @@ export class DeviceUser {
     this.#first ??= subject
     if (turn.person === undefined) turn.person = subject
     else {
-      this.isShared = true
       turn.isOver = true
       this.turn = { person: subject }
       this.#options.onTurn()
@@ -110,7 +105,6 @@ export class DeviceUser {
     if (text === undefined) return undefined
     const stored = JSON.parse(text) as Users
     this.#first = stored.first
-    this.isShared ||= stored.isShared === true || stored.first !== stored.last
     return stored
   }
 
@@ -122,10 +116,7 @@ export class DeviceUser {
       await this.#read()
       const last = person ?? this.turn.person
       this.#first ??= last
-      const first = this.#first
-      this.isShared ||= first !== last
-      const users = { first, last, ...(this.isShared && { isShared: true }) }
-      await store.setValue(userName(this.#options.tenant), JSON.stringify(users))
+      await store.setValue(userName(this.#options.tenant), JSON.stringify({ first: this.#first, last }))
     } finally {
       unlock?.()
     }

@@ -96,6 +96,23 @@ test.each([
   expect(await (await visit()).client.unsent()).toEqual(['note'])
 })
 
+test('unsent() does not list the edits of the only person so far to a newcomer', async () => {
+  const { session, line, visit } = await start()
+  const { client, doc } = await visit()
+  await doc.loaded
+  line.cut()
+  const note = client.open('note', schema)
+  await note.ready
+  note.change(({ tags }) => tags.add('offline'))
+  await client.close()
+  const offline = await visit()
+  expect(await offline.client.unsent()).toEqual(['note'])
+  await offline.client.close()
+  line.restore()
+  session.who = 'ben'
+  expect(await (await visit()).client.unsent()).toEqual([])
+})
+
 test('a file is not sent with the cookie of the next person', async () => {
   const { session, visit } = await start()
   const statuses: number[] = []

@@ -134,7 +134,7 @@ it('opens the storage after a tab was closed while it recorded who signed in', a
   await origin.openTab({ user: 'ann', auth: 'ann', openStore: async () => store }).unsent()
   const { token, signIn } = laterToken()
   const tab = origin.openTab({ auth: () => token })
-  await tab.unsent()
+  await tab.open('doc', schema).ready
   signIn('ben')
   await until(() => isStalled)
   await tab.close()
