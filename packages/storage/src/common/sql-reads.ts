@@ -22,7 +22,7 @@ export interface HeadRow extends Row {
   readonly compacted_version: Integer
 }
 
-interface EntryRow extends Row {
+export interface EntryRow extends Row {
   readonly version: Integer
   readonly position: Integer
   readonly incarnation: Uint8Array
@@ -30,7 +30,7 @@ interface EntryRow extends Row {
   readonly attributes: Uint8Array
 }
 
-interface SnapshotRow extends Row {
+export interface SnapshotRow extends Row {
   readonly version: Integer
   readonly incarnation: Uint8Array
   readonly bytes: Uint8Array
@@ -146,7 +146,7 @@ export function headOf(tenant: string, row: HeadRow): Unchecked<DocumentHead> {
   }
 }
 
-function entryOf(
+export function entryOf(
   { tenant, id }: DocumentKey,
   incarnation: string,
   row: Omit<EntryRow, 'incarnation'>,

@@ -1,13 +1,23 @@
 import type { HeadRow, Select } from '../common/sql-reads.ts'
 import type { LogContext } from './deferred-index.ts'
+import { incarnationOf } from './incarnation.ts'
 import type { Statements } from './statements.ts'
 
 /** What is asked of the log is asked of its indexes, and then of the entries that are in none (`deferred-index.ts`). */
 const unindexed = { log: 'unindexedLog', tenantLog: 'unindexedTenantLog', firstEntry: 'unindexedFirstEntry' } as const
 
 export function selectFrom({ statements, counters }: Pick<LogContext, 'statements' | 'counters'>): Select {
+  // Looked up once: a copy in each row would cost a fifth of the read.
+  const withIncarnation = (name: 'log' | 'snapshot', rows: unknown[], [tenant, id]: (Uint8Array | number)[]) => {
+    if (rows.length === 0) return rows
+    const head = statements.head.get(tenant!, id!) as HeadRow
+    const incarnation = incarnationOf(tenant as Uint8Array, head, { name, rows })
+    Object.assign(rows[0] as object, { incarnation })
+    return rows
+  }
   const select = (name: keyof Statements, ...parameters: (Uint8Array | number)[]) => {
     const rows = statements[name].all(...parameters)
+    if (name === 'snapshot') return withIncarnation(name, rows, parameters)
     if (!(name in unindexed)) return rows
     const left = (parameters.at(-1) as number) - rows.length
     if (left > 0) {
@@ -15,12 +25,7 @@ export function selectFrom({ statements, counters }: Pick<LogContext, 'statement
       // Both versions and positions ascend: what is in no index yet came after all that is.
       rows.push(...more.all(counters.indexedTo, ...parameters.slice(0, -1), left))
     }
-    // Looked up once: a copy in each row would cost a fifth of the read.
-    if (name === 'log' && rows.length > 0) {
-      const { incarnation } = statements.head.get(parameters[0]!, parameters[1]!) as HeadRow
-      Object.assign(rows[0] as object, { incarnation })
-    }
-    return rows
+    return name === 'log' ? withIncarnation(name, rows, parameters) : rows
   }
   return select as Select
 }

@@ -1,0 +1,48 @@
+/**
+ * Rows of changes and snapshots take their incarnation from the head, and their checksums cover it. If the head is
+ * damaged, their content names the incarnation as well, and a matching checksum proves it.
+ */
+import { CoreError, isSnapshot, openChange, openSnapshot } from '@joinery/core'
+import type { DocumentKey } from '@joinery/sync'
+import { entryChecksum, headChecksum, snapshotChecksum } from '../common/checksums.ts'
+import { type EntryRow, entryOf, type HeadRow, headOf, type SnapshotRow } from '../common/sql-reads.ts'
+import { toBytes, toText } from '../common/text.ts'
+
+interface Found {
+  readonly name: 'log' | 'snapshot'
+  readonly rows: readonly unknown[]
+}
+
+export function incarnationOf(tenant: Uint8Array, row: HeadRow, { name, rows }: Found): Uint8Array {
+  const head = headOf(toText(tenant), row)
+  if (head.checksum === undefined || head.checksum === headChecksum(head)) return row.incarnation
+  for (const each of rows) {
+    const proven = name === 'log' ? ofEntry(head.key, each as EntryRow) : ofSnapshot(head.key, each as SnapshotRow)
+    if (proven !== undefined) return toBytes(proven)
+  }
+  return row.incarnation
+}
+
+function ofEntry(key: DocumentKey, row: EntryRow): string | undefined {
+  const incarnation = namedIn(row.change)
+  if (incarnation === undefined) return undefined
+  const entry = entryOf(key, incarnation, row)
+  return entry.checksum === entryChecksum(entry) ? incarnation : undefined
+}
+
+function ofSnapshot(key: DocumentKey, { version, bytes, attributes, checksum }: SnapshotRow): string | undefined {
+  const incarnation = namedIn(bytes)
+  if (incarnation === undefined) return undefined
+  const snapshot = { version: Number(version), incarnation, bytes, attributes: toText(attributes) }
+  return Number(checksum) === snapshotChecksum(key, snapshot) ? incarnation : undefined
+}
+
+/** Undefined if the bytes are neither a change nor a snapshot. */
+function namedIn(bytes: Uint8Array): string | undefined {
+  try {
+    return isSnapshot(bytes) ? openSnapshot(bytes).incarnation : openChange(bytes).header.incarnation
+  } catch (error) {
+    if (error instanceof CoreError) return undefined
+    throw error
+  }
+}
