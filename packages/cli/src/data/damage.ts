@@ -2,6 +2,7 @@
 import { openDamagedStore } from '@joinery/storage/internal'
 import type { StoreUrl } from '@joinery/storage/url'
 import { type DamagedRecord, DamagedStoreError, type Store } from '@joinery/sync'
+import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { openExisting } from '../existing-store.ts'
 
 /** Damage was found, after everything else was done. The exit status is 3. */
@@ -27,6 +28,10 @@ export async function openDespiteDamage(url: StoreUrl, onDamaged: (error: Damage
 }
 
 export function describeRecord({ type, tenant, id }: DamagedRecord): string {
+  if (tenant !== undefined && isCompanionTenant(tenant)) {
+    const owner = ownerOf({ tenant, id })
+    if (owner.tenant !== tenant) return `kept version of the ${describeRecord({ type: 'head', ...owner })}`
+  }
   const kind = type === 'value' ? 'setting' : type === 'receipt' ? type : 'document'
   return `${kind} ${JSON.stringify(id)}${tenant === undefined ? '' : ` of tenant ${JSON.stringify(tenant)}`}`
 }

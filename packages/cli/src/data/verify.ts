@@ -4,6 +4,7 @@ import { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStor
 import type { Scope } from '@joinery/storage/archive'
 import type { StoreUrl } from '@joinery/storage/url'
 import { type DamagedRecord, DamagedRecordError, DamagedStoreError, requireFinished } from '@joinery/sync'
+import { isCompanionTenant } from '@joinery/sync/internal'
 import type { Environment } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { printLine } from '../output.ts'
@@ -36,6 +37,10 @@ const KINDS = {
   grants: [
     'its content is intact, its grants are lost',
     'After the repair a document without its grants is closed: reopen it with joinery access reopen, and grant its roles again.',
+  ],
+  name: [
+    'its content is intact; its name and number are lost, and the repair names it "Recovered after damage"',
+    'After the repair, find the version in the list of its document, and rename or delete it.',
   ],
   changes: [
     'changes are lost',
@@ -169,7 +174,8 @@ async function verifyOpened(
     const { type, tenant, id } = record
     if (value !== undefined) await extracted?.appendFile(`${JSON.stringify({ tenant, id, lost, value })}\n`)
     if (type === 'value' && isRepaired) return findings.addReplaced(record)
-    const kind = lost ?? (type === 'value' ? type : 'receipt')
+    const isNameLost = lost === 'grants' && isCompanionTenant(tenant ?? '')
+    const kind = isNameLost ? 'name' : (lost ?? (type === 'value' ? type : 'receipt'))
     findings.add(kind, describeRecord(record), { damaged: type, tenant, id, lost, isRepaired }, isRepaired)
   }
   try {

@@ -2,9 +2,11 @@
  * Erases what names one person, device or key: roles, invitations, rules, keys, remembered answers, and the authors in the history of documents. Changes are
  * never rewritten, so a history that names somebody is compacted whole.
  */
-import type { DocumentHead } from '@joinery/sync'
+import { DamagedRecordError, type DocumentHead } from '@joinery/sync'
+import { ownerOf } from '@joinery/sync/internal'
 import type { SignOuts } from '../access/sign-outs.ts'
 import { auditedRevocation, callerOfEntry, entryBy, recordOrDefer } from '../audit/audit.ts'
+import { DamageError } from '../damage/errors.ts'
 import { documentAttributes, grantsOf, suspendedOf } from '../documents/attributes.ts'
 import type { Committer } from '../documents/commit.ts'
 import type { Compactor } from '../documents/compactor.ts'
@@ -66,11 +68,11 @@ export async function erasePerson(
   requirePerson(who)
   requireNone(permissions.administers(caller) ? undefined : 'only owners of all documents of the tenant erase people')
   await gate.require(ruling(caller, { documents: EVERYTHING, who, role: 'none' }))
-  await requireOtherOwners(options, tenant, who)
+  await requireOtherOwners(options, tenant, who).catch(nameDamage)
   const erased: Counts = { roles: 0, invitations: 0, rules: 0, keys: 0, histories: 0, answers: 0 }
   const next = await auditedRevocation(audit, entryBy(caller, { event: 'erasure begun', who }), async () => {
     if (cursor === undefined) await eraseFromTenant(options, caller, who, erased)
-    return eraseFromDocuments(options, caller, { who, cursor, erased })
+    return eraseFromDocuments(options, caller, { who, cursor, erased }).catch(nameDamage)
   })
   const onDisk = next === undefined ? await scrub(options) : 'the files of the store are cleaned by the last request'
   const hash = await recordOrDefer(audit, entryBy(caller, { event: 'person erased', who, erased }))
@@ -82,6 +84,15 @@ export async function erasePerson(
     ...(hash !== undefined && { audit: hash }),
     ...(next !== undefined && { cursor: next }),
   }
+}
+
+/** Other requests do not name a damaged document, but whoever erases people owns all documents of the tenant. */
+function nameDamage(error: unknown): never {
+  if (!(error instanceof DamagedRecordError)) throw error
+  const { record } = error
+  if (record.type === 'value' || record.type === 'receipt') throw error
+  const found = `the erasure is incomplete, because the document ${JSON.stringify(ownerOf(record).id)} is damaged`
+  throw new DamageError('STORE_DAMAGED', `${found}: repair it, then repeat the erasure`, { cause: error })
 }
 
 /** Removes what was erased from the files of the store. Returns what may remain in them. */
@@ -172,6 +183,8 @@ async function eraseFromDocuments(
     }
     if (changes > CHANGES_MAX && cursor !== undefined) return cursor
   }
+  // A backup may have left out a document, which a device can still bring back.
+  await options.keptVersions?.forgetInMissing(caller.tenant, who)
   return undefined
 }
 

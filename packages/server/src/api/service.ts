@@ -175,10 +175,11 @@ function assemble(options: DocumentServiceOptions): Parts {
       previews,
       commit: (key, write) => committer.commit(key, write),
       isDraining: () => live.draining,
+      heldFor: (key) => keptVersions?.heldFor(key),
     },
   })
   const kept = options.openHistory?.({ ...context, loader, gate, previews, scheduler })
-  const keptVersions = kept?.keptVersions
+  const keptVersions: ServiceContext['keptVersions'] = kept?.keptVersions
   const compactor = compactorOf(options, { ...context, loader, registry, keptVersions })
   const turns = new Turns({ store, nowMs })
   const lists = listsOf({ ...shared, ...context, onWarning, store: watched, registry, loader, sessionLimits: sessions })
@@ -196,13 +197,12 @@ function assemble(options: DocumentServiceOptions): Parts {
   const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, keptVersions })
   const writer = new Writer({ ...options, ...context, gate, pasts, previews, committer, keptVersions })
   const editors = editorsOf(options, { ...context, gate, committer, compactor, registry, reader, keptVersions })
-  const unwatchRules = permissions.rules.watch((tenant) => registry.reviewAccess(tenant))
   const sweeping = { scheduler, everyMs: idleMsMax / SWEEPS }
   const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], sweeping)
   const unwatch = followOtherServers({ store: watched, registry, turns, peers, tracer, onWarning })
-  const unwatchDamage = damage.watch()
+  const ends = [endSweeps, unwatch, permissions.rules.watch((tenant) => registry.reviewAccess(tenant)), damage.watch()]
   const stop = (): void => {
-    for (const end of [endSweeps, unwatch, unwatchRules, unwatchDamage]) end()
+    for (const end of ends) end()
     for (const each of [...Object.values(lists), kept]) each?.stop()
   }
   const history = documentHistory({ store, loader, gate, permissions })

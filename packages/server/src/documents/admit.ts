@@ -61,6 +61,8 @@ export interface AdmitOptions {
   /** Why the tenant cannot store more; absent where it can. */
   readonly full: SessionRefusal | undefined
   readonly recovery: Pick<RecoveryTurn, 'lostAuthors' | 'isGuest'>
+  /** For a missing document: whether the store has kept versions of an incarnation. */
+  readonly hasKeptVersions?: ((incarnation: string) => boolean) | undefined
 }
 
 interface Admitted {
@@ -74,7 +76,17 @@ interface Admitted {
 export function admitAll(
   loaded: LoadedDocument | undefined,
   batches: readonly Batch[],
-  { scheduler, driftMsMax, observer, newDocument, permissions, document, full, recovery }: AdmitOptions,
+  {
+    scheduler,
+    driftMsMax,
+    observer,
+    newDocument,
+    permissions,
+    document,
+    full,
+    recovery,
+    hasKeptVersions,
+  }: AdmitOptions,
 ): Admitted {
   const { lostAuthors } = recovery
   const roles = { grants: grantsOf(loaded?.head), suspended: suspendedOf(loaded?.head) }
@@ -83,6 +95,8 @@ export function admitAll(
   const type = loaded === undefined ? (first?.type as DocumentType) : documentAttributes(loaded.head).type
   const lossAt = loaded === undefined && lostAuthors !== undefined ? scheduler.nowMs() : undefined
   const doc = loaded === undefined ? first && afterLoss(newDocument(first.incarnation), lossAt) : loaded.doc
+  // Kept versions may be later than the sender's copy, and the grants that protected them are lost.
+  const isUnprotected = first !== undefined && hasKeptVersions?.(first.incarnation) === true
   const arrivals = loaded?.doc === undefined ? new Arrivals() : loaded.arrivals
   const entries: NewEntry[] = []
   const sources: object[] = []
@@ -105,11 +119,13 @@ export function admitAll(
       const isFirst = loaded === undefined && entries.length === 0
       const lost = isChange ? (isFirst ? lostAuthors : undefined) : applied.map(([actor]) => actor)
       const left =
-        lost &&
-        rights.recovered(principal, {
-          mayLackGrants: lost.some((actor) => isServerActor(actor, arrivals)),
-          hasWritten: isChange || hasWritten(change, principal.node),
-        })
+        isFirst && isUnprotected
+          ? rights.closeToAll()
+          : lost &&
+            rights.recovered(principal, {
+              mayLackGrants: lost.some((actor) => isServerActor(actor, arrivals)),
+              hasWritten: isChange || hasWritten(change, principal.node),
+            })
       if (left) closing = entryBy(principal, { event: 'document closed', document, grants: left.access })
       rights.applied(principal)
       entries.push({ change, attributes: isChange ? attributesOf(applied) : recoveryOf(applied) })

@@ -16,6 +16,8 @@ export interface KeptVersions {
   at(head: DocumentHead, version: number): Promise<Doc | undefined>
   /** All kept versions of the head's incarnation. Throws if one cannot be read. */
   all(head: DocumentHead): AsyncIterable<Doc>
+  /** Returns a test for whether versions may be kept of an incarnation, also if the store lacks its document. */
+  heldFor(key: DocumentKey): Promise<(incarnation: string) => boolean>
   /** Called before a compaction cuts the log up to `keepAfter`. Reports its failures, and never rejects. */
   beforeCut(cut: Cut): Promise<void>
   /** Removes the versions that have no name. */
@@ -24,6 +26,8 @@ export interface KeptVersions {
   mentions(key: DocumentKey, subject: string): Promise<boolean>
   /** Removes the versions that have no name, and a subject from the others. */
   forget(key: DocumentKey, subject: string): Promise<void>
+  /** Does the same for each missing document of a tenant whose kept versions name the subject. */
+  forgetInMissing(tenant: string, subject: string): Promise<void>
   /** Called after a document was deleted. Reports its failures, and never rejects. */
   removed(key: DocumentKey): Promise<void>
   /** Ends background work, and waits for what is in progress. */

@@ -1,7 +1,7 @@
 /** The one rule by which a deletion ends a file. Downloads, uploads, backups and the collector all follow it. */
 import { readHeads } from '@joinery/storage/archive'
 import { DamagedStoreError, type DocumentHead, type DocumentKey, type LogEntry, type Store } from '@joinery/sync'
-import { authorOf } from '../documents/attributes.ts'
+import { authorOf, documentAttributes } from '../documents/attributes.ts'
 import { bindingsOf } from './bindings.ts'
 import type { Binding, FileRecord } from './record.ts'
 import type { FileScope } from './saved-files.ts'
@@ -61,17 +61,29 @@ export async function readState(store: Store, key: DocumentKey): Promise<Documen
   return { head: await store.head(key), tombstone: await readTombstone(store, key) }
 }
 
-/** Damaged documents are left out, so that their files are kept. `verifyStore` reports them. */
+/** Documents with a damaged head are left out, so that their files are kept. `verifyStore` reports them. */
 export async function* documentDeletions(store: Store, scope: FileScope): AsyncGenerator<DocumentDeletion> {
   try {
     for await (const head of readHeads(store, scope, undefined, () => {})) {
       const { key, incarnation, deleted, version, compactedVersion } = head
       // A first incarnation that was never compacted has no tombstone.
-      const tombstone = compactedVersion === 0 ? undefined : await readTombstone(store, key).catch(unlessDamage)
+      const tombstone = compactedVersion === 0 ? undefined : await lastDeletion(store, head)
       if (tombstone !== undefined) yield { ...key, head: { incarnation, deleted, version }, tombstone }
     }
   } catch (error) {
     unlessDamage(error)
+  }
+}
+
+/** If the tombstone is damaged, the head still proves the deletion. */
+async function lastDeletion(store: Store, head: DocumentHead): Promise<Tombstone | undefined> {
+  try {
+    return await readTombstone(store, head.key)
+  } catch (error) {
+    unlessDamage(error)
+    if (head.deleted) return { version: head.version, incarnation: head.incarnation }
+    const { base } = documentAttributes(head)
+    return base > 0 ? { version: base, incarnation: '' } : undefined
   }
 }
 

@@ -6,6 +6,7 @@ import type { Principal, Role } from '@joinery/sync'
 import { type Closed, closed } from './closing.ts'
 import type { Permission } from './permission.ts'
 import type { Grants, Permissions } from './permissions.ts'
+import { RULES } from './who.ts'
 
 export interface Guests {
   isGuest(principal: Principal): boolean
@@ -78,6 +79,13 @@ export class Rights {
     if (!doubts.grants && !doubts.rules) return undefined
     const before = this.#closed ?? { access: this.#created ?? grants, suspended }
     this.#closed = closed(before, doubts, sender)
+    return this.#closed
+  }
+
+  /** Closes the document to everybody, also to whoever brings it back. Call it before `applied`. */
+  closeToAll(): Closed {
+    const nothing: Grants = { [RULES]: 'none' }
+    this.#closed = { access: nothing, suspended: nothing }
     return this.#closed
   }
 

@@ -2,7 +2,7 @@
 import type { Doc } from '@joinery/core'
 import { readHeads } from '@joinery/storage/archive'
 import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
-import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
+import { companionTenant, isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { labelOf, nameOf } from '../../documents/document-name.ts'
 import type { Cut, KeptVersions } from '../../documents/kept-versions.ts'
@@ -78,6 +78,11 @@ export class Keeper implements KeptVersions {
     }
   }
 
+  async heldFor(key: DocumentKey): Promise<(incarnation: string) => boolean> {
+    const { heads, damage } = await this.#options.slots.read(key)
+    return (incarnation) => damage.length > 0 || [...heads.values()].some((head) => head.incarnation === incarnation)
+  }
+
   async beforeCut(cut: Cut): Promise<void> {
     const { key } = cut.head
     try {
@@ -110,6 +115,13 @@ export class Keeper implements KeptVersions {
         if (slot.kept.namedBy?.who === subject) await slots.describe(slot, { ...slot.kept, namedBy: undefined })
       }
     })
+  }
+
+  async forgetInMissing(tenant: string, subject: string): Promise<void> {
+    const { store } = this.#options
+    for await (const key of ownersIn(store, companionTenant(tenant))) {
+      if ((await store.head(key)) === undefined && (await this.mentions(key, subject))) await this.forget(key, subject)
+    }
   }
 
   removed(key: DocumentKey): Promise<void> {
@@ -159,12 +171,8 @@ export class Keeper implements KeptVersions {
   async #sweep(): Promise<void> {
     const { store } = this.#options
     for await (const tenant of companionTenants(store)) {
-      let last: string | undefined
-      for await (const head of readHeads(store, { tenant })) {
+      for await (const owner of ownersIn(store, tenant)) {
         if (this.#isClosed) return
-        const owner = ownerOf(head.key)
-        if (head.deleted || owner.id === last) continue
-        last = owner.id
         await this.#pruneOrWarn(owner)
         await othersTurn()
       }
@@ -179,6 +187,17 @@ export class Keeper implements KeptVersions {
 }
 
 const authorsOf = ({ kept }: Slot) => ('name' in kept ? [kept.namedBy] : kept.authors)
+
+/** The documents that have slots in a tenant of companions. */
+async function* ownersIn(store: Store, tenant: string): AsyncGenerator<DocumentKey> {
+  let last: string | undefined
+  for await (const head of readHeads(store, { tenant })) {
+    const owner = ownerOf(head.key)
+    if (head.deleted || owner.id === last) continue
+    last = owner.id
+    yield owner
+  }
+}
 
 /** They sort before the tenants of clients. */
 async function* companionTenants(store: Store): AsyncGenerator<string> {

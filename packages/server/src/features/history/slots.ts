@@ -6,7 +6,7 @@
 import { actorId, Doc, HybridClock, replicaId } from '@joinery/core'
 import {
   blocksOf,
-  type DamagedRecordError,
+  DamagedRecordError,
   type DocumentHead,
   type DocumentKey,
   type NewEntry,
@@ -19,6 +19,7 @@ import { Arrivals } from '../../documents/arrivals.ts'
 import { documentAttributes, writeEntryAttributes } from '../../documents/attributes.ts'
 import { writeSnapshotAttributes } from '../../documents/snapshot-attributes.ts'
 import type { VersionAuthor } from '../../versions.ts'
+import { keptAfterRepair } from './repaired-slots.ts'
 import type { Checkpoint } from './thinning.ts'
 
 export interface Named extends Pick<Checkpoint, 'version' | 'atMs' | 'bytes'> {
@@ -93,9 +94,17 @@ export class Slots {
     const [used, free]: [Slot[], DocumentHead[]] = [[], []]
     for (const head of heads.values()) {
       const { slot } = JSON.parse(head.attributes) as SlotAttributes
-      if (head.deleted || slot?.format !== FORMAT) continue
-      if (slot.kept !== undefined && slot.at === head.version) used.push({ head, kept: slot.kept })
-      else free.push(head)
+      const isRepaired = documentAttributes(head).repairedAt === head.version - 1
+      if (head.deleted || (slot === undefined ? !isRepaired : slot.format !== FORMAT)) continue
+      try {
+        const described = slot?.at === head.version ? slot.kept : undefined
+        const kept = isRepaired ? await keptAfterRepair(this.#options.store, head, slot) : described
+        if (kept === undefined) free.push(head)
+        else used.push({ head, kept })
+      } catch (error) {
+        if (!(error instanceof DamagedRecordError)) throw error
+        damage.push(error)
+      }
     }
     return { key, used, free, heads, damage }
   }

@@ -1,0 +1,157 @@
+/** Kept versions and files that outlive a damaged record, in SQLite and with real clients. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { defineSchema, lww } from '@joinery/core'
+import { readStore } from '@joinery/storage/archive'
+import { memoryMedium, memoryStore } from '@joinery/storage/memory'
+import { sqliteStore } from '@joinery/storage/sqlite'
+import type { Store } from '@joinery/sync'
+import { companionTenant, isCompanionTenant } from '@joinery/sync/internal'
+import { DatabaseSync } from '@photostructure/sqlite'
+import { expect, onTestFinished, test } from 'vitest'
+import { memoryFiles } from '../../../storage/src/files/memory.ts'
+import { documentDeletions } from '../../src/files/deletions.ts'
+import { readFiles } from '../../src/files/saved-files.ts'
+import { foldStore } from '../../src/index.ts'
+import { acceptLoss } from '../../src/internal.ts'
+import { fileServer } from '../files/file-server.ts'
+import { type PeopleServer, startPeople } from '../live/people.ts'
+import { caller, everythingIn, historyServer } from './history-server.ts'
+
+const schema = defineSchema({ note: lww<string>() })
+const PLAN = { tenant: 'acme', id: 'plan' }
+const SLOT = { tenant: companionTenant('acme'), id: '"plan"/0' }
+const OF_PLAN = `document = (SELECT document FROM documents WHERE CAST(id AS TEXT) = 'plan')`
+
+/** A store that `fill` has written, and that a statement has then damaged. */
+async function damaged(fill: (store: Store) => Promise<unknown>, statement: string): Promise<Store> {
+  const directory = mkdtempSync(join(tmpdir(), 'joinery-damage-'))
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
+  const path = join(directory, 'store')
+  const before = await sqliteStore({ path })
+  await fill(before)
+  await before.close()
+  const database = new DatabaseSync(path)
+  expect(database.prepare(statement).run().changes).toBeGreaterThan(0)
+  database.close()
+  const store = await sqliteStore({ path })
+  onTestFinished(() => store.close())
+  return store
+}
+
+/** What is restored from a backup that has left out the documents. */
+async function keptVersionsOf(from: Store): Promise<Store> {
+  const store = memoryStore()
+  for await (const item of readStore(from, { content: 'documents' })) {
+    if (item.type !== 'document' || !isCompanionTenant(item.document.head.key.tenant)) continue
+    await store.importDocument(item.document, { arrival: 'now' })
+  }
+  return store
+}
+
+async function withNamed(store: Store) {
+  const at = historyServer({ store })
+  await at.write('signed')
+  await at.versions.name({ ...caller, subject: 'user:ben' }, 'plan', { name: 'Signed' })
+  await at.write('later')
+  return at
+}
+
+test.each(['open', 'granted'])('an old copy from when the document was %s exposes no later version', async (state) => {
+  const [store, medium] = [memoryStore(), memoryMedium()]
+  const onDevice = (server: PeopleServer) => {
+    const storage = memoryStore({ medium })
+    const client = server.client('cat', { storage })
+    return { doc: client.open('plan', schema), close: () => client.close().then(() => storage.close()) }
+  }
+  const first = await startPeople({ store })
+  const ann = first.client('ann').open('plan', schema)
+  const write = async (text: string) => {
+    await ann.loaded
+    ann.change(({ note }) => note.set(text))
+    await ann.saved()
+  }
+  await write('harmless')
+  if (state === 'granted') await first.call('ann', 'PUT', 'docs/plan/access/user:cat', { role: 'reader' })
+  const cat = onDevice(first)
+  await expect.poll(() => cat.doc.ready.then(() => cat.doc.toJSON().note)).toBe('harmless')
+  await cat.close()
+  await write('secret')
+  const { version } = (await first.call('ann', 'POST', 'docs/plan/versions', { name: 'Final' })).json
+
+  const second = await startPeople({ store: await keptVersionsOf(store) })
+  onDevice(second)
+  await expect.poll(async () => (await second.call('backend', 'GET', 'docs/plan')).status).toBe(200)
+  const read = (who: string) => second.call(who, 'GET', `docs/plan?version=${version + 1e12}`)
+  for (const who of ['cat', 'bob']) expect((await read(who)).status).toBe(403)
+  await second.call('backend', 'PUT', 'docs/plan/access/user:ann', { role: 'owner' })
+  expect((await read('ann')).json.value).toEqual({ note: 'secret' })
+})
+
+test('a named version whose head was damaged is listed after the repair, until it is deleted', async () => {
+  const store = await damaged(withNamed, `UPDATE documents SET checksum = checksum + 1 WHERE NOT ${OF_PLAN}`)
+  expect(await acceptLoss(store, SLOT, Date.now())).toBe(true)
+  await foldStore(store, { scope: {}, keepVersions: 0, nowMs: Date.now })
+  const at = historyServer({ store })
+  const version = 9e14
+  await at.sweep()
+  expect(await at.list()).toMatchObject([{ name: 'Recovered after damage', version }])
+  await at.versions.name(caller, 'plan', { name: 'Signed', version, replace: true })
+  expect(await at.list()).toMatchObject([{ name: 'Signed', version }])
+  expect(await at.read(version)).toBe('signed')
+  await at.versions.remove(caller, 'plan', { version })
+  expect(await at.list()).toEqual([])
+})
+
+test('a named version whose content was damaged is not shown as empty', async () => {
+  const store = await damaged(withNamed, `UPDATE log SET checksum = checksum + 1 WHERE NOT ${OF_PLAN}`)
+  expect(await acceptLoss(store, SLOT, Date.now())).toBe(true)
+  expect(await historyServer({ store }).list()).toEqual([])
+})
+
+test.each([false, true])('a head with a damaged incarnation is rebuilt (compacted: %s)', async (isCompacted) => {
+  const fill = async (store: Store) => {
+    await withNamed(store)
+    if (isCompacted) await foldStore(store, { scope: {}, keepVersions: 0, nowMs: Date.now })
+  }
+  const store = await damaged(fill, `UPDATE documents SET incarnation = CAST('other' AS BLOB) WHERE ${OF_PLAN}`)
+  expect(await acceptLoss(store, PLAN, Date.now())).toBe(true)
+  const at = historyServer({ store })
+  expect((await at.service.get(caller, 'plan')).value).toBe('later')
+  expect(await at.read(1)).toBe('signed')
+})
+
+test('an erasure reaches the named versions of a missing document', async () => {
+  const store = await keptVersionsOf((await withNamed(memoryStore())).store)
+  expect(await everythingIn(store)).toContain('user:ben')
+  await historyServer({ store }).service.people?.erase(caller, 'user:ben')
+  expect(await everythingIn(store)).not.toContain('user:ben')
+  expect(await everythingIn(store)).toContain('Signed')
+})
+
+test.each(['log', 'documents'])('an erasure names the document that is damaged in the table %s', async (table) => {
+  const store = await damaged(withNamed, `UPDATE ${table} SET checksum = checksum + 1 WHERE ${OF_PLAN}`)
+  const erasure = historyServer({ store, onWarning: () => {} }).service.people?.erase(caller, 'user:ben')
+  await expect(erasure).rejects.toMatchObject({ code: 'STORE_DAMAGED', message: expect.stringContaining('"plan"') })
+})
+
+test.each([false, true])('a damaged tombstone keeps files out of a backup (created again: %s)', async (isBack) => {
+  const clock = { nowMs: 1_800_000_000_000 }
+  const files = memoryFiles(() => clock.nowMs)
+  const fill = async (store: Store) => {
+    const server = fileServer({ store, files, clock })
+    await server.add('plan', Buffer.from('ended'))
+    await server.service.remove(caller, 'plan')
+    if (isBack) await server.add('plan', Buffer.from('present'))
+    await server.service.drain()
+  }
+  const store = await damaged(fill, 'UPDATE log SET checksum = checksum + 1 WHERE ends IS NOT NULL')
+  const deletions = []
+  for await (const deletion of documentDeletions(store, {})) deletions.push(deletion)
+  const saved: string[] = []
+  for await (const { name, bytes } of readFiles(files, { deletions, onDamaged: () => {} })) {
+    if (!name.endsWith('/record')) saved.push(Buffer.from(bytes).toString())
+  }
+  expect(saved).toEqual(isBack ? ['present'] : [])
+})
