@@ -1,0 +1,37 @@
+/** A person is erased through one server while typing through another. */
+import { defineSchema, list } from '@joinery/core'
+import { postgresStore } from '@joinery/storage/postgres'
+import { type PostgresServer, startPostgres } from '@joinery/test-servers'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { identityOf, startPeople } from '../live/people.ts'
+
+let postgres: PostgresServer
+
+beforeAll(async () => {
+  postgres = await startPostgres()
+})
+
+afterAll(() => postgres.remove())
+
+test('an erasure includes what another server stores until it learns of it', async () => {
+  const signedIn = new Set(['backend', 'ann'])
+  const start = async () => {
+    const store = await postgresStore({ url: postgres.url })
+    onTestFinished(() => store.close())
+    return startPeople({ store, authenticate: (_, { key = '' }) => signedIn.has(key) && identityOf(key) })
+  }
+  const [one, other] = [await start(), await start()]
+  const client = other.client('ann')
+  const plan = client.open('plan', defineSchema({ items: list<string>() }))
+  await plan.ready
+  const type = () => plan.change(({ items }) => items.push('milk'))
+  type()
+  await plan.saved()
+  const typing = setInterval(type, 20)
+  onTestFinished(() => clearInterval(typing))
+  signedIn.delete('ann')
+  const erased = await one.call('backend', 'DELETE', 'people/user:ann')
+  expect(erased).toMatchObject({ status: 200, json: { erased: { histories: 1 } } })
+  await expect.poll(() => client.status.online, { timeout: 10_000 }).toBe(false)
+  for (const at of [one, other]) expect((await at.call('backend', 'GET', 'people/user:ann')).json.documents).toEqual([])
+})
