@@ -2,8 +2,10 @@
  * Erases what names one person, device or key: roles, invitations, rules, keys, remembered answers, and the authors in the history of documents. Changes are
  * never rewritten, so a history that names somebody is compacted whole.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { DamagedRecordError, type DocumentHead } from '@joinery/sync'
 import { ownerOf } from '@joinery/sync/internal'
+import { exemptFromReview, requireAdmitted } from '../access/admission.ts'
 import type { SignOuts } from '../access/sign-outs.ts'
 import { auditedRevocation, callerOfEntry, entryBy, recordOrDefer } from '../audit/audit.ts'
 import { DamageError } from '../damage/errors.ts'
@@ -14,6 +16,7 @@ import { forgetReceipts } from '../documents/receipts.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
 import { tracesOf } from '../documents/traces.ts'
 import { ServerError } from '../errors.ts'
+import { defaultServerLimits } from '../limits.ts'
 import type { Erased, ErasureReceipt } from '../people.ts'
 import { requireNone } from '../permissions/require.ts'
 import type { RuleBook } from '../permissions/rule-book.ts'
@@ -52,6 +55,8 @@ const NOT_SCRUBBED =
 
 /** The pattern of all documents. */
 const EVERYTHING = '*'
+/** Time for other servers to read a revocation, and to store what they had accepted before. */
+const OTHER_SERVERS_SETTLE_MS = 1_000
 const PAGE = 1_000
 const LISTED_MAX = 1_000
 const LAST_OWNER = { title: 'Documents would have no owner', advice: 'Make somebody else an owner of them first.' }
@@ -69,10 +74,13 @@ export async function erasePerson(
   requireNone(permissions.administers(caller) ? undefined : 'only owners of all documents of the tenant erase people')
   await gate.require(ruling(caller, { documents: EVERYTHING, who, role: 'none' }))
   await requireOtherOwners(options, tenant, who).catch(nameDamage)
+  requireAdmitted(caller)
+  // Owners may erase themselves.
+  const eraser = exemptFromReview(caller)
   const erased: Counts = { roles: 0, invitations: 0, rules: 0, keys: 0, histories: 0, answers: 0 }
   const next = await auditedRevocation(audit, entryBy(caller, { event: 'erasure begun', who }), async () => {
-    if (cursor === undefined) await eraseFromTenant(options, caller, who, erased)
-    return eraseFromDocuments(options, caller, { who, cursor, erased }).catch(nameDamage)
+    if (cursor === undefined) await eraseFromTenant(options, eraser, who, erased)
+    return eraseFromDocuments(options, eraser, { who, cursor, erased }).catch(nameDamage)
   })
   const onDisk = next === undefined ? await scrub(options) : 'the files of the store are cleaned by the last request'
   const hash = await recordOrDefer(audit, entryBy(caller, { event: 'person erased', who, erased }))
@@ -158,7 +166,15 @@ async function eraseFromTenant(options: ErasureOptions, caller: Caller, who: str
   }
   // A token would let the person in again.
   if (who.startsWith('user:')) await options.signOuts?.add({ tenant, who })
+  await lastWrites(options, tenant)
   erased.answers = await forgetReceipts(options.store, tenant, who)
+}
+
+/** Resolves when nothing more can be stored with the credentials that were just revoked. */
+async function lastWrites({ store, registry }: ErasureOptions, tenant: string): Promise<void> {
+  // Other servers accept them until their next look at the store.
+  if (store.watch !== undefined) await sleep(defaultServerLimits.keysRefreshMs + OTHER_SERVERS_SETTLE_MS)
+  await registry.settled(tenant)
 }
 
 interface Progress {

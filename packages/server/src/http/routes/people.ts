@@ -1,6 +1,5 @@
 /** The endpoints about what the server keeps of one person. */
 import { z } from '@hono/zod-openapi'
-import { exemptFromReview } from '../../access/admission.ts'
 import type { People } from '../../people.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { pageOf } from '../page-of.ts'
@@ -52,8 +51,7 @@ export function addPeopleRoutes(to: Endpoints, people: People): void {
     refusals: ['PRECONDITION_FAILED'],
     handle: async ({ caller, who, query }) => ({
       status: 200,
-      // Owners may erase themselves.
-      body: await pageOf(() => people.erase(exemptFromReview(caller), who, query.cursor)),
+      body: await pageOf(() => people.erase(caller, who, query.cursor)),
     }),
   })
 }
