@@ -10,6 +10,7 @@ import type { RichText } from './rich/rich-text.ts'
 import type { LwwRegister } from './types/lww-register.ts'
 import type { OrMap } from './types/or-map.ts'
 import type { Rga } from './types/rga.ts'
+import type { Tree } from './types/tree.ts'
 import type { Struct } from './types/struct.ts'
 import type { Text } from './types/text.ts'
 
@@ -46,6 +47,19 @@ export function fieldsOf(record: Struct): [name: string, field: Container][] {
 /** The values of a map that are containers, without listing its keys. */
 export function* containersIn(map: OrMap): Iterable<Container> {
   for (const { key, child } of map.slots.all()) if (child && map[$.find](key) === child) yield child
+}
+
+/** What a map still has of the containers under removed keys: their counters and sequences, without content. */
+export function* removedValuesIn(map: OrMap): Iterable<Container> {
+  for (const { key, child } of map.slots.all()) if (child && !map.has(key) && !child.isBottom()) yield child
+}
+
+/** The deleted nodes of a tree that still have content, at any depth. */
+export function* deletedNodesIn(tree: Tree): Iterable<Struct> {
+  for (const { id, shows } of tree[$.shape].all()) {
+    const record = shows ? undefined : tree[$.childAt](id)
+    if (record !== undefined && !record.isBottom()) yield record as Struct
+  }
 }
 
 /** Makes the keys above a container present, as an edit in it would. */

@@ -1,8 +1,11 @@
 /** Where one request finds examples of a field, beyond the records next to the one that it writes. */
-import { Container, counterpart, type Doc, LwwRegister, OrMap, Rga, Struct, Tree } from '@joinery/core'
-import { below, containersIn, type Found, fieldsOf, placeOf } from '@joinery/core/internal'
+import { type Container, counterpart, type Doc, LwwRegister, OrMap, Struct, Tree } from '@joinery/core'
+import { deletedNodesIn, type Found, fieldsOf, placeOf, removedValuesIn } from '@joinery/core/internal'
+import { contentOf, fieldPlace, innerPlace, placeName } from './places.ts'
+import { RemovedTypes } from './removed-types.ts'
 
 export class Examples {
+  readonly removed: RemovedTypes = new RemovedTypes()
   readonly #present: Doc
   /** By place. Made when a search first ends at its limit, because that reads the whole document. */
   #fields: Map<string, Container> | undefined
@@ -32,7 +35,7 @@ export class Examples {
 
   #collect(found: Found, place: string): void {
     if (!(found instanceof Struct)) {
-      for (const element of contentOf(found)) this.#collect(element, innerPlace(place))
+      for (const element of examplesIn(found)) this.#collect(element, innerPlace(place))
       return
     }
     for (const [name, field] of fieldsOf(found)) {
@@ -44,34 +47,20 @@ export class Examples {
   }
 }
 
-export const fieldPlace = (record: string, name: string): string => `${record}${JSON.stringify(name)}`
-
-export const innerPlace = (collection: string): string => `${collection}*`
-
-/** The path of a container without its keys and ids, so that it is the same in all records of a collection. */
-export function placeName(container: Container): string {
-  const { parent, step } = placeOf(container)
-  if (parent === undefined) return ''
-  return parent instanceof Struct ? fieldPlace(placeName(parent), `${step}`) : innerPlace(placeName(parent))
-}
-
 function rootOf(container: Container): Container {
   const { parent } = placeOf(container)
   return parent === undefined ? container : rootOf(parent)
 }
 
-export const isContainer = (found: Found): found is Container => found instanceof Container
-
-export function* contentOf(found: Found): Iterable<Found> {
-  if (found instanceof Tree) yield* found
-  else if (found instanceof Rga) for (let i = 0; i < found.length; i += 1) yield below(found, i)
-  else if (found instanceof OrMap) {
-    let hasContainers = false
-    for (const container of containersIn(found)) {
-      hasContainers = true
-      yield container
-    }
-    // Listing the keys takes long in a large map, and plain values alone say nothing.
-    if (hasContainers) yield* found.keys().map((key) => found.getLww(key) as Found)
+/** The content of a collection, and then the deleted records that the document still has. */
+export function* examplesIn(found: Found): Iterable<Found> {
+  let hasRecords = false
+  for (const element of contentOf(found)) {
+    hasRecords ||= element instanceof Struct
+    yield element
+  }
+  if (found instanceof Tree) yield* deletedNodesIn(found)
+  else if (found instanceof OrMap && (hasRecords || found.size === 0)) {
+    for (const value of removedValuesIn(found)) if (value instanceof Struct) yield value
   }
 }

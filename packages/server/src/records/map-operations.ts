@@ -7,7 +7,7 @@ import { array, fieldsIn, member, onlyMembers, text } from '@joinery/sync/intern
 import { refuse, type WriteContext } from './context.ts'
 import { mergePatch, mergeRecord } from './patch.ts'
 import { Shape } from './shape.ts'
-import { writeKey } from './write.ts'
+import { removeKey, writeKey } from './write.ts'
 
 /** Returns false for another map, and for an operation that needs no types. */
 export function applyToMap(map: OrMap, op: Operation, context: WriteContext): boolean {
@@ -29,7 +29,7 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
 
 function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   const present = childOf(map, key)
-  if (value === null) map.remove(key)
+  if (value === null) removeKey(map, key, context)
   else if (present instanceof Struct && isObject(value) && !shape.isRichTextFor(value)) {
     mergeRecord(present, value, shape, context)
   } else {
@@ -58,5 +58,5 @@ function patch(map: OrMap, op: Operation, shape: Shape, context: WriteContext): 
   for (const [key, value] of Object.entries(copy.toJSON())) {
     writeKey(map, key, { type: 'record', value: value as JsonValue, shape }, context)
   }
-  for (const key of keys) if (!copy.has(key)) map.remove(key)
+  for (const key of keys) if (!copy.has(key)) removeKey(map, key, context)
 }

@@ -24,6 +24,7 @@ import { applyToList } from './list-operations.ts'
 import { applyToMap } from './map-operations.ts'
 import { mergeRecord, patchRecord, patchRichText } from './patch.ts'
 import { recordIdOf } from './record-ids.ts'
+import { removedBy } from './removed-by.ts'
 import { requireFieldOfNode, requireShown } from './require-shown.ts'
 import { Shape } from './shape.ts'
 import { type ContentType, contentType, specFor, storedType, typeOf } from './types.ts'
@@ -78,6 +79,7 @@ function apply(target: Container, type: ContentType, op: Operation, context: Wri
     return op
   }
   context.past?.written.add(target)
+  context.examples.removed.addElements(target, removedBy(target, op))
   const effective =
     (target instanceof Rga && applyToList(target, op, context)) ||
     (target instanceof OrMap && applyToKeys(target, op, context)) ||

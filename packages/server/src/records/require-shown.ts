@@ -5,7 +5,7 @@
 import { type Container, OrMap, Struct, Tree } from '@joinery/core'
 import { childOf, isUnwritten, placeOf, tagOf } from '@joinery/core/internal'
 import { refuse } from './context.ts'
-import { contentOf } from './examples.ts'
+import { contentOf } from './places.ts'
 import { type ContentType, typeOf } from './types.ts'
 
 /**

@@ -18,7 +18,7 @@ import {
   Text,
   Tree,
 } from '@joinery/core'
-import { childOf, fieldsOf, keepPresent, placeOf, tagOf } from '@joinery/core/internal'
+import { childOf, deletedNodesIn, fieldsOf, keepPresent, placeOf, tagOf } from '@joinery/core/internal'
 import { OperationError, writeValue } from '@joinery/sync'
 import { arrangeTree, mapErrors } from '@joinery/sync/internal'
 import { mergeInto } from '../rich-text/merge.ts'
@@ -50,9 +50,8 @@ function restore(target: Container, source: Container, context: WriteContext): v
   else if (target instanceof Rga) restoreList(target, source as Rga, context)
   else if (target instanceof OrMap) restoreMap(target, source as OrMap, context)
   else if (target instanceof Text) restoreText(target, source as Text)
-  else if (target instanceof Tree) {
-    arrangeTree(target, source.toJSON(), (node) => restoreFields(node, childOf(source, node.id) as Struct, context))
-  } else if (source instanceof LwwRegister && source.value === undefined) clear(target, context)
+  else if (target instanceof Tree) restoreTree(target, source as Tree, context)
+  else if (source instanceof LwwRegister && source.value === undefined) clear(target, context)
   else restoreValue(target, source.toJSON(), context)
 }
 
@@ -64,6 +63,13 @@ function restoreStruct(target: Struct, source: Struct, context: WriteContext): v
   const [now, then] = [richTextOf(target), richTextOf(source)]
   const [shown, sent] = [now, then].map((rich) => blocksOf(rich.toJSON().content, rich.blocks())) as [Block[], Block[]]
   mergeInto(now, { base: now, shown, sent })
+}
+
+/** A deleted node still has its content. Creating it again would write every field, over the edits of others. */
+function restoreTree(target: Tree, source: Tree, context: WriteContext): void {
+  const deleted = new Set(Array.from(deletedNodesIn(target), ({ id }) => id))
+  for (const { id } of source) if (deleted.has(id)) target.restore(id)
+  arrangeTree(target, source.toJSON(), (node) => restoreFields(node, childOf(source, node.id) as Struct, context))
 }
 
 function restoreFields(target: Struct, source: Struct, context: WriteContext): void {

@@ -5,10 +5,12 @@
 import { type Container, type JsonValue, Struct } from '@joinery/core'
 import { childOf, type Found, isArray, isObject, placeOf } from '@joinery/core/internal'
 import { isContent } from '../rich-text/content.ts'
-import { isRichText, mayBeRichText } from '../rich-text/stored.ts'
+import { isStoredForm } from '../rich-text/stored.ts'
 import { refuse, type WriteContext } from './context.ts'
-import { contentOf, type Examples, fieldPlace, innerPlace, isContainer, placeName } from './examples.ts'
-import { type ContentType, contentType, typeOf } from './types.ts'
+import { type Examples, examplesIn } from './examples.ts'
+import { fieldPlace, innerPlace, placeName } from './places.ts'
+import { type Kind, kindOf } from './removed-types.ts'
+import { type ContentType, contentType } from './types.ts'
 
 /** Values that decide a type. */
 const SAMPLE_SIZE = 32
@@ -29,7 +31,7 @@ export class Shape {
   readonly #declared: JsonValue | undefined
   readonly #fields = new Map<string, Shape>()
   #inner: Shape | undefined
-  #sampled: readonly Found[] | undefined
+  #sampled: readonly Kind[] | undefined
 
   private constructor(search: Search, place: string, examples: () => Iterable<Found>, declared?: JsonValue) {
     this.#search = search
@@ -77,7 +79,7 @@ export class Shape {
     const examples = function* (): Iterable<Found> {
       let left = SEARCHED_MAX
       for (const collection of collections()) {
-        for (const found of contentOf(collection)) {
+        for (const found of examplesIn(collection)) {
           if (left === 0) {
             search.isPartial = true
             return
@@ -92,9 +94,18 @@ export class Shape {
     return this.#inner
   }
 
-  get #sample(): readonly Found[] {
-    this.#sampled ??= [...take(this.#examples(), SAMPLE_SIZE)]
+  get #sample(): readonly Kind[] {
+    if (this.#sampled === undefined) {
+      const kinds = Array.from(take(this.#examples(), SAMPLE_SIZE), kindOf)
+      const isTyped = kinds.some(({ type }) => type !== undefined && type !== 'lww')
+      this.#sampled = isTyped ? kinds : [...kinds, ...this.#search.examples.removed.at(this.#place)]
+    }
     return this.#sampled
+  }
+
+  /** Of the containers in the sample. */
+  get #types(): ContentType[] {
+    return this.#sample.flatMap(({ type }) => type ?? [])
   }
 
   /** Throws `TYPE_UNKNOWN`, `OP_INVALID`. */
@@ -110,36 +121,35 @@ export class Shape {
 
   /** The type of a field. A register counts least, because that is what a field of unknown type is written as. */
   get fieldType(): ContentType {
-    const types = (): ContentType[] => this.#sample.filter(isContainer).map(typeOf)
-    return this.declaredType ?? types().find((type) => type !== 'lww') ?? 'lww'
+    return this.declaredType ?? this.#types.find((type) => type !== 'lww') ?? 'lww'
   }
 
   /** The type of all elements; undefined if they are plain or mixed. Plain objects among records do not count. */
   get elementType(): ContentType | undefined {
     if (this.#declared !== undefined) return this.declaredType
-    const [type, other] = new Set(this.#sample.filter(isContainer).map(typeOf))
-    const isAlike = (found: Found): boolean => isContainer(found) || (type === 'record' && isObject(found))
+    const [type, other] = new Set(this.#types)
+    const isAlike = (kind: Kind): boolean => kind.type !== undefined || (type === 'record' && kind.isPlainObject)
     return other === undefined && this.#sample.every(isAlike) ? type : undefined
   }
 
   /** Whether only records can be meant here. */
   get isAlwaysRecord(): boolean {
-    return this.elementType === 'record' && (this.#declared !== undefined || this.#sample.every(isContainer))
+    return this.elementType === 'record' && (this.#declared !== undefined || this.#sample.every(({ type }) => type))
   }
 
   /** Whether this and all below is made of maps, lists, texts and plain values, as `json()` writes them. */
   get isJson(): boolean {
     if (isObject(this.#declared) || isArray(this.#declared)) return false
-    const types = this.#sample.filter(isContainer).map(typeOf)
+    const types = this.#types
     return types.length === 0 || (types.every((type) => JSON_TYPES.includes(type)) && this.inner.isJson)
   }
 
   /** Whether a struct here that gets this value is a rich text. */
   isRichTextFor(value: JsonValue): boolean {
     if (this.#declared !== undefined) return this.#declared === 'richtext'
-    const structs = this.#sample.filter((found) => found instanceof Struct)
-    if (structs.some(isRichText)) return true
-    return isContent(value) && structs.every(mayBeRichText) && structs.some((one) => childOf(one, 'text') !== undefined)
+    const structs = this.#sample.filter(({ type }) => type === 'record')
+    if (structs.some((one) => one.isRichText)) return true
+    return (isContent(value) || isStoredForm(value)) && structs.every((one) => one.mayBeRichText) && structs.some((one) => one.hasText)
   }
 }
 

@@ -68,6 +68,7 @@ function writeSet(set: OrSet, elements: readonly JsonValue[]): void {
 
 /** Empties a field as far as its type allows. Throws `VALUE_UNREACHABLE`. */
 export function clear(field: Container, context: WriteContext): void {
+  context.examples.removed.addField(field)
   if (placeOf(field).removable) field.observedReset()
   else if (isRichText(field)) richTextOf(field as Struct).clear()
   else if (field instanceof Struct) for (const [, inner] of fieldsOf(field)) clear(inner, context)
@@ -140,6 +141,9 @@ function writeList(list: Rga, values: readonly JsonValue[], shape: Shape, contex
     if (!isSameJson(element.toJSON(), value)) write(element, value, shape.inner, context)
     return from
   })
+  const kept = new Set(origins)
+  const dropped = Array.from({ length: list.length }, (_, index) => (kept.has(index) ? undefined : below(list, index)))
+  context.examples.removed.addElements(list, dropped)
   arrange(list, origins, (wanted, index) => {
     const value = values[wanted] as JsonValue
     if (type === undefined) list.insertAll(index, [value])
@@ -183,8 +187,12 @@ function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteC
     if (inner.isJson && fits(below(map, key), value)) new Json(map).set([key], value)
     else writeKey(map, key, { type: type ?? 'lww', value, shape: inner }, context)
   }
-  // Last, because new records take their types from these.
-  for (const key of removed) map.remove(key)
+  for (const key of removed) removeKey(map, key, context)
+}
+
+export function removeKey(map: OrMap, key: string, { examples }: WriteContext): void {
+  examples.removed.addElements(map, [below(map, key)])
+  map.remove(key)
 }
 
 /** A value that the type does not take is written as a plain one, unless the request has declared records. */
@@ -192,7 +200,7 @@ export function writeKey(map: OrMap, key: string, { type, value, shape }: Elemen
   const present = childOf(map, key)
   if (type === 'lww' || !takes(type, value)) {
     if (type === 'record' && shape.declaredType === 'record') misfit(map, valuesOf(type), key)
-    if (present !== undefined && typeOf(present) !== 'lww') map.remove(key)
+    if (present !== undefined && typeOf(present) !== 'lww') removeKey(map, key, context)
     else if (present !== undefined && holds(present, value)) return
     map.setLww(key, value, { replica: context.node })
     return

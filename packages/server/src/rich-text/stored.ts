@@ -1,6 +1,6 @@
 /** Rich text in a document without a schema: a record with a text, and with formats and containers if it has any. */
-import { type Block, type Container, type RichNode, type RichText, richText, Struct, tags } from '@joinery/core'
-import { childOf, fieldsOf, fromTree, tagOf } from '@joinery/core/internal'
+import { type Block, type Container, type JsonValue, type RichNode, type RichText, richText, Struct, tags } from '@joinery/core'
+import { childOf, fieldsOf, fromTree, isObject, tagOf } from '@joinery/core/internal'
 
 const PARTS: Readonly<Record<string, number>> = { text: tags.text, formats: tags.ormap, containers: tags.ormap }
 
@@ -11,6 +11,12 @@ export function mayBeRichText(container: Container | undefined): container is St
 
 export function isRichText(container: Container | undefined): boolean {
   return mayBeRichText(container) && childOf(container, 'formats') !== undefined
+}
+
+/** Whether a value is what GET shows for a rich text with formatting. */
+export function isStoredForm(value: JsonValue): boolean {
+  if (!isObject(value) || !Object.keys(value).every((name) => Object.hasOwn(PARTS, name))) return false
+  return [value.formats, value.containers].some((part) => isObject(part) && Object.keys(part).length > 0)
 }
 
 export function richTextOf(container: Struct): RichText {

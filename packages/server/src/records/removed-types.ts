@@ -1,0 +1,55 @@
+/** The types of what a request has removed, so that the order of its removals and additions does not matter. */
+import { type Container, Struct } from '@joinery/core'
+import { childOf, type Found, fieldsOf, isObject } from '@joinery/core/internal'
+import { isRichText, mayBeRichText } from '../rich-text/stored.ts'
+import { contentOf, fieldPlace, innerPlace, isContainer, placeName } from './places.ts'
+import { type ContentType, typeOf } from './types.ts'
+
+/** What the type of a place is inferred from. */
+export interface Kind {
+  /** Undefined for a plain value. */
+  readonly type: ContentType | undefined
+  readonly isPlainObject: boolean
+  readonly isRichText: boolean
+  readonly mayBeRichText: boolean
+  readonly hasText: boolean
+}
+
+export function kindOf(found: Found): Kind {
+  const struct = found instanceof Struct ? found : undefined
+  return {
+    type: isContainer(found) ? typeOf(found) : undefined,
+    isPlainObject: !isContainer(found) && isObject(found),
+    isRichText: isRichText(struct),
+    mayBeRichText: mayBeRichText(struct),
+    hasText: struct !== undefined && childOf(struct, 'text') !== undefined,
+  }
+}
+
+export class RemovedTypes {
+  /** By place, each kind once. */
+  readonly #kinds = new Map<string, Map<string, Kind>>()
+
+  at(place: string): Kind[] {
+    return [...(this.#kinds.get(place)?.values() ?? [])]
+  }
+
+  /** Call it before a field is emptied. */
+  addField(field: Container): void {
+    this.#add(field, placeName(field))
+  }
+
+  /** Call it before elements of a list or values of a map are removed. */
+  addElements(collection: Container, elements: readonly Found[]): void {
+    const place = innerPlace(placeName(collection))
+    for (const element of elements) this.#add(element, place)
+  }
+
+  #add(found: Found, place: string): void {
+    if (found === undefined) return
+    const kind = kindOf(found)
+    this.#kinds.set(place, (this.#kinds.get(place) ?? new Map()).set(Object.values(kind).join(), kind))
+    if (!(found instanceof Struct)) for (const element of contentOf(found)) this.#add(element, innerPlace(place))
+    else for (const [name] of fieldsOf(found)) this.#add(childOf(found, name), fieldPlace(place, name))
+  }
+}
