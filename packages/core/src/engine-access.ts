@@ -10,9 +10,9 @@ import type { RichText } from './rich/rich-text.ts'
 import type { LwwRegister } from './types/lww-register.ts'
 import type { OrMap } from './types/or-map.ts'
 import type { Rga } from './types/rga.ts'
-import type { Tree } from './types/tree.ts'
 import type { Struct } from './types/struct.ts'
 import type { Text } from './types/text.ts'
+import type { Tree } from './types/tree.ts'
 
 /** The number of a container's type, as in `tags`. */
 export function tagOf(container: Container): number {

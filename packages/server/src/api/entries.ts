@@ -7,10 +7,9 @@ import type { WriteContext } from '../records/context.ts'
 import { Examples } from '../records/examples.ts'
 import { applyTo } from '../records/operations.ts'
 import { restoreDocument } from '../records/restore.ts'
-import { setsRecord } from '../since/author-view.ts'
 import type { OfflineCopy } from '../since/offline-copy.ts'
 import { splitTests } from '../since/patch-tests.ts'
-import { isPatch, targetOf } from '../since/whole-values.ts'
+import { isPatch, setsRecord, targetOf } from '../since/whole-values.ts'
 import type { Caller, DocumentType, Operation } from '../types.ts'
 import type { Prepared } from './prepare.ts'
 
@@ -66,7 +65,7 @@ interface Made {
   readonly effective: Operation
 }
 
-/** The entry of an operation; none if it changes nothing. */
+/** The entries of an operation: none if it changes nothing, two if it writes both over older and newer records. */
 export function entriesOf(
   caller: Caller,
   doc: Doc,
@@ -74,13 +73,24 @@ export function entriesOf(
   moment: Moment,
   onCreated?: (id: string) => void,
 ): NewEntry[] {
-  const { copy } = task.view
-  const { change, effective } =
-    (copy && changeCopy(caller, doc, copy, task, moment)) ?? changePresent(caller, doc, task, moment)
-  const id = createdBy(effective)
-  if (id !== undefined) onCreated?.(id)
-  return change === undefined ? [] : [{ change, attributes: entryAttributes(caller, effective, moment) }]
+  const { copy, split } = task.view
+  const { newer, rest } = split?.(task.op) ?? { rest: task.op }
+  const made: Made[] = []
+  if (rest !== undefined) {
+    const part = { ...task, op: rest }
+    made.push((copy && changeCopy(caller, doc, copy, part, moment)) ?? changePresent(caller, doc, part, moment))
+  }
+  if (newer !== undefined)
+    made.push(changePresent(caller, doc, { ...task, op: newer, view: seeingAll(task.view) }, moment))
+  return made.flatMap(({ change, effective }) => {
+    const id = createdBy(effective)
+    if (id !== undefined) onCreated?.(id)
+    return change === undefined ? [] : [{ change, attributes: entryAttributes(caller, effective, moment) }]
+  })
 }
+
+/** Compares values with the present ones. The indices of a path still refer to `since`. */
+const seeingAll = (view: Prepared): Prepared => ({ ...view, observed: undefined, past: undefined })
 
 function changePresent(caller: Caller, doc: Doc, { type, op, view }: Task, moment: Moment): Made {
   let effective = op

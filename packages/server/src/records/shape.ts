@@ -149,7 +149,11 @@ export class Shape {
     if (this.#declared !== undefined) return this.#declared === 'richtext'
     const structs = this.#sample.filter(({ type }) => type === 'record')
     if (structs.some((one) => one.isRichText)) return true
-    return (isContent(value) || isStoredForm(value)) && structs.every((one) => one.mayBeRichText) && structs.some((one) => one.hasText)
+    return (
+      (isContent(value) || isStoredForm(value)) &&
+      structs.every((one) => one.mayBeRichText) &&
+      structs.some((one) => one.hasText)
+    )
   }
 }
 

@@ -1,5 +1,14 @@
 /** Rich text in a document without a schema: a record with a text, and with formats and containers if it has any. */
-import { type Block, type Container, type JsonValue, type RichNode, type RichText, richText, Struct, tags } from '@joinery/core'
+import {
+  type Block,
+  type Container,
+  type JsonValue,
+  type RichNode,
+  type RichText,
+  richText,
+  Struct,
+  tags,
+} from '@joinery/core'
 import { childOf, fieldsOf, fromTree, isObject, tagOf } from '@joinery/core/internal'
 
 const PARTS: Readonly<Record<string, number>> = { text: tags.text, formats: tags.ormap, containers: tags.ormap }

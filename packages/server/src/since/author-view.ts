@@ -10,15 +10,17 @@ import { ServerError } from '../errors.ts'
 import type { Past } from '../records/context.ts'
 import { hasMigrationBeyond } from '../records/restore.ts'
 import type { DocumentType, Operation } from '../types.ts'
+import { namesDeleted, type Parts, splitNewer } from './changed-targets.ts'
 import { OfflineCopy } from './offline-copy.ts'
-import { overwritesRecord, typeNamedBy, writesDifference } from './whole-values.ts'
+import { overwritesRecord, setsRecord, writesDifference } from './whole-values.ts'
 
 export interface AuthorView {
   readonly observed: Observed | undefined
   readonly seenIds: ((sequence: Rga | Text) => SeenIds) | undefined
   readonly past: Past | undefined
-  /** If the request writes whole values. The other members then describe the copy. */
+  /** If the request writes whole values, or edits deleted records. The other members then describe the copy. */
   readonly copy?: OfflineCopy
+  readonly split?: (op: Operation) => Parts
 }
 
 interface Request {
@@ -48,6 +50,7 @@ export async function authorView(
     observed: { sees: (dot) => isOwn(dot) || arrivals.versionOf(dot) <= since, find },
     seenIds: copy === undefined ? idsIn(past) : (sequence) => idsIn(copy.doc)(sequence),
     ...(copy && { copy }),
+    ...(past && { split: (op) => splitNewer({ present: doc, past, seen: copy?.doc ?? past }, request.type, op) }),
   }
 }
 
@@ -61,14 +64,11 @@ function copyFor({ type, ops }: Request, present: Doc, past: Doc | undefined): O
     )
   }
   if (past === undefined) return undefined
-  const isNeeded = ops.some((op) => writesDifference(past, type, op) || writesDifference(present, type, op))
+  const isNeeded = ops.some(
+    (op) =>
+      writesDifference(past, type, op) || writesDifference(present, type, op) || namesDeleted(present, past, type, op),
+  )
   return isNeeded && !hasMigrationBeyond(present, past) ? new OfflineCopy(present, past) : undefined
-}
-
-/** Whether an operation is the `set` of a record or a rich text. */
-export function setsRecord(op: Operation): boolean {
-  const type = typeNamedBy(op)
-  return type === 'record' || type === 'richtext'
 }
 
 /** The ids of each sequence in an earlier document. */
@@ -100,5 +100,5 @@ function isSequence(container: Container | undefined): container is Rga | Text {
 function needsPast({ type, ops }: Request): boolean {
   if (ops.some(setsRecord)) return true
   if (!['rga', 'text', 'ormap', 'tree', 'doc'].includes(type)) return false
-  return ops.some((op) => /"index":|"remove"|"path":|"value":\{/.test(JSON.stringify(op)))
+  return ops.some((op) => /"index":|"remove"|"move"|"path":|"value":\{/.test(JSON.stringify(op)))
 }

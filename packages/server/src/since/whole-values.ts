@@ -7,25 +7,35 @@ import { below, childOf, containersIn, type Found, isArray, isObject, type JsonO
 import { type DocumentType, type Operation, ROOT_FIELD } from '@joinery/sync'
 
 /** The operation that `update` wraps, with the type that it names. */
-function innermost(op: Operation): Operation {
+export function innermost(op: Operation): Operation {
   if (op.type !== 'update' || !isObject(op.op)) return op
   return innermost({ ...op.op, ...(op.op.type !== 'update' && { of: op.of ?? null }) })
 }
 
-export function typeNamedBy(op: Operation): JsonValue | undefined {
+function typeNamedBy(op: Operation): JsonValue | undefined {
   const { of } = innermost(op)
   return isArray(of) ? of.at(-1) : of
+}
+
+/** Whether an operation is the `set` of a record or a rich text. */
+export function setsRecord(op: Operation): boolean {
+  const type = typeNamedBy(op)
+  return type === 'record' || type === 'richtext'
 }
 
 export const isPatch = (op: Operation): boolean => ['merge', 'patch'].includes(`${innermost(op).type}`)
 
 /** What an operation edits; undefined if the document does not have it. Creates nothing. */
 export function targetOf(doc: Doc, type: DocumentType, op: Operation): Found {
+  return stepsOf(type, op).reduce<Found>(childAt, doc.find([]))
+}
+
+export function stepsOf(type: DocumentType, op: Operation): JsonValue[] {
   const steps = type === 'doc' && isArray(op.path) ? [...op.path] : [ROOT_FIELD]
   for (let at = op; at.type === 'update' && isObject(at.op); at = at.op) {
     steps.push(...[at.id, at.key].filter((step) => step !== undefined))
   }
-  return steps.reduce<Found>(childAt, doc.find([]))
+  return steps
 }
 
 export function writesDifference(doc: Doc, type: DocumentType, outer: Operation): boolean {
@@ -57,7 +67,7 @@ function writtenKeys({ type, key, value, patch }: Operation): JsonValue[] {
   })
 }
 
-function tokensOf(pointer: string): string[] {
+export function tokensOf(pointer: string): string[] {
   const [, ...tokens] = pointer.split('/')
   return tokens.map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
 }
@@ -81,7 +91,7 @@ function writesOver(map: OrMap, { op, path }: JsonObject): boolean {
   return hasParts(found) && (op === 'replace' || !(parent instanceof Rga))
 }
 
-function childAt(parent: Found, step: JsonValue): Found {
+export function childAt(parent: Found, step: JsonValue): Found {
   if (!(parent instanceof Container)) return undefined
   if (!(parent instanceof Rga)) return typeof step === 'string' ? childOf(parent, step) : undefined
   const index = typeof step === 'string' ? parent.indexOf(step) : step

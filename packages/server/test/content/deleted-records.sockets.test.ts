@@ -35,9 +35,15 @@ test('a list whose records are all replaced in one request keeps their types', a
     ])
     expect(read).toEqual([[`${title} ${title}`, 2, true, true]])
   }
-  await ops([{ ...cards, type: 'delete', index: 0 }, { ...cards, type: 'create', values: values('a') }])
+  await ops([
+    { ...cards, type: 'delete', index: 0 },
+    { ...cards, type: 'create', values: values('a') },
+  ])
   expectOnly('a')
-  await ops([{ ...cards, type: 'delete', ids: doc.root.cards.ids() }, { ...cards, type: 'insert', index: 0, values: [values('b')] }])
+  await ops([
+    { ...cards, type: 'delete', ids: doc.root.cards.ids() },
+    { ...cards, type: 'insert', index: 0, values: [values('b')] },
+  ])
   expectOnly('b')
   await ops([{ ...cards, type: 'create', values: {} }])
   const value = [{ $id: doc.root.cards.idAt(1) }, values('c')]
@@ -81,7 +87,10 @@ test('formatted text as GET shows it is refused beside unformatted text', async 
   await edit((root) => root.cards.create().notes.insert(0, 'plain'))
   await ops([{ path: ['body'], of: 'richtext', type: 'set', markdown: '- a **b**' }])
   const values = { notes: (await call('GET', '')).json.value.body }
-  for (const op of [{ ...cards, type: 'create', values }, { path: ['cards', 0], of: 'record', type: 'set', values }]) {
+  for (const op of [
+    { ...cards, type: 'create', values },
+    { path: ['cards', 0], of: 'record', type: 'set', values },
+  ]) {
     expect((await call('POST', '/ops', { type: 'doc', ops: [op] })).json.code).toBe('VALUE_INVALID')
   }
 })

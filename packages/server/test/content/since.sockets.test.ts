@@ -135,3 +135,58 @@ test('a field gets its type from any record of a long list', async () => {
   const card = doc.root.cards.get(5)
   expect([card?.title.toString(), card?.votes.value]).toEqual(['A', 2])
 })
+
+test('a record that was added after since is written over, not added to', async () => {
+  const { doc, edit, ops } = await openBoard()
+  const since = await edit((root) => root.people.set('ann', { name: 'Ann', age: 30 }))
+  await edit((root) => {
+    for (const key of ['a', 'b', 'c', 'd']) root.people.set(key, { name: 'Bob' })
+    root.people.get('ann')?.age.set(31)
+    root.cards.create().notes.insert(0, 'one two')
+  })
+  const notes = { path: ['cards', doc.root.cards.idAt(0), 'notes'], of: 'richtext', type: 'set', markdown: 'one three' }
+  await ops([notes], since)
+  expect(doc.root.cards.get(0)?.notes.toString()).toBe('one three')
+  const value = { name: 'Rob' }
+  await ops(
+    [
+      set(['people', 'a'], value),
+      { ...people, type: 'set', key: 'b', value },
+      { ...people, type: 'merge', value: { c: value, ann: { name: 'Anna', age: 30 } } },
+      {
+        ...people,
+        type: 'patch',
+        patch: [
+          { op: 'add', path: '/d', value },
+          { op: 'add', path: '/e', value },
+        ],
+      },
+    ],
+    since,
+  )
+  expect(doc.root.people.toJSON()).toEqual({
+    ann: { name: 'Anna', age: 31 },
+    a: value,
+    b: value,
+    c: value,
+    d: value,
+    e: value,
+  })
+})
+
+test('no kind of edit of a record that others have deleted fails its batch', async () => {
+  const { doc, edit, ops } = await openBoard()
+  const since = await edit(({ cards }) => cards.push({ title: 'A' }, { title: 'B' }))
+  const [gone, kept] = doc.root.cards.ids()
+  await edit(({ cards }) => cards.delete(0, 1))
+  const edits = [
+    { path: ['cards', gone, 'done'], of: 'lww', set: true },
+    { path: ['cards', 0, 'done'], of: 'lww', set: true },
+    { path: ['cards', gone, 'notes'], of: 'richtext', type: 'set', markdown: 'b' },
+    { path: ['cards', gone, 'steps'], of: 'rga', type: 'create' },
+    { path: ['cards'], of: 'rga', type: 'move', id: gone },
+  ]
+  for (const op of edits)
+    await ops([op, { path: ['cards', kept, 'votes'], of: 'pncounter', type: 'increment', by: 1 }], since)
+  expect(doc.root.cards.toJSON()).toEqual([{ title: 'B', votes: edits.length }])
+})

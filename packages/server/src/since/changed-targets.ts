@@ -1,0 +1,94 @@
+/** Finds the operations that name a record which others have added or deleted after `since`. */
+import { Container, counterpart, type Doc, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
+import { type Found, isArray, isObject } from '@joinery/core/internal'
+import type { DocumentType, Operation } from '@joinery/sync'
+import { childAt, innermost, setsRecord, stepsOf, tokensOf } from './whole-values.ts'
+
+/** Whether an operation edits or moves an element of a list that only the earlier document has. */
+export function namesDeleted(present: Doc, past: Doc, type: DocumentType, op: Operation): boolean {
+  const { type: kind, id: moved = null } = innermost(op)
+  let at: Found = past.find([])
+  for (const step of [...stepsOf(type, op), ...(kind === 'move' ? [moved] : [])]) {
+    const element = childAt(at, step)
+    const id = element instanceof Struct ? element.id : step
+    if (at instanceof Rga && typeof id === 'string' && at.indexOf(id) !== undefined) {
+      const list = counterpart(at, present)
+      if (!(list instanceof Rga) || list.indexOf(id) === undefined) return true
+    }
+    at = element
+  }
+  return false
+}
+
+export interface Versions {
+  readonly present: Doc
+  readonly past: Doc
+  /** The earlier document with the operations of the request so far, if it has a copy. */
+  readonly seen: Doc
+}
+
+export interface Parts {
+  /** Writes whole values over what was added after `since`. In a copy, it would add the same content a second time. */
+  readonly newer?: Operation
+  readonly rest?: Operation
+}
+
+export function splitNewer(versions: Versions, type: DocumentType, op: Operation): Parts {
+  const { type: kind, key = null, value, patch } = innermost(op)
+  if (kind !== 'set' && kind !== 'merge' && kind !== 'patch') return { rest: op }
+  const steps = stepsOf(type, op)
+  const isNewer = (...keys: JsonValue[]): boolean => leadsToNewer(versions, [...steps, ...keys])
+  if (kind === 'set')
+    return (setsRecord(op) ? isNewer() : isObject(value) && isNewer(key)) ? { newer: op } : { rest: op }
+  if (kind === 'merge' && isObject(value)) {
+    const members = Object.entries(value)
+    const part = (some: typeof members): Operation => withMembers(op, { value: Object.fromEntries(some) })
+    return split(op, members, ([name, member]) => member !== null && isNewer(name), part)
+  }
+  // A step with `from` ties two keys together.
+  if (!isArray(patch) || !patch.every(isObject) || patch.some(({ from }) => from !== undefined)) return { rest: op }
+  const keyOf = (step: Operation): JsonValue => tokensOf(`${step.path}`)[0] ?? null
+  const added = patch.filter((step) => step.op === 'add' && tokensOf(`${step.path}`).length === 1)
+  const keys = new Set(added.map(keyOf).filter((name) => isNewer(name)))
+  const part = (some: Operation[]): Operation => withMembers(op, { patch: some })
+  return split(op, patch, (step) => keys.has(keyOf(step)), part)
+}
+
+function split<T>(
+  op: Operation,
+  all: readonly T[],
+  isNewer: (one: T) => boolean,
+  part: (some: T[]) => Operation,
+): Parts {
+  const [newer, rest]: [T[], T[]] = [[], []]
+  for (const one of all) (isNewer(one) ? newer : rest).push(one)
+  if (newer.length === 0) return { rest: op }
+  return rest.length === 0 ? { newer: op } : { newer: part(newer), rest: part(rest) }
+}
+
+function withMembers(op: Operation, members: Operation): Operation {
+  return op.type === 'update' && isObject(op.op) ? { ...op, op: withMembers(op.op, members) } : { ...op, ...members }
+}
+
+/** Whether a path leads to or through a record of a collection that only the present document has. */
+function leadsToNewer({ present, past, seen }: Versions, steps: readonly JsonValue[]): boolean {
+  let [at, known] = [seen.find([]) as Container, 0]
+  for (const step of steps) {
+    const next = childAt(at, step)
+    if (!(next instanceof Container)) break
+    at = next
+    known += 1
+  }
+  const rest = steps.slice(known)
+  // The request itself has removed what only the earlier document has.
+  if (rest.length === 0 || childAt(counterpart(at, past), rest[0] ?? null) !== undefined) return false
+  let now = counterpart(at, present)
+  for (const step of rest) {
+    // An index counts the elements that the author has seen.
+    if (now === undefined || typeof step !== 'string') return false
+    const child = childAt(now, step) as Container | undefined
+    if (child instanceof Struct && [OrMap, Rga, Tree].some((type) => now instanceof type)) return true
+    now = child
+  }
+  return false
+}
