@@ -16,6 +16,7 @@ import {
   type Submission,
   type Subscribe,
 } from '@joinery/sync'
+import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { documentAttributes, grantsOf } from '../documents/attributes.ts'
 import { UNKNOWN } from '../documents/catch-up.ts'
 import type { ServiceContext } from '../documents/context.ts'
@@ -212,7 +213,7 @@ export class DamagedDocuments {
     if (head === undefined) return false
     registry.drop(key)
     const isClosed = remains.head === undefined && how.knownHead === undefined && !head.deleted
-    const message = `${shown(key)} is repaired${isClosed ? '; its grants were lost, so it is closed: see joinery access closed' : ''}`
+    const message = `${shown(key)} is repaired${isClosed ? `; ${lossOfHead(key)}` : ''}`
     onWarning?.(message, this.#damaged.get(nameOf(key))?.error)
     this.#damaged.delete(nameOf(key))
     observer?.repaired?.()
@@ -305,6 +306,13 @@ function mayHelp(from: From, { found, turn }: Damage, nowMs: number): boolean {
   return hasMore && isEnough && turn.begin(nowMs)
 }
 
-function shown({ tenant, id }: DocumentKey): string {
-  return `the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)}`
+function lossOfHead({ tenant }: DocumentKey): string {
+  if (isCompanionTenant(tenant)) return 'its name and number were lost, so it is listed as "Recovered after damage"'
+  return 'its grants were lost, so it is closed: see joinery access closed'
+}
+
+function shown(key: DocumentKey): string {
+  const { tenant, id } = ownerOf(key)
+  const part = tenant === key.tenant ? '' : 'a kept version of '
+  return `${part}the document ${JSON.stringify(id)} of tenant ${JSON.stringify(tenant)}`
 }
