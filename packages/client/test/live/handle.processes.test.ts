@@ -188,7 +188,7 @@ describe('undo', () => {
     b.change((root) => root.tags.add('theirs'))
     await until(() => a.root.tags.has('theirs'), 'seen')
     expect([a.undo.undo(), a.undo.undo()]).toEqual([true, true])
-    expect(a.toJSON()).toEqual({ tags: ['theirs'], title: null })
+    expect(a.toJSON()).toEqual({ tags: ['theirs'] })
     expect(a.undo.redo()).toBe(true)
     await a.saved()
     await until(() => b.root.tags.has('mine'), 'redone')
