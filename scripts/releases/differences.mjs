@@ -85,6 +85,14 @@ export const differences = {
         'server/test/service/service': /20 further versions|carry the snapshot|older than the kept history/,
       },
     },
+    {
+      reason: 'A register whose first write is undone is absent, as it was before.',
+      tests: { 'client/test/live/handle': /takes back what was changed here/ },
+    },
+    {
+      reason: 'Idle documents leave a device only once the server has answered.',
+      tests: { 'client/test/live/forget': /forgets on its own/ },
+    },
   ],
   '6d19412f': [
     {
@@ -102,6 +110,17 @@ export const differences = {
         'http/test/host.sockets': /a write with a condition is refused/,
         'server/test/http/conditions.sockets': /If-(Unmodified-Since|Modified-Since|Range) of a write/,
       },
+    },
+    {
+      reason: 'A register whose first write is undone is absent, as it was before.',
+      tests: {
+        'client/test/live/handle.processes': /takes back what was changed here/,
+        'client/test/undo-steps': /typing in a register is a step/,
+      },
+    },
+    {
+      reason: 'Idle documents leave a device only once the server has answered.',
+      tests: { 'client/test/live/forget.processes': /forgets on its own/ },
     },
     {
       reason: 'Credentials may be larger.',

@@ -89,8 +89,8 @@ it('typing in a register is a step, too, with the time of the edit; setting it i
   set('New')
   type('s 🙂!', (letter) => set(`${doc.root.title.value}${letter}`))
   set('News 🙂')
-  const titles = undone().map((json) => (json as { title: string | null }).title)
-  expect(titles).toEqual(['New', 'Old', null])
+  const titles = undone().map((json) => (json as { title?: string }).title)
+  expect(titles).toEqual(['New', 'Old', undefined])
 })
 
 it('changes that are made as a group are one step, also groups in it', () => {
@@ -127,11 +127,7 @@ it('the changes between beginStep and endStep are one step, with groups among th
   drag(20)
   endStep()
   doc.change(({ cards }) => cards.push('c'))
-  expect(undone()).toEqual([
-    { cards: ['a', 'b'], editedAt: 20 },
-    { cards: ['a'], editedAt: null },
-    { cards: [], editedAt: null },
-  ])
+  expect(undone()).toEqual([{ cards: ['a', 'b'], editedAt: 20 }, { cards: ['a'] }, { cards: [] }])
 })
 
 it('a step whose end was forgotten takes nothing else after a pause', () => {
@@ -139,10 +135,7 @@ it('a step whose end was forgotten takes nothing else after a pause', () => {
   drag(3)
   nowMs += 6000
   doc.undo.group(() => doc.change(({ cards }) => cards.push('a')))
-  expect(undone()).toEqual([
-    { cards: [], editedAt: 3 },
-    { cards: [], editedAt: null },
-  ])
+  expect(undone()).toEqual([{ cards: [], editedAt: 3 }, { cards: [] }])
 })
 
 it('an async group is one step until it settles, and does not end a later step', async () => {
@@ -163,7 +156,7 @@ it('an async group is one step until it settles, and does not end a later step',
     { cards: ['a', 'b', 'c'], editedAt: 5 },
     { cards: ['a', 'b', 'c'], editedAt: 2 },
     { cards: ['a'], editedAt: 2 },
-    { cards: [], editedAt: null },
+    { cards: [] },
   ])
 })
 
