@@ -114,6 +114,9 @@ describe('the automatic compaction of joinery serve', () => {
     const open = () => serve(['--store', url, '--keep-history', '10'], { COMPACT_EVERY: '3600' })
     const killed = await open()
     await write(killed, 'a', 50)
+    // Compaction runs in the background.
+    const firstVersion = async () => (await fetch(`${killed.url}/v1/docs/a?version=1`, { headers })).status
+    await expect.poll(firstVersion, { timeout: 20_000 }).toBe(410)
     await write(killed, 'a', 90)
     killed.signal('SIGKILL')
     await killed.exited
