@@ -83,7 +83,7 @@ export const mutants = [
   {
     name: 'presence-not-refreshed',
     file: `${core}/map/keyed-edits.ts`,
-    find: 'if (slot.child !== undefined && !refreshed)',
+    find: 'if (slot.child !== undefined && !refreshed && !isKept)',
     replace: 'if (slot.child !== undefined && slot.state.dot === 0)',
     tests: named,
     only: 'refreshes the presence',
