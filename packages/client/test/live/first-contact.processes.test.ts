@@ -58,6 +58,7 @@ async function writeAround(id: string, wrong: Doc, more: readonly Doc[] = [wrong
       last.set(i)
     })
     await doc.durable()
+    await tick()
   }
 }
 
