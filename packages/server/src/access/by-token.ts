@@ -61,7 +61,9 @@ export function accessByToken(
       }
       // Without keys, that would admit everybody.
       if (keys.isOpen() && !optional) {
-        throw new ServerError('UNAUTHENTICATED', 'a token or an API key is missing', { words: SIGN_IN })
+        throw new ServerError('UNAUTHENTICATED', credential ? NOT_A_TOKEN : 'a token or an API key is missing', {
+          words: SIGN_IN,
+        })
       }
       return keys.admit({ ...claim, key: credential }, sender)
     },
@@ -70,6 +72,7 @@ export function accessByToken(
   }
 }
 
+const NOT_A_TOKEN = 'the credential is not a JSON Web Token: check it for a prefix or white space'
 const SIGN_IN = {
   title: 'You are not signed in',
   advice: 'Send a token as Authorization: Bearer, or an API key of this tenant in X-API-Key.',

@@ -3,7 +3,7 @@
  * they cannot be fetched, the last ones stay valid for a day.
  */
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWK, type JWTVerifyGetKey } from 'jose'
-import { KeySetUnavailable } from './key-source.ts'
+import { KeySetUnavailable, NoSigningKeys } from './key-source.ts'
 
 /** After this time the keys are fetched again, beside the work. */
 const FRESH_MS = 600_000
@@ -45,7 +45,7 @@ export class KeySet {
     this.#options = options
   }
 
-  /** Fetches the keys. Never rejects: failures are reported, and the last keys stay. */
+  /** Fetches the keys. Never rejects: failures are reported, and the last keys stay unless they were withdrawn. */
   ask(): Promise<void> {
     if (this.#asking !== undefined) return this.#asking
     const { load, nowMs, onFailure } = this.#options
@@ -57,6 +57,7 @@ export class KeySet {
       })
       .catch((error: unknown) => {
         if (error instanceof KeySetUnavailable) this.#pauseMs = Math.min(error.retryAfterMs, PAUSE_MS_MAX)
+        if (error instanceof NoSigningKeys) this.#loaded = undefined
         onFailure(error, this.#ageMs < KEPT_MS)
       })
       .finally(() => {

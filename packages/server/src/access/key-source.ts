@@ -21,8 +21,11 @@ export class WrongKeySet extends Error {
   override readonly name = 'WrongKeySet'
 }
 
-/** The place has keys, but none that can verify a signature. */
+/** The place has a key set without a key that can verify a signature. So the issuer has withdrawn any earlier ones. */
 export class NoSigningKeys extends WrongKeySet {}
+
+/** The key set has no keys at all. */
+export class EmptyKeySet extends NoSigningKeys {}
 
 /** The service cannot be reached, or is overloaded. */
 export class KeySetUnavailable extends Error {
@@ -124,7 +127,7 @@ function keysOf(document: Readonly<Record<string, unknown>>, place: string): JWK
   const keys = Array.isArray(document.keys) ? document.keys : certificateKeys(document, place)
   const usable = keys.filter(isPublicSigningKey)
   if (usable.length > 0) return usable
-  if (keys.length === 0) throw wrong(place, 'has no public signing keys')
+  if (keys.length === 0) throw new EmptyKeySet(`${shown(place)} has no public signing keys`)
   const advice = 'if the service signs with a shared secret, give that instead'
   throw new NoSigningKeys(`${shown(place)} has no public signing keys: ${advice}`)
 }

@@ -12,7 +12,7 @@ import {
 } from './claims.ts'
 import { isIssuer, isMultiTenant } from './issuer.ts'
 import { KeySet } from './key-set.ts'
-import { isUrl, NoSigningKeys, type PublishedKeys, readKeys, WrongKeySet } from './key-source.ts'
+import { EmptyKeySet, isUrl, NoSigningKeys, type PublishedKeys, readKeys, WrongKeySet } from './key-source.ts'
 import { backdatedSecondsMax, clockToleranceSeconds } from './token-life.ts'
 import type { TokenLog } from './token-log.ts'
 import type { TokenOptions } from './token-options.ts'
@@ -137,7 +137,8 @@ async function requireKeyFile(path: string): Promise<void> {
     await readKeys(path)
   } catch (error) {
     // The key set reports these and tries again: a discovery document whose service is down, and unusable keys.
-    if (!(error instanceof WrongKeySet) || error instanceof NoSigningKeys) return
+    if (!(error instanceof WrongKeySet)) return
+    if (error instanceof NoSigningKeys && !(error instanceof EmptyKeySet)) return
     const advice = 'Give the URL or the file of the discovery document or the JSON Web Key Set of your sign-in service.'
     throw new ServerStartError('START_KEY_SET_INVALID', `cannot use the key set ${path}: ${error.message}`, advice)
   }

@@ -121,6 +121,24 @@ describe('the key set', () => {
     expect(await tokens.admit(token)).toMatchObject({ subject: 'user:anna' })
   })
 
+  test.each([
+    ['no key', []],
+    ['only a key for encryption', [{ kty: 'RSA', use: 'enc' }]],
+  ])('withdraws its last signing key if it has %s', async (_, left) => {
+    const login = await startIssuer()
+    const clock = { aheadMs: 0 }
+    const tokens = await opened({ jwks: login.url }, clock, [])
+    const token = await login.sign('anna', { exp: nowS() + 3_600 })
+    const admit = () => tokens.admit(token).catch((error: unknown) => error)
+    expect(await admit()).toMatchObject({ subject: 'user:anna' })
+    const removed = login.keys.splice(0, 1, ...left)
+    clock.aheadMs = 600_000
+    await expect.poll(admit).toMatchObject({ code: 'POLICY_UNAVAILABLE' })
+    login.keys.push(...removed)
+    clock.aheadMs += 1_000
+    expect(await admit()).toMatchObject({ subject: 'user:anna' })
+  })
+
   test('can be a file', async () => {
     const login = await startIssuer()
     const directory = mkdtempSync(join(tmpdir(), 'joinery-tokens-'))
