@@ -39,7 +39,7 @@ export interface WebSocketConnection {
    * when the network may have changed.
    */
   retryNow(): void
-  /** Ends the connection for good. */
+  /** Ends the connection for good. The session can be given to another one at once. */
   close(): void
 }
 
@@ -55,7 +55,10 @@ const LOOKS = 10
 /** Connects a session, and keeps it connected until `close`. */
 export function connectWebSocket(options: WebSocketConnectionOptions): WebSocketConnection {
   const { url, session, scheduler, open = openPlatformSocket, onError = () => {} } = options
+  /** Only its events reach the session. A socket that was given up may report its end much later. */
   let socket: WebSocketLike | undefined
+  /** The socket that the session was last connected to. */
+  let opened: WebSocketLike | undefined
   let cancelRetry: (() => void) | undefined
   let cancelOverdue: (() => void) | undefined
   let isHurried = false
@@ -77,24 +80,14 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
   function lost(): void {
     session.disconnected()
     const waitMs = closed ? undefined : session.retryInMs
-    if (waitMs !== undefined) wait(waitMs / LOOKS, LOOKS, scheduler.nowMs() + waitMs)
-  }
-
-  /** Timers of hidden pages may be a minute late, each. Then the time ends the wait, and not the number of parts. */
-  function wait(partMs: number, parts: number, untilMs: number): void {
-    cancelRetry = scheduler.after(partMs, () => {
-      if (parts === 1 || session.isAwaited || scheduler.nowMs() >= untilMs) attempt()
-      else wait(partMs, parts - 1, untilMs)
-    })
+    if (waitMs !== undefined) cancelRetry = retryLater(options, waitMs, attempt)
   }
 
   function listen(current: WebSocketLike): void {
     socket = current
-    let connected = false
     const ended = (): void => {
       if (socket !== current) return
       socket = undefined
-      connected = false
       cancelOverdue?.()
       lost()
     }
@@ -106,12 +99,14 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
     replaceAfter(OPEN_MS_MAX)
     current.binaryType = 'arraybuffer'
     current.addEventListener('open', () => {
-      connected = true
+      if (socket !== current) return
+      opened = current
       session.connected(linkOver(current, { ended, failed }))
     })
     current.addEventListener('message', ({ data }) => {
+      if (socket !== current || opened !== current) return
       // Not `instanceof ArrayBuffer`: a socket of another realm has its own.
-      if (connected) session.receive(typeof data === 'object' ? new Uint8Array(data as ArrayBuffer) : new Uint8Array(0))
+      session.receive(typeof data === 'object' ? new Uint8Array(data as ArrayBuffer) : new Uint8Array(0))
     })
     // A close follows. Browsers do not say why.
     current.addEventListener('error', (event?: { readonly error?: unknown }) => {
@@ -151,9 +146,26 @@ export function connectWebSocket(options: WebSocketConnectionOptions): WebSocket
       cancelRetry?.()
       cancelOverdue?.()
       cancelRetry = undefined
-      socket?.close(1000)
+      const before = socket
+      socket = undefined
+      before?.close(1000)
+      // Not in the middle of the caller, which may be the session.
+      if (before !== undefined && before === opened) scheduler.soon(lost)
     },
   }
+}
+
+/** Calls `attempt` after the wait, or earlier if edits wait, too. Returns a function that cancels it. */
+function retryLater({ session, scheduler }: WebSocketConnectionOptions, waitMs: number, attempt: () => void) {
+  // Timers of hidden pages may be a minute late, each. Then the time ends the wait, and not the number of parts.
+  const untilMs = scheduler.nowMs() + waitMs
+  const wait = (parts: number): (() => void) =>
+    scheduler.after(waitMs / LOOKS, () => {
+      if (parts === 1 || session.isAwaited || scheduler.nowMs() >= untilMs) attempt()
+      else cancel = wait(parts - 1)
+    })
+  let cancel = wait(LOOKS)
+  return (): void => cancel()
 }
 
 interface LinkEnds {

@@ -2,7 +2,7 @@
 import { Doc, defineSchema, lww } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { ClientSession, encodeFrame, type ServerFrame } from '@joinery/sync'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { TestTime } from '../../sync/test/session/host.ts'
 import { connectWebSocket, type WebSocketLike } from '../src/websocket.ts'
 
@@ -32,10 +32,11 @@ function abandoned(time = new TestTime()) {
         void own.set(type, listener),
     } as WebSocketLike
   }
-  connectWebSocket({ url: 'ws://here', session, scheduler: time, open })
+  const connect = () => connectWebSocket({ url: 'ws://here', session, scheduler: time, open })
+  const first = connect()
   const play = (type: string, data?: Uint8Array): void => listeners.at(-1)?.(type, data)
   play('open')
-  return { time, doc, play, attempts: () => listeners.length }
+  return { time, doc, play, attempts: () => listeners.length, session, first, connect, listeners }
 }
 
 test('clients of a server that stops come back within its window, those with edits in a part of it', () => {
@@ -68,4 +69,20 @@ test('a hidden page connects again with the first timer that the browser runs af
   play('close')
   time.pass(60_000)
   expect(attempts()).toBe(2)
+})
+
+test.each(['closed', 'replaced'])('late events of a socket that was %s do not reach the session', async (how) => {
+  const { time, play, session, first, connect, listeners } = abandoned()
+  const disconnected = vi.spyOn(session, 'disconnected')
+  if (how === 'closed') {
+    first.close()
+    connect()
+  } else first.retryNow()
+  await Promise.resolve()
+  time.pass(3_000)
+  expect([listeners.length, disconnected.mock.calls.length]).toEqual([2, 1])
+  play('open')
+  const connected = vi.spyOn(session, 'connected')
+  for (const type of ['open', 'message', 'close']) listeners[0]?.(type, encodeFrame(stopping))
+  expect([session.goodbye, connected.mock.calls.length, disconnected.mock.calls.length]).toEqual([undefined, 0, 1])
 })

@@ -160,6 +160,8 @@ export class Connection {
     this.#asking = true
     try {
       const key = typeof auth === 'function' ? await auth() : (auth ?? '')
+      // The libraries of some sign-in services return null while nobody is signed in.
+      if (key === null || key === undefined) throw new TypeError('`auth` did not return a string')
       const limit = session.credentialBytesMax
       if (bytesOf(key) > limit) throw new RangeError(`it has ${bytesOf(key)} bytes, and the limit is ${limit}`)
       onKey(key)

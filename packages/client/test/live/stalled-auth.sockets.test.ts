@@ -1,7 +1,9 @@
 /** An `auth` that answers late, never, with nothing, or for somebody else. */
+import type { WebSocketLike } from '@joinery/transport/websocket'
 import { expect, test, vi } from 'vitest'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
 import { openFiles } from '../../src/files.ts'
+import { openSocket } from '../../src/node.ts'
 
 const limits = { authTimeoutMs: 20, connectRetryMsMin: 10, connectRetryMsMax: 20 }
 const never = (): Promise<string> => new Promise(() => {})
@@ -33,6 +35,45 @@ test('a call that never settles is reported and repeated', async () => {
   expect(auth).toHaveBeenCalledTimes(calls + 1)
   auth.mockResolvedValue('ann')
   await expect.poll(() => client.status).toMatchObject({ online: true, lastError: undefined })
+})
+
+test('null in place of a token is reported, and the call is repeated', async () => {
+  const auth = vi.fn().mockResolvedValue(null)
+  const client = (await startPeople()).client('ann', { auth, limits })
+  await expect.poll(() => client.status.lastError?.message).toContain('`auth` did not return a string')
+  auth.mockResolvedValue('ann')
+  await expect.poll(() => client.status.online).toBe(true)
+})
+
+test('`connectNow` during an attempt that follows a refusal leaves one connection', async () => {
+  const { at, expired } = await start()
+  const lasting = (jti: number): string => `x.${btoa(JSON.stringify({ sub: 'ann', jti }))}.x`
+  expired.add(lasting(1))
+  const auth = vi.fn(async () => lasting(2)).mockResolvedValueOnce(lasting(1))
+  const lateEnds: (() => void)[] = []
+  let sockets = 0
+  const client = at.client('ann', {
+    auth,
+    openSocket(url) {
+      sockets += 1
+      if (sockets !== 2) return openSocket(url)
+      // This attempt hangs, and reports its end only after the next one has succeeded.
+      const addEventListener = (type: string, listener: () => void) => type === 'close' && lateEnds.push(listener)
+      return {
+        binaryType: '',
+        readyState: 0,
+        bufferedAmount: 0,
+        send() {},
+        close() {},
+        addEventListener,
+      } as WebSocketLike
+    },
+  })
+  await expect.poll(() => sockets).toBe(2)
+  client.connectNow()
+  await expect.poll(() => client.status.online).toBe(true)
+  for (const end of lateEnds) end()
+  expect([lateEnds.length, sockets, client.status.online]).toEqual([1, 3, true])
 })
 
 test('a slow sign-in counts, although later calls are refused', async () => {
