@@ -6,6 +6,7 @@ import * as $ from '../kernel/members.ts'
 import { type ContainerCopy, copyOf, markSharedEdit } from '../kernel/shared-edit-marks.ts'
 import type { Site } from '../kernel/site.ts'
 import { noteLastEditor } from '../map/last-editor.ts'
+import type { Mark } from '../types/node-places.ts'
 import { slotName } from '../types/sibling-order.ts'
 import { ROOT, type TreeNode } from '../types/tree-shape.ts'
 import type { TreeNodes } from './nodes.ts'
@@ -17,7 +18,7 @@ type CopiedNode = readonly [
   ...content: ContainerCopy,
   slot?: string,
   isPresent?: boolean,
-  isMarked?: boolean,
+  mark?: Mark,
 ]
 
 interface CopiedTree {
@@ -30,7 +31,7 @@ export function copyNodes(tree: TreeNodes, site: Site, copied: Iterable<TreeNode
     noteLastEditor(tree.slotOf(id))
     const [tag, content, isShared] = copyOf(tree.recordFor(id))
     const shared = isShared || !site.selves.has(dotActor(slot))
-    return [id, parent?.id ?? ROOT, tag, content, shared, slotName(site, slot), isPresent, tree.places.isDeleted(id)]
+    return [id, parent?.id ?? ROOT, tag, content, shared, slotName(site, slot), isPresent, tree.places.markOf(id)]
   })
   const slots = tree.order.slots().filter((slot) => tree.order.standIn(slot) === slot)
   return { slots: slots.map((slot) => slotName(site, slot)), nodes } as unknown as JsonValue
@@ -69,7 +70,7 @@ export function pasteNodes(container: Container, tree: TreeNodes, copied: JsonVa
 }
 
 function pasteNode(tree: TreeNodes, node: CopiedNode): void {
-  const [id, parent, , content, shared, slot, isPresent = true, isMarked = false] = node
+  const [id, parent, , content, shared, slot, isPresent = true, mark = false] = node
   const { order, layout, places } = tree
   const wasPresent = layout.isPresent(id)
   if (places.of(id).length === 0) tree.put(id, parent, order.replace(order.named(slot)))
@@ -78,6 +79,6 @@ function pasteNode(tree: TreeNodes, node: CopiedNode): void {
   record[$.paste](content)
   if (shared) markSharedEdit(record)
   if (!isPresent && !wasPresent) tree.conceal(id)
-  places.markDeleted(id, isMarked)
+  places.markDeleted(id, mark)
   layout.noteChanged(id)
 }

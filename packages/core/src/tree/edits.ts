@@ -22,19 +22,20 @@ import {
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
 import { noteLastEditor } from '../map/last-editor.ts'
+import type { Mark } from '../types/node-places.ts'
 import { slotName } from '../types/sibling-order.ts'
 import { ROOT, type TreeNode } from '../types/tree-shape.ts'
 import type { TreeNodes } from './nodes.ts'
 import { subtree } from './walks.ts'
 
 /** Whether a node is present, and whether it was deleted itself and not only with a node above it. */
-export type Showing = readonly [id: string, isPresent: boolean, isMarked: boolean]
+export type Showing = readonly [id: string, isPresent: boolean, mark: Mark]
 
 /** A node, the slot that it was moved to, and the parent and slot that it left. Steps of format 2 end there. */
 type MoveNote = readonly [id: string, put: string, parent: string, left: string, deletedAbove?: number]
 
 /** The other one of two nodes with the same id: a deleted node, and the new one that has replaced it. */
-type Replaced = readonly [isMarked: boolean, parent: string, slot: string, content: ContainerCopy]
+type Replaced = readonly [mark: Mark, parent: string, slot: string, content: ContainerCopy]
 
 /** A node whose creation is undone or redone. Steps of format 2 have only the id. */
 type CreationNote = readonly [id: string, deletedAbove?: number, replaced?: Replaced]
@@ -83,7 +84,7 @@ export class TreeEdits {
 
   #saved({ id, parent, slot }: TreeNode): Replaced {
     const nodes = this.#nodes
-    return [nodes.places.isDeleted(id), parent?.id ?? ROOT, slotName(this.#site, slot), copyOf(nodes.recordFor(id))]
+    return [nodes.places.markOf(id), parent?.id ?? ROOT, slotName(this.#site, slot), copyOf(nodes.recordFor(id))]
   }
 
   /** @param former a slot that the node had, and returns to. */
@@ -109,11 +110,11 @@ export class TreeEdits {
     this.#noteShowing(states.map(([id]) => id))
     unrecorded(this.#tree, () =>
       nodes.layout.settling(() => {
-        for (const [id, isPresent, isMarked] of states) {
+        for (const [id, isPresent, mark] of states) {
           if (this.#site.joint !== undefined) noteLastEditor(nodes.slotOf(id))
           if (isPresent) this.#bringBack(nodes.recordFor(id))
           else nodes.conceal(id)
-          nodes.places.markDeleted(id, isMarked)
+          nodes.places.markDeleted(id, mark)
         }
       }),
     )
@@ -138,7 +139,7 @@ export class TreeEdits {
   #noteShowing(ids: readonly string[]): void {
     if (this.#site.inverses === undefined) return
     const { layout, places, shape } = this.#nodes
-    const states = ids.map((id) => [id, layout.isPresent(id), places.isDeleted(id)])
+    const states = ids.map((id) => [id, layout.isPresent(id), places.markOf(id)])
     noteInverse(this.#tree, 'show', states, deletedFrom(shape.get(ids[0] as string)?.parent))
   }
 
@@ -157,21 +158,21 @@ export class TreeEdits {
   #showAgain(states: readonly Showing[], deletedAbove = Number.POSITIVE_INFINITY): void {
     const { shape } = this.#nodes
     const staysDeleted = new Set<TreeNode | undefined>()
-    const left = states.filter(([id, isPresent, isMarked]) => {
+    const left = states.filter(([id, isPresent, mark]) => {
       const node = shape.get(id)
       if (node === undefined) return false
       if (node.isPresent) return !isPresent && !this.#nodes.slotOf(id)?.state.live().some(this.#isOthers)
-      if (staysDeleted.has(node.parent) || (!isMarked && this.#isDeletedByOthers(id))) staysDeleted.add(node)
+      if (staysDeleted.has(node.parent) || (!mark && this.#isDeletedByOthers(id))) staysDeleted.add(node)
       return !staysDeleted.has(node)
     })
     // Below a deleted node they stay hidden, and return when that is restored.
     const mayShow = hiddenFrom(shape.get(states[0]?.[0] as string)?.parent) <= deletedAbove
-    this.show(left.map(([id, isPresent, isMarked]) => [id, isPresent && mayShow, isMarked]))
+    this.show(left.map(([id, isPresent, mark]) => [id, isPresent && mayShow, mark]))
   }
 
   #isDeletedByOthers(id: string): boolean {
-    const marks = this.#nodes.places.writes.live(id)
-    return marks.length > 0 && marks.every(this.#isOthers)
+    // Redo takes away the marks that undo has restored, whoever they name.
+    return typeof this.#nodes.places.markOf(id, this.#site.joint?.isRedoing) === 'string'
   }
 
   /** Undoes or redoes the creation of a node. */

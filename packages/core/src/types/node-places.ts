@@ -3,6 +3,7 @@
  * order of siblings, as a counter, since its actor is that of the write. The key `node` alone says that a node was deleted itself, and not only with one
  * above it.
  */
+import type { ActorId } from '../causality/actor.ts'
 import { dotActor, packDot } from '../causality/dot.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import { KeyedWrites } from '../kernel/keyed-writes.ts'
@@ -17,6 +18,12 @@ import { comparePlacements, type Placement } from './tree-standings.ts'
 const BELOW = '/'
 /** Former places that are kept of each node, besides concurrent ones: it returns there if it has to give way. */
 const KEPT = 4
+
+/**
+ * Whether a node was deleted itself: `true` if by this user, and otherwise the actor who did it. Undo writes that
+ * name into a mark that it restores, so that the deletion stays theirs.
+ */
+export type Mark = boolean | string
 
 export const isNodeId = (id: unknown): boolean => typeof id === 'string' && id !== '' && !id.includes(BELOW)
 
@@ -109,11 +116,18 @@ export class NodePlaces {
     return this.writes.has(id)
   }
 
-  markDeleted(id: string, isDeleted: boolean): void {
-    const row = this.writes.head(id)
-    if ((row !== NONE) === isDeleted) return
-    if (isDeleted) this.writes.set(this.#site, id, row, true, undefined)
-    else this.writes.remove(this.#site, id)
+  /** @param byWriter whether a restored mark belongs to the user who restored it. */
+  markOf(id: string, byWriter = false): Mark {
+    const { actors, selves } = this.#site
+    const authors = this.writes
+      .live(id)
+      .map(({ dot, value }) => (byWriter || typeof value !== 'string' ? actors.id(dotActor(dot)) : value))
+    return authors.some((author) => selves.has(actors.find(author as ActorId) ?? NONE)) || (authors[0] ?? false)
+  }
+
+  markDeleted(id: string, mark: Mark): void {
+    if (!mark) this.writes.remove(this.#site, id)
+    else if (!this.isDeleted(id)) this.writes.set(this.#site, id, NONE, mark, undefined)
   }
 
   /** Removes all places of a node. */

@@ -134,6 +134,48 @@ describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) =
   })
 })
 
+describe('a deleted node', () => {
+  const detours: Record<string, (root: Root) => unknown> = {
+    'a reset': ({ tree }) => tree.observedReset(),
+    'its restoration': ({ tree }) => tree.restore('s'),
+    'a new node with its id': ({ tree }) => tree.create(values, { id: 's' }),
+  }
+
+  function deletedByAnn(): [Board, Board] {
+    const [ann, ben] = users()
+    ann.change(({ tree }) => tree.create(values, { id: 's' }))
+    ann.change(({ tree }) => tree.delete('s'))
+    sync(ann, ben)
+    return [ann, ben]
+  }
+
+  test.each(Object.entries(detours))('stays deleted by the other user after the undo of %s', (_, detour) => {
+    const [ann, ben] = deletedByAnn()
+    ben.change(({ tree }) => tree.restore('s'))
+    ben.change(({ tree }) => tree.delete('s'))
+    sync(ann, ben)
+    ann.change(detour)
+    const after = ann.toJSON()
+    ann.undoManager().undo()
+    ann.undoManager().redo()
+    expect(ann.toJSON()).toEqual(after)
+    ann.undoManager().undo()
+    for (const doc of [restarted(ann), ann]) {
+      doc.undoManager().undo()
+      expect(doc.root.tree.has('s')).toBe(false)
+    }
+  })
+
+  test.each(Object.entries(detours))('comes back by undo after another user has undone %s', (_, detour) => {
+    const [ann, ben] = deletedByAnn()
+    ben.change(detour)
+    ben.undoManager().undo()
+    sync(ann, ben)
+    ann.undoManager().undo()
+    expect(ann.root.tree.has('s')).toBe(true)
+  })
+})
+
 test('a restored value names the replica that restored it', () => {
   const [ann, ben] = users()
   ann.change((root) => root.list.create(values))
