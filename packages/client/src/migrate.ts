@@ -7,12 +7,15 @@ import { ClientError } from '@joinery/http-client/common'
 import type { ClientContext } from './context.ts'
 import type { DocReplica } from './storage-provider.ts'
 
+/** Gets what a step throws for deleted nodes of trees. */
+type Warn = (cause: unknown) => void
+
 /** A migration, or a mark that follows one. */
 export interface Step {
   /** Absent for a mark. */
   readonly name?: string
   isDone(doc: Pick<SchemaDoc, 'version' | 'incarnation'>): boolean
-  change(doc: Pick<SchemaDoc, 'snapshot' | 'incarnation'>, types: TypeTable): Uint8Array
+  change(doc: Pick<SchemaDoc, 'snapshot' | 'incarnation'>, types: TypeTable, warn: Warn): Uint8Array
 }
 
 export interface MigrateOptions<S extends FieldSpecs> {
@@ -31,19 +34,20 @@ export async function migrate<S extends FieldSpecs>(
   step: Step,
   { id, context, replica, types }: MigrateOptions<S>,
   changed: () => Promise<void>,
+  warn: Warn,
 ): Promise<void> {
   const { incarnation } = replica.doc
   // Somebody else may be first, or the document may be replaced.
   const isOpen = (): boolean => replica.doc.incarnation === incarnation && !step.isDone(replica.doc)
   // The server could not take a migration that depends on edits that it does not have.
   while (replica.pending > 0) await replica.saved()
-  if (isOpen()) await context.migrate(id, changeOf(step, replica.doc, types))
+  if (isOpen()) await context.migrate(id, changeOf(step, replica.doc, types, warn))
   while (isOpen()) await changed()
 }
 
-function changeOf(step: Step, doc: Parameters<Step['change']>[0], types: TypeTable): Uint8Array {
+function changeOf(step: Step, doc: Parameters<Step['change']>[0], types: TypeTable, warn: Warn): Uint8Array {
   try {
-    return step.change(doc, types)
+    return step.change(doc, types, warn)
   } catch (cause) {
     throw new ClientError('CLIENT_ARGUMENT', `the migration "${step.name}" failed: ${cause}`, { cause })
   }

@@ -30,7 +30,9 @@ export class Migrator<S extends FieldSpecs> {
   /** A step has thrown: `loaded` rejects. */
   error: ClientError | undefined
   /** The server has not taken a migration: the document can be used in its old form. */
-  failure: ClientError | undefined
+  #failure: ClientError | undefined
+  /** A step has thrown for deleted records, which keep their old form. */
+  #unconverted: ClientError | undefined
   readonly #options: MigratorOptions<S>
   readonly #tools: MigratorTools
   /** The incarnation that was last seen empty. */
@@ -52,6 +54,18 @@ export class Migrator<S extends FieldSpecs> {
     this.#blank = blank
   }
 
+  /** What has gone wrong without stopping the document from being used. */
+  get failure(): ClientError | undefined {
+    return this.#failure ?? this.#unconverted
+  }
+
+  #warn(problem: string, cause: unknown): void {
+    const { id, onStatus } = this.#options
+    this.#unconverted = new ClientError('CLIENT_ARGUMENT', `${problem}: ${cause}`, { cause })
+    console.warn(`Joinery: in the document "${id}", ${problem}:`, cause)
+    onStatus()
+  }
+
   /** Whether the document is in an old form. */
   get isBehind(): boolean {
     return this.#next()?.name !== undefined
@@ -64,14 +78,14 @@ export class Migrator<S extends FieldSpecs> {
     const step = this.#next()
     if (step === undefined || !this.#maySend()) return false
     // A mark is not worth waiting for, and neither is a proxy that answers in place of the server.
-    return this.failure === undefined || (step.name !== undefined && this.failure.code !== 'CLIENT_BAD_ANSWER')
+    return this.#failure === undefined || (step.name !== undefined && this.#failure.code !== 'CLIENT_BAD_ANSWER')
   }
 
   /** Something about the connection or the document may have changed. */
   touch(): void {
     this.#wake()
     const step = this.#next()
-    if (step === undefined) this.failure = undefined
+    if (step === undefined) this.#failure = undefined
     else if (!this.#isRunning && this.#options.replica.isLive && this.#maySend()) void this.#run(step)
   }
 
@@ -120,12 +134,13 @@ export class Migrator<S extends FieldSpecs> {
   async #attempt(step: Step): Promise<'again' | undefined> {
     const { access } = this.#options.replica
     try {
-      await migrate(step, this.#options, () => this.#changed())
-      this.failure = undefined
+      const warn = (cause: unknown): void => this.#warn(`the migration "${step.name}" failed for deleted nodes`, cause)
+      await migrate(step, this.#options, () => this.#changed(), warn)
+      this.#failure = undefined
     } catch (cause) {
       const error = cause instanceof ClientError ? cause : new ClientError('CLIENT_ARGUMENT', `${cause}`, { cause })
       if (error.code === 'CLIENT_ARGUMENT') this.error = error
-      else if (!isExpected(error, step)) this.failure = error
+      else if (!isExpected(error, step)) this.#failure = error
       if (error.code === 'CLIENT_OFFLINE' || error.code === 'CLIENT_BAD_ANSWER') return 'again'
       this.#refusedUnder = { access }
     }
@@ -160,7 +175,7 @@ function stepsOf(
     const isDone: Step['isDone'] = (doc) => migration.isDone(doc)
     const skip = planOf(migration)?.skip
     if (isNew && skip) return { isDone, change: skip }
-    return { name: migration.name, isDone, change: (doc, types) => migration.change(doc.snapshot(), types) }
+    return { name: migration.name, isDone, change: (doc, ...rest) => migration.change(doc.snapshot(), ...rest) }
   })
   const marks = later.flatMap((migration, i) => planOf(migration)?.retirements(first + i) ?? [])
   return [...steps, ...marks]

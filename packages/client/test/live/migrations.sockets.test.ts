@@ -1,7 +1,7 @@
 /** Documents of an earlier release, opened by devices with a new schema. */
-import { defineMigration, defineSchema, list, lww, type Migration, pnCounter, struct, text } from '@joinery/core'
+import { defineMigration, defineSchema, list, lww, type Migration, pnCounter, struct, text, tree } from '@joinery/core'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
-import { afterEach, beforeEach, expect, it } from 'vitest'
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { startServer, type TestServer } from '../../../server/test/live/harness.ts'
 import type { Fetch, OpenDoc } from '../../src/index.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
@@ -100,6 +100,31 @@ it('a step that throws is reported, and the document can be used', async () => {
   expect(doc.status.lastError?.code).toBe('CLIENT_ARGUMENT')
   doc.change(({ notes }) => notes.insert(0, 'Still here'))
   await doc.saved()
+})
+
+function warnings(): unknown[][] {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  return warn.mock.calls
+}
+
+it('a step that throws for deleted nodes is reported, and the document is migrated', async () => {
+  const warned = warnings()
+  const from = defineSchema({ pages: tree(struct({ title: lww<string>() })) })
+  const to = defineSchema({ pages: tree(struct({ title: text() })) })
+  const old = client(line.url, 'old').open('pages', from)
+  await old.ready
+  old.change(({ pages }) => pages.create({ title: 'Soup' }, { id: 'soup' }))
+  old.change(({ pages }) => pages.delete(pages.create().id))
+  await old.saved()
+  const strict = defineMigration({ name: 'strict', from, to }, ({ pages }, before) => {
+    for (const { id, title } of before.pages) pages.byId(id)?.title.insert(0, (title.value as string).toUpperCase())
+  })
+  const doc = client(line.url, 'new').open('pages', to, { migrations: [strict] })
+  await doc.loaded
+  expect(doc.root.pages.byId('soup')?.title.toString()).toBe('SOUP')
+  expect(doc.status.lastError?.message).toContain('the migration "strict" failed for deleted nodes: TypeError')
+  expect(warned).toHaveLength(1)
 })
 
 it('migrations to another schema are refused', () => {

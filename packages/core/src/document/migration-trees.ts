@@ -51,6 +51,7 @@ export function migrateDeletedNodes<From extends FieldSpecs, To extends FieldSpe
   after: Copy<To>,
   loadScratch: () => Copy<To>,
   step: (root: Fields<To>, before: RootFields<From>) => unknown,
+  onError?: (error: unknown) => void,
 ): void {
   const deleted = after.trees.map((tree, i) => unconverted(before.trees[i] as TreeState, tree))
   if (deleted.every((ids) => ids.length === 0)) return
@@ -70,9 +71,10 @@ export function migrateDeletedNodes<From extends FieldSpecs, To extends FieldSpe
   }
   try {
     step(scratch.doc.root as Fields<To>, before.doc.root as RootFields<From>)
-  } catch {
+  } catch (error) {
     // The content that shows is converted. Deleted nodes that the step cannot handle keep their old fields, and must
     // not stop the document from opening: nobody could see or repair them.
+    onError?.(error)
   }
 }
 

@@ -33,8 +33,9 @@ export interface Migration<S extends FieldSpecs = FieldSpecs> {
   /**
    * The change that migrates a document, from its snapshot. The same for the same snapshot. Throws what the step throws.
    * @param types for documents with types that neither schema names.
+   * @param onUnconverted gets what the step throws for deleted nodes of trees, which then keep their old form.
    */
-  change(snapshot: Uint8Array, types?: TypeTable): Uint8Array
+  change(snapshot: Uint8Array, types?: TypeTable, onUnconverted?: (error: unknown) => void): Uint8Array
 }
 
 export interface MigrationSchemas<From extends FieldSpecs, To extends FieldSpecs> {
@@ -69,7 +70,11 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
     return present(tag, place) ?? old(tag, place)
   }
 
-  function change(snapshot: Uint8Array, known: TypeTable = types): Uint8Array {
+  function change(
+    snapshot: Uint8Array,
+    known: TypeTable = types,
+    onUnconverted?: (error: unknown) => void,
+  ): Uint8Array {
     const written: TypeTable = (tag, place) => {
       return tag === tags.lww && typeIn(from, tag, place) === undefined ? new NewValue(place) : known(tag, place)
     }
@@ -83,7 +88,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
     const { doc } = after
     const migrate = (root: Fields<To>): void => {
       refusePromise(step(root, before.doc.root as RootFields<From>))
-      migrateDeletedNodes(before, after, () => loadCopy(snapshot, to, SCRATCH, written), step)
+      migrateDeletedNodes(before, after, () => loadCopy(snapshot, to, SCRATCH, written), step, onUnconverted)
     }
     // Also where there was nothing to do, so that nobody looks again.
     const options = { timeMicros: CONTENT_MICROS, evenIfEmpty: true }

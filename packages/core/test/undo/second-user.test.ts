@@ -112,6 +112,22 @@ describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) =
     expect(at(ann.root).x.value).toBe(1)
   })
 
+  // A copy does not say whose elements and ids it repeats.
+  test('in an item that another user has deleted and restored, undo reverts an addition or leaves it whole', () => {
+    const [ann, ben] = shared()
+    ann.change((root) => {
+      at(root).label.append('!')
+      at(root).tags.add('b')
+    })
+    sync(ann, ben)
+    ben.change(remove)
+    ben.undoManager().undo()
+    sync(ann, ben)
+    ann.undoManager().undo()
+    const [label, tags] = [name === 'list' ? 'helllo!' : 'helllo', name === 'tree' ? ['a'] : ['a', 'b']]
+    expect(at(ann.root).toJSON()).toEqual({ ...values, label, tags })
+  })
+
   test('undo leaves a value that another user has written again on purpose', () => {
     const [ann, ben] = shared()
     ann.change((root) => at(root).x.set(1))
