@@ -33,6 +33,12 @@ export function beginningOf(pieces: Iterable<Piece>): readonly Piece[] {
   return run
 }
 
+/** Where the last of these pieces ends. */
+export function endOf(pieces: readonly Piece[]): number {
+  const { start = 0, length = 0 } = pieces.at(-1) ?? {}
+  return start + length
+}
+
 /** Names of documents have any characters and up to 256 bytes, which folders cannot have. */
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 32)
 

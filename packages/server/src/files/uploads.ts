@@ -14,8 +14,9 @@ import { listFile } from './expected-files.ts'
 import type { FileLocks, Renew } from './file-locks.ts'
 import type { FileLimits } from './limits.ts'
 import { requireIncarnation } from './origin.ts'
+import { type Part, withoutKnown } from './overlap.ts'
 import { filesOwner, markFiles, standingOf } from './ownership.ts'
-import { beginningOf, folderOfFile, nameOfPiece, type Piece, pieceNamed } from './pieces.ts'
+import { beginningOf, endOf, folderOfFile, nameOfPiece, type Piece, pieceNamed } from './pieces.ts'
 import { type FileRecord, piecesOf, RECORD, readRecord, writeRecord } from './record.ts'
 import { type RemovalContext, type RemovalReason, removeListed } from './removal.ts'
 import { copyPieces, stagingFolder } from './staging.ts'
@@ -50,6 +51,8 @@ export class Upload {
   /** Where its pieces go: the folder of the file, or its staging folder. */
   #target: string
   #staging: string | undefined
+  /** What the last review found in the target of an incomplete file. */
+  #listed: StoredFile | undefined
 
   constructor(context: UploadContext, key: DocumentKey, file: FileUpload) {
     this.#context = context
@@ -64,21 +67,36 @@ export class Upload {
    * `INCARNATION_MISMATCH`.
    */
   async receive(): Promise<Progress> {
-    const { files, store, fileLimits } = this.#context
-    const { size, from, content } = this.#file
-    await files.prepare?.()
-    const before = await this.#review()
+    const { from, content } = this.#file
+    await this.#context.files.prepare?.()
+    const before = await this.#reviewEarlier()
     if (before.complete) return before
     this.#requireAllowedSize()
     if (from === undefined) return before
     const { received } = before
     if (from > received) throw elsewhere(received, `this part begins at ${from}`)
-    const room = await this.#reserve(size - received)
-    let sent = received
+    const chunks = content[Symbol.asyncIterator]()
+    try {
+      return await this.#store({ from, content: { [Symbol.asyncIterator]: () => chunks } }, received)
+    } finally {
+      // A refusal may leave the body half read.
+      await chunks.return?.()
+    }
+  }
+
+  async #store(sentPart: Part, received: number): Promise<Progress> {
+    const { files, store, fileLimits } = this.#context
+    const { size } = this.#file
+    const rest = await withoutKnown(sentPart, arrived(this.#listed, size), (piece) => this.#read(piece))
+    // Earlier uploads had other bytes, or named a larger size.
+    if (rest.from < received) await this.#discardBeyond(rest.from)
+    else if (beyond(this.#listed, size).length > 0) await this.#discardBeyond(size)
+    const room = await this.#reserve(size - rest.from)
+    let sent = rest.from
     try {
       await markFiles(files, store)
-      const part = { from: received, size, pieceBytesMax: fileLimits.filePieceBytesMax }
-      await cutIntoPieces(after(content, received - from), part, async (piece, bytes) => {
+      const part = { from: rest.from, size, pieceBytesMax: fileLimits.filePieceBytesMax }
+      await cutIntoPieces(rest.content, part, async (piece, bytes) => {
         await this.#write(piece, bytes, room)
         sent += piece.length
       })
@@ -87,6 +105,16 @@ export class Upload {
       return progress
     } finally {
       room.release()
+    }
+  }
+
+  /** Wrong bytes of earlier uploads are no fault of this one, which starts from the beginning then. */
+  async #reviewEarlier(): Promise<Progress> {
+    try {
+      return await this.#review()
+    } catch (error) {
+      if (!(error instanceof FileError) || error.code !== 'FILE_DIFFERS') throw error
+      return { received: 0, complete: false }
     }
   }
 
@@ -110,6 +138,26 @@ export class Upload {
     }
   }
 
+  async #read(piece: Piece): Promise<Uint8Array> {
+    const bytes = await this.#context.files.read(this.#target + nameOfPiece(piece))
+    if (bytes === undefined) throw elsewhere(0, 'the others were removed meanwhile')
+    return bytes
+  }
+
+  /** Removes the pieces that end after a position, unless another device has completed the file. */
+  #discardBeyond(position: number): Promise<void> {
+    const { files, locks } = this.#context
+    return locks.run(this.#folder, async (renew) => {
+      const listed = await storedFile(files, this.#target)
+      if (listed !== undefined && listed.record === undefined) await this.#trim(listed, position, renew)
+    })
+  }
+
+  async #trim(listed: StoredFile, position: number, renew: Renew): Promise<void> {
+    const pieces = beyond(listed, position)
+    if (pieces.length > 0) await this.#discard({ ...listed, record: undefined, pieces }, renew)
+  }
+
   /** Another device may have completed the file, whose verified pieces are never replaced. */
   #write(piece: Piece, bytes: Uint8Array, room: Reservation): Promise<void> {
     const { files, locks } = this.#context
@@ -128,7 +176,7 @@ export class Upload {
       this.#staging ??= await stagingFolder(store, this.#key, this.#file.hash)
       this.#target = this.#staging
       const staged = await storedFile(files, this.#staging)
-      if (arrived(staged).length > 0) return await this.#assemble(staged, renew)
+      if (arrived(staged, Number.POSITIVE_INFINITY).length > 0) return await this.#assemble(staged, renew)
       const record = await readRecord(files, this.#folder)
       const isValid = typeof record === 'object'
       const state = await readState(store, this.#key)
@@ -156,9 +204,10 @@ export class Upload {
   async #assemble(listed: StoredFile | undefined, renew: Renew): Promise<Progress> {
     const { files, fileLimits } = this.#context
     const { size, hash } = this.#file
-    const pieces = arrived(listed)
-    const received = pieces.reduce((sum, { length }) => sum + length, 0)
-    if (received !== size) {
+    const pieces = arrived(listed, size)
+    const received = endOf(pieces)
+    if (received < size) {
+      this.#listed = listed
       if (pieces.length <= size / fileLimits.filePieceBytesMax + BREAKS_MAX) return { received, complete: false }
       await this.#discard(listed, renew)
       throw new ServerError('LIMIT_EXCEEDED', 'the file came in too many parts: send it again, in larger ones')
@@ -174,6 +223,7 @@ export class Upload {
     const isStaged = this.#target !== this.#folder
     await this.#record(isStaged ? await this.#install(content, renew) : content, renew)
     if (isStaged) await this.#discard(listed, renew, 'leftover')
+    else if (listed !== undefined) await this.#trim(listed, size, renew)
     return { received, complete: true }
   }
 
@@ -211,23 +261,23 @@ export class Upload {
   }
 }
 
-/** The pieces that form the beginning of a file. */
-function arrived(listed: StoredFile | undefined): readonly Piece[] {
-  return beginningOf(listed?.pieces.flatMap(({ name }) => pieceNamed(name.slice(listed.folder.length)) ?? []) ?? [])
+/** The pieces that form the beginning of a file of this size. */
+function arrived(listed: StoredFile | undefined, size: number): readonly Piece[] {
+  const pieces = listed?.pieces.flatMap(({ name }) => pieceNamed(name.slice(listed.folder.length)) ?? []) ?? []
+  return beginningOf(pieces.filter(({ start, length }) => start + length <= size))
+}
+
+/** The stored pieces that end after a position. */
+function beyond(listed: StoredFile | undefined, position: number): StoredFile['pieces'] {
+  if (listed === undefined) return []
+  return listed.pieces.filter(({ name }) => {
+    const piece = pieceNamed(name.slice(listed.folder.length))
+    return piece !== undefined && piece.start + piece.length > position
+  })
 }
 
 function elsewhere(received: number, why: string): FileError {
   return new FileError('UPLOAD_ELSEWHERE', `${received} bytes have arrived, and ${why}`, { extra: { received } })
-}
-
-/** Leaves out what has arrived before. */
-async function* after(content: AsyncIterable<Uint8Array>, known: number): AsyncIterable<Uint8Array> {
-  let skipped = 0
-  for await (const chunk of content) {
-    const rest = chunk.subarray(Math.min(chunk.length, known - skipped))
-    skipped += chunk.length - rest.length
-    if (rest.length > 0) yield rest
-  }
 }
 
 async function cutIntoPieces(
