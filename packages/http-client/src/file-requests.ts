@@ -2,6 +2,7 @@
 import { fetchWrite } from '@joinery/transport/redirects'
 import type { DocumentRequestOptions } from './document-requests.ts'
 import { Refusal, toClientError, Unavailable } from './http/failure.ts'
+import { idProblem } from './http/id-problem.ts'
 import { accept, callerHeaders, unreachable } from './http/transport.ts'
 
 /** A file at the server. */
@@ -92,6 +93,8 @@ export async function readPart(
 }
 
 function urlOf({ document, hash }: Omit<FileAddress, 'size'>, { url }: DocumentRequestOptions): string {
+  const problem = idProblem(document)
+  if (problem !== undefined) throw new Refusal(problem)
   return `${url.replace(/\/+$/, '')}/v1/docs/${encodeURIComponent(document)}/files/${hash}`
 }
 

@@ -7,6 +7,7 @@
 import { ClientError, type Problem } from './errors.ts'
 import { readOpsAnswer, readReset, readServerTime, readState, readValue } from './http/answers.ts'
 import { Refusal, Unavailable } from './http/failure.ts'
+import { idProblem } from './http/id-problem.ts'
 import { retryWaitMs } from './http/retry-after.ts'
 import type { Transport } from './http/transport.ts'
 import type { Outbox } from './outbox/outbox.ts'
@@ -23,7 +24,6 @@ import {
   sealedEntries,
   setAside,
   startOver,
-  unresolvedProblem,
 } from './outbox/settle.ts'
 import type { DocumentValue } from './types.ts'
 import { changed } from './view/changed.ts'
@@ -122,8 +122,8 @@ async function step(options: SenderOptions, sent: { seal: Seal | undefined }): P
 async function makeSeal(outbox: Outbox): Promise<Seal | undefined> {
   const next = nextSeal(outbox)
   if (next === undefined) return undefined
-  if ('unresolved' in next) {
-    setAside(outbox, next.unresolved, unresolvedProblem())
+  if ('problem' in next) {
+    setAside(outbox, next.entry, next.problem)
     await outbox.commit()
     return undefined
   }
@@ -133,6 +133,9 @@ async function makeSeal(outbox: Outbox): Promise<Seal | undefined> {
 }
 
 async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promise<Accepted> {
+  // Earlier releases sealed such requests.
+  const problem = idProblem(seal.id)
+  if (problem !== undefined) throw new Refusal(problem)
   const record = outbox.record(seal.id)
   const isKnown = record !== undefined && record.deleted !== true && (!isSequenceType(record.type) || record.ids)
   const json = await transport.send({ ...seal.request, changesFrom: isKnown ? record.base.version : undefined })

@@ -39,6 +39,20 @@ const add = (elem: string) => ({ type: 'add', elem })
 const seqOf = ({ key }: Asked): number => Number(key?.split(':')[1])
 
 describe('sending', () => {
+  test.each([
+    ['.', '.'],
+    ['..', '..'],
+    ['a lone surrogate', '\ud800'],
+    ['10,000 characters', 'x'.repeat(10_000)],
+  ])('an id that no URL can hold is set aside, and the queue goes on: %s', async (_, id) => {
+    const { client, server } = await scene()
+    await client.pushOps(id, 'orset', [add('milk')])
+    await client.pushOps('s', 'orset', [add('milk')])
+    await client.flush()
+    expect(client.refused.list()).toMatchObject([{ id, problem: { code: 'CLIENT_ARGUMENT' } }])
+    expect(server.asked.map(({ path }) => path)).toEqual(['/v1/docs/s/ops'])
+  })
+
   test('a push is shown at once, durable when it resolves, and saved when the server says so', async () => {
     const { client, server } = await scene()
     server.next.push(({ path }) => ({ status: 200, body: stateOf(path, { version: 4, snapshot: ['milk', 'bread'] }) }))

@@ -1,5 +1,7 @@
 /** Makes the next request: as many queued entries as may share one, as the HTTP API takes them. */
 import type { Operation } from '@joinery/sync'
+import type { Problem } from '../errors.ts'
+import { idProblem } from '../http/id-problem.ts'
 import { isSequenceType, refOf, unitsOf } from '../view/sequence.ts'
 import { stamped } from '../view/stamp.ts'
 import { EVERYTHING, overlaps, touchOf } from '../view/touches.ts'
@@ -15,16 +17,20 @@ import {
   type Seal,
 } from './records.ts'
 import { sequenceRequest } from './seal-sequence.ts'
+import { unresolvedProblem } from './settle.ts'
 
-/** An entry that cannot be sent: it names an element whose insertion never reached the server. */
+/** An entry that cannot be sent: no URL can name its document, or it names an element that was never inserted. */
 export interface Unsendable {
-  readonly unresolved: Entry
+  readonly entry: Entry
+  readonly problem: Problem
 }
 
 /** Undefined when nothing is queued. */
 export function nextSeal(outbox: Outbox): Seal | Unsendable | undefined {
   const [first] = outbox.entries
   if (first === undefined) return undefined
+  const problem = idProblem(first.id)
+  if (problem !== undefined) return { entry: first, problem }
   const path = `/docs/${encodeURIComponent(first.id)}`
   if (first.kind === 'ops') return opsSeal(outbox, first, path)
   const idempotencyKey = keyOf(outbox, first.uid)
@@ -43,7 +49,7 @@ function opsSeal(outbox: Outbox, first: OpsEntry, path: string): Seal | Unsendab
   const wire = isSequenceType(first.type)
     ? sequenceRequest(first.type, batch, record, outbox.limits)
     : plainRequest(batch, outbox)
-  if (wire === undefined) return { unresolved: first }
+  if (wire === undefined) return { entry: first, problem: unresolvedProblem() }
   const { since } = batch
   const body = JSON.stringify({
     ...(since.version > 0 ? { since: since.version, storeId: since.storeId, incarnation: since.incarnation } : {}),
