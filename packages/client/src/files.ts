@@ -11,7 +11,7 @@ import { ClientError, refuse } from '@joinery/http-client/common'
 import { facadeOf, unproxied } from '@joinery/http-client/internal'
 import { browserFileStorage } from './browser/file-storage.ts'
 import type { Client } from './client-types.ts'
-import { checkFile, harmlessType, hashOf } from './files/content.ts'
+import { blobOf, checkFile, harmlessType, hashOf } from './files/content.ts'
 import { Downloads } from './files/downloads.ts'
 import { FileLedger } from './files/ledger.ts'
 import { defaultFileLimits, type FileLimits } from './files/limits.ts'
@@ -24,6 +24,7 @@ import { Transfer } from './files/transfer.ts'
 import { trimFiles } from './files/trim.ts'
 import type {
   DocumentOfFile,
+  FileContent,
   FileDetails,
   Files,
   FilesOptions,
@@ -113,9 +114,9 @@ class ClientFiles implements Files {
     return this.#transfer.isClosed
   }
 
-  async add(document: DocumentOfFile, content: Blob | Uint8Array, details: FileDetails = {}): Promise<FileValue> {
+  async add(document: DocumentOfFile, content: FileContent, details: FileDetails = {}): Promise<FileValue> {
     this.#requireOpen()
-    const blob = content instanceof Uint8Array ? new Blob([content as Uint8Array<ArrayBuffer>]) : content
+    const blob = blobOf(content)
     const { fileBytesMax } = this.#limits
     if (blob.size > fileBytesMax) {
       refuse('CLIENT_ARGUMENT', `a file has at most ${fileBytesMax} bytes, and this one has ${blob.size}`)

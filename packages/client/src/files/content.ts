@@ -1,7 +1,7 @@
 /** Hashes and types of files. */
 import { sha256 } from '@joinery/core/sha256'
 import { refuse } from '@joinery/http-client/common'
-import type { FileValue } from './types.ts'
+import type { FileContent, FileValue } from './types.ts'
 
 interface Platform {
   readonly crypto?: { readonly subtle?: { digest(name: 'SHA-256', bytes: Uint8Array): Promise<ArrayBuffer> } }
@@ -16,7 +16,11 @@ export async function hashOf(content: Blob): Promise<string> {
 }
 
 /** Types that browsers show without running anything in them. */
-const SHOWN = /^(image\/(png|jpeg|gif|webp|avif|bmp)|(audio|video)\/[\w.+-]+|text\/plain|application\/pdf)$/
+const SHOWN =
+  /^(image\/(a?png|jpeg|gif|webp|avif|bmp|hei[cf](-sequence)?|jxl|tiff)|(audio|video)\/[\w.+-]+|text\/plain|application\/(pdf|ogg))$/
+
+/** No value has a slash: browsers read a type as a list, and would take another type that follows a comma. */
+const PARAMETER = /^ *(charset|codecs)=([\w., +-]+|"[\w., +-]+") *$/i
 
 const ANY = 'application/octet-stream'
 
@@ -25,7 +29,20 @@ const ANY = 'application/octet-stream'
  * or SVG runs its scripts there.
  */
 export function harmlessType({ type }: FileValue): string {
-  return SHOWN.test(type) ? type : ANY
+  const [first = '', ...parameters] = type.split(';')
+  const essence = first.trim().toLowerCase()
+  // Browsers may open any XML as a page.
+  if (!SHOWN.test(essence) || essence.endsWith('+xml')) return ANY
+  return [essence, ...parameters.filter((each) => PARAMETER.test(each))].join(';')
+}
+
+/** Throws `CLIENT_ARGUMENT`. */
+export function blobOf(content: FileContent): Blob {
+  // By shape and tag, since the value may come from another frame or a polyfill.
+  if (typeof (content as Partial<Blob> | undefined)?.arrayBuffer === 'function') return content as Blob
+  const isBytes = ArrayBuffer.isView(content) || Object.prototype.toString.call(content) === '[object ArrayBuffer]'
+  if (!isBytes) refuse('CLIENT_ARGUMENT', 'the content of a file is a Blob, an ArrayBuffer or a typed array')
+  return new Blob([content as ArrayBuffer])
 }
 
 /** Documents have what others wrote there. Throws `CLIENT_ARGUMENT`. */

@@ -14,6 +14,8 @@ export type FileValue = {
   readonly name: string
 }
 
+export type FileContent = Blob | ArrayBuffer | ArrayBufferView
+
 /** A document, or just its id. */
 export type DocumentOfFile = string | { readonly id: string }
 
@@ -43,9 +45,9 @@ export interface ReadOptions {
 export interface Files {
   /**
    * Adds a file to a document. Resolves when it is safe on this device, also offline, with the value to store in the document. It is sent in the background.
-   * Rejects with `CLIENT_ARGUMENT` for a file that is too large, and with `CLIENT_STORAGE…`.
+   * Rejects with `CLIENT_ARGUMENT` for other content or a file that is too large, and with `CLIENT_STORAGE…`.
    */
-  add(document: DocumentOfFile, content: Blob | Uint8Array, details?: FileDetails): Promise<FileValue>
+  add(document: DocumentOfFile, content: FileContent, details?: FileDetails): Promise<FileValue>
   /**
    * The content, from this device or the server. Waits for a connection, and for a file that another device is still sending. Rejects with `CLIENT_REFUSED`
    * where the document may not be read. Its type is `application/octet-stream` for everything that could run as a page, such as HTML and SVG.
