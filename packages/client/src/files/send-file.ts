@@ -18,6 +18,9 @@ export interface Sending {
 /** Times that a file is sent from its beginning because other bytes have arrived. */
 const DAMAGED_MAX = 3
 
+/** Refusals of a part after which the server has discarded what had arrived: other bytes, or too many pieces. */
+const DISCARDED: ReadonlySet<string | undefined> = new Set(['FILE_DIFFERS', 'LIMIT_EXCEEDED'])
+
 /** Returns undefined if the server lacks the file and its content is missing or damaged on this device. */
 export async function sendFile(kept: KeptFile, sending: Sending): Promise<Received | undefined> {
   const { ledger, transfer, onProgress } = sending
@@ -35,8 +38,8 @@ export async function sendFile(kept: KeptFile, sending: Sending): Promise<Receiv
     } catch (error) {
       const code = refusalOf(error)?.problem?.code
       // Another device sends the same file, or has sent something else.
-      damaged += Number(code === 'FILE_DIFFERS')
-      if ((code !== 'FILE_DIFFERS' && code !== 'UPLOAD_ELSEWHERE') || damaged > DAMAGED_MAX) throw error
+      damaged += Number(DISCARDED.has(code))
+      if ((!DISCARDED.has(code) && code !== 'UPLOAD_ELSEWHERE') || damaged > DAMAGED_MAX) throw error
       state = await send()
     }
   }

@@ -42,9 +42,13 @@ export class Transfer {
     return this.#session?.subject
   }
 
+  get isOnline(): boolean {
+    return this.#client.status.online
+  }
+
   /** The server says with each connection who uses the device, in whose name requests are then sent. */
   requireOnline(): void {
-    if (!this.#client.status.online) throw new ClientError('CLIENT_OFFLINE', 'there is no connection')
+    if (!this.isOnline) throw new ClientError('CLIENT_OFFLINE', 'there is no connection')
   }
 
   /** Sends one request. Adapts the size of later parts to the time that it takes. @param bytes of the part that travels. */
@@ -73,7 +77,8 @@ export class Transfer {
       else if (tookMs > 2 * PART_MS) resize(0.5)
       return answer
     } catch (error) {
-      resize(0.5)
+      // Only a part that did not get through says something about the line.
+      if (bytes > 0 && refusalOf(error) === undefined) resize(0.5)
       throw error
     }
   }

@@ -1,4 +1,7 @@
-/** The queue of unsent files. It sends them in the background, one after the other, in the order in which they were added. */
+/**
+ * The queue of unsent files. It sends them in the background, one after the other, in the order in which they were added.
+ * A file whose attempt fails is set aside, so that it does not hold up the others.
+ */
 import { ClientError } from '@joinery/http-client/common'
 import type { Document } from '../documents.ts'
 import { Watched } from '../listeners.ts'
@@ -33,18 +36,26 @@ const FAILURES = 4
 /** Refusals that `retry` overrides: the application has decided that the file belongs in the present document. */
 const OF_ORIGIN: ReadonlySet<string | undefined> = new Set(['GONE', 'INCARNATION_MISMATCH', 'DOCUMENT_BEHIND'])
 
+/** Failures that the next file would probably meet too, so the queue pauses before it goes on. */
+const OF_SERVER: ReadonlySet<string | undefined> = new Set([
+  'UNAUTHENTICATED',
+  'RATE_LIMITED',
+  'OVERLOADED',
+  'STORE_UNAVAILABLE',
+  'SHUTTING_DOWN',
+])
+
 export class UploadQueue implements Uploads {
   readonly #options: UploadQueueOptions
   readonly #watched: Watched<{ readonly list: readonly Upload[] }>
   readonly #sent = new Map<string, number>()
+  /** Why the last attempt to send a file failed. */
+  readonly #errors = new Map<string, ClientError>()
   readonly #holds: Holds
   readonly #unwatch: () => void
   readonly #waiters = new Set<() => void>()
   #pending: readonly Pending[] = []
   #list: readonly Upload[] = []
-  #error: ClientError | undefined
-  /** The file that is being sent. */
-  #current: string | undefined
   #isSending = false
   #isUnreadable = false
   /** The person and store for which the origins of files were looked up. */
@@ -76,7 +87,9 @@ export class UploadQueue implements Uploads {
     if (kept === undefined) return transfer.rest(FAILURES).then(() => this.changed())
     this.#pending = kept.files.filter(isPending).sort((a, b) => a.upload.addedMs - b.upload.addedMs)
     const names = new Set(this.#pending.map(nameOfKey))
-    for (const name of this.#sent.keys()) if (!names.has(name)) this.#sent.delete(name)
+    for (const known of [this.#sent, this.#errors]) {
+      for (const name of known.keys()) if (!names.has(name)) known.delete(name)
+    }
     this.#holds.keepOnly(names)
     this.#show()
     this.#queueUp(kept.scope)
@@ -189,7 +202,7 @@ export class UploadQueue implements Uploads {
     // Only the tab that sends knows why the file waits.
     if (this.#turn?.isMine === false) return true
     const hold = this.#holds.of(file)
-    if (hold === undefined || hold.isDue) return false
+    if (hold?.reason === undefined || hold.isDue) return false
     const open = openDocument(this.#options.parts, file.document)
     return hold.reason.problem?.code !== 'DOCUMENT_BEHIND' || open?.access.role !== 'owner'
   }
@@ -214,8 +227,7 @@ export class UploadQueue implements Uploads {
       const { document, file, upload } = each
       const key = nameOfKey(each)
       const state = upload.refusal ? 'refused' : this.#sent.has(key) ? 'sending' : 'waiting'
-      const failure = this.#current === key ? this.#error : undefined
-      const error = upload.refusal ? refusedError(upload) : (failure ?? this.#holds.of(each)?.reason)
+      const error = upload.refusal ? refusedError(upload) : (this.#errors.get(key) ?? this.#holds.of(each)?.reason)
       return { document, file, sent: this.#sent.get(key) ?? 0, state, error }
     })
     this.#watched.touch()
@@ -233,12 +245,8 @@ export class UploadQueue implements Uploads {
     this.#isSending = true
     try {
       for (let failures = 0; !transfer.isClosed; ) {
-        const sendable = this.#pending.filter(({ upload }) => upload.refusal === undefined)
-        const next =
-          sendable.find((each) => this.#holds.of(each) === undefined) ??
-          sendable.find((each) => this.#holds.of(each)?.isDue)
+        const next = this.#holds.next(this.#pending.filter((each) => !isRefused(each)))
         if (next === undefined) return
-        this.#current = nameOfKey(next)
         failures = (await this.#try(next)) ? 0 : failures + 1
         if (failures > 0) await transfer.rest(failures)
       }
@@ -247,9 +255,9 @@ export class UploadQueue implements Uploads {
     }
   }
 
-  /** Returns whether the file need not be tried again. */
+  /** Returns whether the queue can go on at once. */
   async #try(next: Pending): Promise<boolean> {
-    const { ledger, keptBytesMax } = this.#options
+    const { ledger, transfer, keptBytesMax } = this.#options
     const { releases } = this.#holds
     try {
       const onProgress = (bytes: number): void => this.#progress(next, bytes)
@@ -258,12 +266,15 @@ export class UploadQueue implements Uploads {
       else this.#holds.set(next, wait, releases)
       await trimFiles(ledger, keptBytesMax)
     } catch (error) {
-      this.#error = storageError(error)
+      const failure = storageError(error)
+      const { isOnline } = transfer
+      this.#errors.set(nameOfKey(next), failure)
+      if (isOnline) this.#holds.set(next, undefined, releases)
       // Another person has files of their own.
       await this.changed()
-      return false
+      return isOnline && !OF_SERVER.has(failure.problem?.code)
     }
-    this.#error = undefined
+    this.#errors.delete(nameOfKey(next))
     this.#sent.delete(nameOfKey(next))
     await this.changed()
     return true
@@ -272,7 +283,7 @@ export class UploadQueue implements Uploads {
   #progress(next: Pending, bytes: number): void {
     const key = nameOfKey(next)
     this.#sent.set(key, bytes)
-    this.#error = undefined
+    this.#errors.delete(key)
     this.#options.ledger.tell({ kind: 'sent', key, bytes })
     this.#show()
   }
