@@ -13,6 +13,10 @@ export interface OwnFiles {
   readonly files: readonly KeptFile[]
 }
 
+/** Of two records of a file, the higher one stays: the latest unsent one, then one that was sent, then a download. */
+const rankOf = ({ upload, storeId }: KeptFile): number =>
+  upload ? (upload.isAgain ? 0 : upload.addedMs) : storeId ? -1 : -2
+
 export class FileOwner {
   readonly #context: ClientContext
   readonly #ledger: FileLedger
@@ -56,22 +60,20 @@ export class FileOwner {
     await usableStorage(this.#context)
     const { person } = this.#context
     const scope = this.#scopeOf(person)
-    const own = new Map<string, KeptFile>()
     let isUndecided = false
     for (const file of await this.#ledger.list()) {
-      const isOwn = file.scope === scope || (await this.#wasAdded(file, scope))
+      const isOwn = file.scope !== scope && (await this.#wasAdded(file, scope))
       isUndecided ||= isOwn === undefined
       if (person !== this.#context.person) return this.#claim()
       if (!isOwn) continue
-      const moved = file.scope === scope ? file : { ...file, scope }
-      if (file.scope !== scope) {
-        await this.#ledger.put(moved, () => moved, await this.#ledger.content(file))
-        await this.#ledger.remove(file)
-      }
-      if (file.scope !== scope || !own.has(nameOfKey(moved))) own.set(nameOfKey(moved), moved)
+      const moved = { ...file, scope }
+      const merge = (kept = moved): KeptFile => (rankOf(kept) < rankOf(file) ? moved : kept)
+      await this.#ledger.put(moved, merge, await this.#ledger.content(file))
+      // It may have been added again meanwhile. The next claim moves that record.
+      await this.#ledger.remove(file, (kept) => rankOf(kept) <= rankOf(file))
     }
     this.isUndecided = isUndecided
-    return { scope, files: [...own.values()] }
+    return { scope, files: (await this.#ledger.list()).filter((file) => file.scope === scope) }
   }
 
   /** Whether this person added a file of another scope. Undefined if that cannot be told yet. */

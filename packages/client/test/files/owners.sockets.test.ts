@@ -158,3 +158,23 @@ test('a file is not sent to another server, whose client has a storage of its ow
   await (await visit('ann')).files().saved()
   expect(await isStored(file)).toBe(true)
 })
+
+test.each([
+  ['sent', { storeId: 'store' }],
+  ['queued earlier', { upload: { addedMs: 1 } }],
+])('an unsent file keeps its record if a former scope has the same content, %s', async (_, state) => {
+  const { line, visit } = await start()
+  const ann = await visit('ann')
+  await expect.poll(() => ann.client.status.online).toBe(true)
+  line.cut()
+  await expect.poll(() => ann.client.status.online).toBe(false)
+  const file = await ann.files().add('team', new Blob(['scan']), { name: 'new' })
+  await ann.client.close()
+  const unsent = await origin.files.list()
+  const key = { scope: JSON.stringify(['laptop', 'acme\nuser:ann']), document: 'team', hash: file.hash }
+  await origin.files.put({ ...key, file: { ...file, name: 'old' }, usedMs: 1, ...state }, new Blob(['scan']))
+
+  const { uploads } = (await visit('ann')).files()
+  await expect.poll(() => origin.files.list()).toEqual(unsent)
+  await expect.poll(() => uploads.list).toMatchObject([{ file }])
+})
