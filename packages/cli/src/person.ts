@@ -1,9 +1,10 @@
 /** `joinery access person show|erase` and `sign-out`: what a running server keeps about one person, and their tokens. */
 
 import { type AccessOptions, askServer } from './access.ts'
+import { DamagedDataError } from './data/damage.ts'
 import type { Environment } from './environment.ts'
 import { printLine } from './output.ts'
-import { row } from './printable.ts'
+import { printable, row } from './printable.ts'
 
 interface PersonPage {
   readonly rules: readonly { readonly documents: string; readonly role: string }[]
@@ -24,6 +25,7 @@ interface PersonDocument {
 interface Receipt {
   readonly erased: Readonly<Record<string, number>>
   readonly remains: readonly string[]
+  readonly damaged?: readonly string[]
   readonly audit?: string
   readonly cursor?: string
 }
@@ -54,11 +56,13 @@ function linesOf({ rules, keys, documents }: PersonPage, isFirst: boolean): stri
 }
 
 export async function erasePerson(who: string, options: AccessOptions, { stdout }: Environment): Promise<void> {
+  const damaged = new Set<string>()
   let cursor: string | undefined
   do {
     const target: string = `${pathOf(who)}${cursor === undefined ? '' : `?${new URLSearchParams({ cursor })}`}`
     const receipt: Receipt = await askServer(options, (api, headers) => api.send('DELETE', target, undefined, headers))
     cursor = receipt.cursor
+    for (const id of receipt.damaged ?? []) damaged.add(JSON.stringify(id))
     if (options.json) {
       printLine(stdout, receipt)
       continue
@@ -68,6 +72,11 @@ export async function erasePerson(who: string, options: AccessOptions, { stdout 
     if (audit !== undefined) printLine(stdout, `audit\t${audit}`)
     if (cursor === undefined) for (const what of remains) printLine(stdout, row('remains', what))
   } while (cursor !== undefined)
+  if (damaged.size === 0) return
+  throw new DamagedDataError(
+    printable(`the erasure is incomplete, because these documents are damaged: ${[...damaged].join(', ')}`),
+    'Run joinery verify, which says how to repair them. Then repeat the erasure.',
+  )
 }
 
 interface SignOut {

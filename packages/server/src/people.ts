@@ -54,6 +54,8 @@ export interface ErasureReceipt {
   readonly erased: Erased
   /** What the server cannot erase, in words. */
   readonly remains: readonly string[]
+  /** The damaged documents that this request passed over; absent if there are none. */
+  readonly damaged?: readonly string[]
   /** The hash of the entry in the audit log, if there is one. */
   readonly audit?: string
   /** Where to go on; absent when everything is done. */

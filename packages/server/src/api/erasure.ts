@@ -3,12 +3,10 @@
  * never rewritten, so a history that names somebody is compacted whole.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { DamagedRecordError, type DocumentHead } from '@joinery/sync'
-import { ownerOf } from '@joinery/sync/internal'
+import { DamagedRecordError, type DocumentHead, type OnDamaged } from '@joinery/sync'
 import { exemptFromReview, requireAdmitted } from '../access/admission.ts'
 import type { SignOuts } from '../access/sign-outs.ts'
 import { auditedRevocation, callerOfEntry, entryBy, recordOrDefer } from '../audit/audit.ts'
-import { DamageError } from '../damage/errors.ts'
 import { documentAttributes, grantsOf, suspendedOf } from '../documents/attributes.ts'
 import type { Committer } from '../documents/commit.ts'
 import type { Compactor } from '../documents/compactor.ts'
@@ -25,6 +23,7 @@ import { granting, ruling } from '../policy/requests.ts'
 import type { Caller } from '../types.ts'
 import { tenantsWithWebhooks } from '../webhooks/webhook-book.ts'
 import { entryOf } from './entries.ts'
+import { ErasureDamage } from './erasure-damage.ts'
 import type { InvitationEditor } from './invitations.ts'
 import { CHANGES_MAX, keysNaming, type PersonSearchOptions, requirePerson, rulesNaming } from './person-search.ts'
 import type { RuleEditor } from './rules.ts'
@@ -42,6 +41,13 @@ export interface ErasureOptions extends PersonSearchOptions {
 
 type Counts = { -readonly [Kind in keyof Erased]: number }
 
+/** One request of an erasure. */
+interface Progress {
+  readonly who: string
+  readonly erased: Counts
+  readonly damage: ErasureDamage
+}
+
 const REMAINS = [
   'what they wrote is still in the documents, with the names of their devices: edit or delete the documents',
   'named versions keep the content that they had: delete those that contain personal data',
@@ -50,6 +56,8 @@ const REMAINS = [
   'logs keep what they have recorded, the audit log included',
   'the disk may keep the blocks of deleted files, as may snapshots of its file system',
 ]
+const STALLED_SERVERS =
+  'another server that was stalled or cut off from the database may have stored later changes of theirs: look them up, and repeat the erasure if it has'
 const NOT_SCRUBBED =
   'the database keeps deleted rows in its files: in PostgreSQL until VACUUM FULL, and in its WAL, archives and replicas'
 
@@ -73,34 +81,29 @@ export async function erasePerson(
   requirePerson(who)
   requireNone(permissions.administers(caller) ? undefined : 'only owners of all documents of the tenant erase people')
   await gate.require(ruling(caller, { documents: EVERYTHING, who, role: 'none' }))
-  await requireOtherOwners(options, tenant, who).catch(nameDamage)
+  await requireOtherOwners(options, tenant, who)
   requireAdmitted(caller)
   // Owners may erase themselves.
   const eraser = exemptFromReview(caller)
   const erased: Counts = { roles: 0, invitations: 0, rules: 0, keys: 0, histories: 0, answers: 0 }
+  const damage = new ErasureDamage()
   const next = await auditedRevocation(audit, entryBy(caller, { event: 'erasure begun', who }), async () => {
-    if (cursor === undefined) await eraseFromTenant(options, eraser, who, erased)
-    return eraseFromDocuments(options, eraser, { who, cursor, erased }).catch(nameDamage)
+    if (cursor === undefined) await eraseFromTenant(options, eraser, { who, erased, damage })
+    return eraseFromDocuments(options, eraser, { who, erased, damage }, cursor)
   })
   const onDisk = next === undefined ? await scrub(options) : 'the files of the store are cleaned by the last request'
-  const hash = await recordOrDefer(audit, entryBy(caller, { event: 'person erased', who, erased }))
+  const damaged = damage.documents.length > 0 && { damaged: damage.documents }
+  const hash = await recordOrDefer(audit, entryBy(caller, { event: 'person erased', who, erased, ...damaged }))
+  const remains = [...damage.remains, ...REMAINS, options.store.watch && STALLED_SERVERS, onDisk]
   return {
     who,
     time: new Date(nowMs()).toISOString(),
     erased,
-    remains: onDisk === undefined ? REMAINS : [...REMAINS, onDisk],
+    remains: remains.filter((line) => line !== undefined),
+    ...damaged,
     ...(hash !== undefined && { audit: hash }),
     ...(next !== undefined && { cursor: next }),
   }
-}
-
-/** Other requests do not name a damaged document, but whoever erases people owns all documents of the tenant. */
-function nameDamage(error: unknown): never {
-  if (!(error instanceof DamagedRecordError)) throw error
-  const { record } = error
-  if (record.type === 'value' || record.type === 'receipt') throw error
-  const found = `the erasure is incomplete, because the document ${JSON.stringify(ownerOf(record).id)} is damaged`
-  throw new DamageError('STORE_DAMAGED', `${found}: repair it, then repeat the erasure`, { cause: error })
 }
 
 /** Removes what was erased from the files of the store. Returns what may remain in them. */
@@ -118,12 +121,9 @@ async function scrub({ store, onWarning }: ErasureOptions): Promise<string | und
 async function* pagesOf(
   { store }: ErasureOptions,
   tenant: string,
+  onDamaged: OnDamaged,
   from?: string,
 ): AsyncGenerator<{ readonly heads: readonly DocumentHead[]; readonly cursor: string | undefined }> {
-  // An erasure that passed over a document would not be complete.
-  const onDamaged = (error: Error): never => {
-    throw error
-  }
   let cursor = from
   do {
     const page = await store.documents(tenant, { limit: PAGE, onDamaged, ...(cursor !== undefined && { cursor }) })
@@ -134,7 +134,8 @@ async function* pagesOf(
 
 async function requireOtherOwners(options: ErasureOptions, tenant: string, who: string): Promise<void> {
   const owned: string[] = []
-  for await (const { heads } of pagesOf(options, tenant)) {
+  // A damaged head has lost its grants.
+  for await (const { heads } of pagesOf(options, tenant, () => {})) {
     owned.push(...heads.filter((head) => isOnlyOwner(head, who)).map(({ key }) => key.id))
   }
   if (owned.length === 0) return
@@ -151,12 +152,22 @@ function isOnlyOwner(head: DocumentHead, who: string): boolean {
   return owners.length === 1 && owners[0]?.[0] === who
 }
 
-async function eraseFromTenant(options: ErasureOptions, caller: Caller, who: string, erased: Counts): Promise<void> {
+async function eraseFromTenant(
+  options: ErasureOptions,
+  caller: Caller,
+  { who, erased, damage }: Progress,
+): Promise<void> {
   const { tenant } = caller
   // Other servers may have just added some.
   await Promise.all([options.ruleBook?.refresh(), options.keys?.refresh()])
   for (const rule of rulesNaming(options, tenant, who)) {
-    if (await options.rules?.removeRule(caller, rule)) erased.rules += 1
+    const isRemoved = await options.rules?.removeRule(caller, rule).catch((error: unknown) => {
+      if (!(error instanceof DamagedRecordError) || error.record.type === 'value') throw error
+      // The rule is removed before the invitations that depend on it.
+      damage.note(error)
+      return true
+    })
+    if (isRemoved) erased.rules += 1
   }
   for (const { id, name, node, revokedAt } of keysNaming(options, tenant, who)) {
     // An erased key keeps its id.
@@ -167,7 +178,7 @@ async function eraseFromTenant(options: ErasureOptions, caller: Caller, who: str
   // A token would let the person in again.
   if (who.startsWith('user:')) await options.signOuts?.add({ tenant, who })
   await lastWrites(options, tenant)
-  erased.answers = await forgetReceipts(options.store, tenant, who)
+  erased.answers = await forgetReceipts(options.store, tenant, who, damage.note)
 }
 
 /** Resolves when nothing more can be stored with the credentials that were just revoked. */
@@ -177,30 +188,28 @@ async function lastWrites({ store, registry }: ErasureOptions, tenant: string): 
   await registry.settled(tenant)
 }
 
-interface Progress {
-  readonly who: string
-  readonly cursor: string | undefined
-  readonly erased: Counts
-}
-
 /** Answers where to go on, if there is more than fits a request. */
 async function eraseFromDocuments(
   options: ErasureOptions,
   caller: Caller,
-  { who, cursor: from, erased }: Progress,
+  progress: Progress,
+  from: string | undefined,
 ): Promise<string | undefined> {
+  const { who, damage } = progress
   const hasWebhooks = (await tenantsWithWebhooks(options.store)).has(caller.tenant)
   let changes = 0
-  for await (const { heads, cursor } of pagesOf(options, caller.tenant, from)) {
+  for await (const { heads, cursor } of pagesOf(options, caller.tenant, damage.note, from)) {
     for (const head of heads) {
-      const isCompacted = await eraseFromDocument(options, caller, { head, who, erased })
-      if (isCompacted && hasWebhooks) await announce(options, head)
+      await damage.attempt(head.key.id, async () => {
+        const isCompacted = await eraseFromDocument(options, caller, progress, head)
+        if (isCompacted && hasWebhooks) await announce(options, head)
+      })
       changes += head.version - head.compactedVersion
     }
     if (changes > CHANGES_MAX && cursor !== undefined) return cursor
   }
   // A backup may have left out a document, which a device can still bring back.
-  await options.keptVersions?.forgetInMissing(caller.tenant, who)
+  await options.keptVersions?.forgetInMissing(caller.tenant, who, damage.note)
   return undefined
 }
 
@@ -208,7 +217,8 @@ async function eraseFromDocuments(
 async function eraseFromDocument(
   { store, gate, invitations, compactor, registry, keptVersions }: ErasureOptions,
   caller: Caller,
-  { head, who, erased }: { readonly head: DocumentHead; readonly who: string; readonly erased: Counts },
+  { who, erased, damage }: Progress,
+  head: DocumentHead,
 ): Promise<boolean> {
   const { key } = head
   const traces = await tracesOf(store, head, who)
@@ -219,7 +229,8 @@ async function eraseFromDocument(
     if (traces.role !== 'none') erased.roles += 1
     erased.invitations += traces.invitations
   }
-  if (!isNamed && !traces.isInHistory && !(await keptVersions?.mentions(key, who))) return false
+  const isInVersions = await keptVersions?.mentions(key, who, damage.note)
+  if (!isNamed && !traces.isInHistory && !isInVersions) return false
   // Before the compaction, which removes the traces that make a repeated erasure find the document.
   await keptVersions?.forget(key, who)
   if (await compactor.forget(key, who)) erased.histories += 1

@@ -34,7 +34,12 @@ export type PermissionEvent =
     }
   | { readonly event: 'signed out'; readonly who: string; readonly token?: string }
   | { readonly event: 'erasure begun'; readonly who: string }
-  | { readonly event: 'person erased'; readonly who: string; readonly erased: Erased }
+  | {
+      readonly event: 'person erased'
+      readonly who: string
+      readonly erased: Erased
+      readonly damaged?: readonly string[]
+    }
   /** The action of an earlier line, which has this hash, ended with an error. */
   | { readonly event: 'failed'; readonly action: string; readonly line?: string }
   /** So many revocations took effect while the log could not be written, and are only in the log of the server. */

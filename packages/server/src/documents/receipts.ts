@@ -3,7 +3,7 @@
  * the highest is kept for ever. Any other key is kept for a day. People, and devices with a key of their own, have receipts of their own: nobody else can read
  * them, or use up the sequence of their node.
  */
-import type { Page, Receipt, Store } from '@joinery/sync'
+import type { OnDamaged, Page, Receipt, Store } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import type { Caller, DocumentState, Idempotency } from '../types.ts'
 import type { ServiceLimits } from './limits.ts'
@@ -78,12 +78,21 @@ function shortened({ id, type, version, incarnation, storeId, created, createdId
 const PAGE = 1_000
 
 /** Forgets the answers to the requests of a subject. Resolves to how many there were. */
-export async function forgetReceipts(store: Store, tenant: string, subject: string): Promise<number> {
+export async function forgetReceipts(
+  store: Store,
+  tenant: string,
+  subject: string,
+  onDamaged: OnDamaged,
+): Promise<number> {
   const scopes = [SEQUENCE, OPAQUE].map((scope) => `${scope}/${subject}`)
   let count = 0
   let cursor: string | undefined
   do {
-    const page: Page<Receipt> = await store.receipts(tenant, { limit: PAGE, ...(cursor !== undefined && { cursor }) })
+    const page: Page<Receipt> = await store.receipts(tenant, {
+      limit: PAGE,
+      onDamaged,
+      ...(cursor !== undefined && { cursor }),
+    })
     const own = page.items.filter(({ scope }) => scopes.includes(scope))
     // Stores forget receipts only when they have expired.
     if (own.length > 0) await store.importReceipts(own.map((receipt) => ({ ...receipt, expiresAtMs: 0 })))

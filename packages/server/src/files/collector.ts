@@ -14,7 +14,7 @@ import { advanceToken } from './history-token.ts'
 import { ownedSinceMs } from './ownership.ts'
 import { folderOfDocument, folderOfTenant } from './pieces.ts'
 import { type Binding, DAMAGED, readRecord, writeRecord } from './record.ts'
-import { isInHistory, keptReferences, readReferrer } from './referrer.ts'
+import { isInHistory, type KeptReferences, keptReferences, readReferrer } from './referrer.ts'
 import { type RemovalContext, removeListed } from './removal.ts'
 import type { ServicePeriod } from './service-period.ts'
 import { type StoredFile, storedFile, storedFiles } from './stored-files.ts'
@@ -91,7 +91,7 @@ export class Sweep {
   readonly #shortage: Shortage | undefined
   #hasAdvanced = false
   /** Files of a document follow each other. */
-  #last: { readonly folder: string; readonly referrer: Promise<Referrer>; kept?: Promise<string> } | undefined
+  #last: { readonly folder: string; readonly referrer: Promise<Referrer>; kept?: Promise<KeptReferences> } | undefined
 
   constructor(options: SweepOptions, cause?: Deletion | Shortage) {
     this.#options = options
@@ -142,6 +142,8 @@ export class Sweep {
       if (file === undefined || sinceMs === undefined) return
       await this.#forgetIfChanged()
       const { verdict, key } = await this.#judge(file, sinceMs)
+      // Reading kept versions takes long. If one was named meanwhile, the next search decides.
+      if (await this.#haveVersionsChanged()) return
       await renew()
       if (isDeletion(verdict)) await unlistFile(store, folder)
       if (verdict.action === 'update') await writeRecord(files, folder, verdict.record)
@@ -192,13 +194,17 @@ export class Sweep {
     const { head, text } = referrer
     if (head?.deleted !== false || text.includes(hash) || this.#last === undefined) return referrer
     this.#last.kept ??= keptReferences(this.#options.keptVersions, head)
-    return { ...referrer, text: await this.#last.kept }
+    return { ...referrer, text: (await this.#last.kept).text }
   }
 
   async #forgetIfChanged(): Promise<void> {
     const { head } = (await this.#last?.referrer) ?? {}
     const now = head && (await this.#options.store.head(head.key))
-    if (now === undefined || now.version !== head?.version || now.incarnation !== head.incarnation)
-      this.#last = undefined
+    const isSame = now !== undefined && now.version === head?.version && now.incarnation === head.incarnation
+    if (!isSame || (await this.#haveVersionsChanged())) this.#last = undefined
+  }
+
+  async #haveVersionsChanged(): Promise<boolean> {
+    return (await (await this.#last?.kept)?.isCurrent()) === false
   }
 }

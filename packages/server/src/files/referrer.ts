@@ -34,13 +34,23 @@ export function referringText(doc: Doc): string {
 /** Every run of digits that can contain a hash. */
 export const hashRuns = (text: string): string[] => text.match(/[0-9a-f]{64,}/g) ?? []
 
+export interface KeptReferences {
+  readonly text: string
+  /** Whether no version was added or removed since. The head of the document does not show that. */
+  isCurrent(): Promise<boolean>
+}
+
 /** The same from the versions that a document keeps beyond its log. */
-export async function keptReferences(keptVersions: KeptVersions | undefined, head: DocumentHead): Promise<string> {
+export async function keptReferences(
+  keptVersions: KeptVersions | undefined,
+  head: DocumentHead,
+): Promise<KeptReferences> {
+  const revision = await keptVersions?.revision(head.key)
   const runs = new Set<string>()
   for await (const doc of keptVersions?.all(head) ?? []) {
     for (const run of hashRuns(referringText(doc))) runs.add(run)
   }
-  return [...runs].join(' ')
+  return { text: [...runs].join(' '), isCurrent: async () => revision === (await keptVersions?.revision(head.key)) }
 }
 
 /** Whether a change after a version contains the hash, as far as the history has not been compacted. */

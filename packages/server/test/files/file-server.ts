@@ -3,6 +3,7 @@ import { createHash, randomBytes, randomUUID } from 'node:crypto'
 import { actorId, HybridClock, replicaId } from '@joinery/core'
 import type { FileStore, Store } from '@joinery/sync'
 import { createDocumentService } from '../../src/api/service.ts'
+import { openHistory } from '../../src/features/history/open-history.ts'
 import type { FileLimits } from '../../src/files/limits.ts'
 import { serverMetrics } from '../../src/metrics/metrics.ts'
 
@@ -16,11 +17,12 @@ export interface FileServerOptions {
   readonly files: FileStore
   readonly clock: { nowMs: number }
   readonly limits?: Partial<FileLimits>
+  readonly keepsVersions?: boolean
 }
 
 export type FileServer = ReturnType<typeof fileServer>
 
-export function fileServer({ store, files: place, clock, limits }: FileServerOptions) {
+export function fileServer({ store, files: place, clock, limits, keepsVersions }: FileServerOptions) {
   const nowMs = (): number => clock.nowMs
   const lines: Record<string, unknown>[] = []
   const log = (members: unknown, message?: unknown): void => void lines.push({ ...(members as object), message })
@@ -31,6 +33,7 @@ export function fileServer({ store, files: place, clock, limits }: FileServerOpt
     newIncarnation: randomUUID,
     nowMs,
     observer: metrics,
+    ...(keepsVersions && { openHistory }),
     onWarning: (message, cause) => log({ cause }, message),
     files: { store: place, limits, logger: { info: log, warn: log } },
   })

@@ -24,8 +24,8 @@ const PLAN = { tenant: 'acme', id: 'plan' }
 const SLOT = { tenant: companionTenant('acme'), id: '"plan"/0' }
 const OF_PLAN = `document = (SELECT document FROM documents WHERE CAST(id AS TEXT) = 'plan')`
 
-/** A store that `fill` has written, and that a statement has then damaged. */
-async function damaged(fill: (store: Store) => Promise<unknown>, statement: string): Promise<Store> {
+/** A store that `fill` has written, and that statements have then damaged. */
+async function damaged(fill: (store: Store) => Promise<unknown>, ...statements: string[]): Promise<Store> {
   const directory = mkdtempSync(join(tmpdir(), 'joinery-damage-'))
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }))
   const path = join(directory, 'store')
@@ -33,7 +33,7 @@ async function damaged(fill: (store: Store) => Promise<unknown>, statement: stri
   await fill(before)
   await before.close()
   const database = new DatabaseSync(path)
-  expect(database.prepare(statement).run().changes).toBeGreaterThan(0)
+  for (const statement of statements) expect(database.prepare(statement).run().changes).toBeGreaterThan(0)
   database.close()
   const store = await sqliteStore({ path })
   onTestFinished(() => store.close())
@@ -130,10 +130,38 @@ test('an erasure reaches the named versions of a missing document', async () => 
   expect(await everythingIn(store)).toContain('Signed')
 })
 
-test.each(['log', 'documents'])('an erasure names the document that is damaged in the table %s', async (table) => {
-  const store = await damaged(withNamed, `UPDATE ${table} SET checksum = checksum + 1 WHERE ${OF_PLAN}`)
-  const erasure = historyServer({ store, onWarning: () => {} }).service.people?.erase(caller, 'user:ben')
-  await expect(erasure).rejects.toMatchObject({ code: 'STORE_DAMAGED', message: expect.stringContaining('"plan"') })
+const OF_SLOT = OF_PLAN.replace('plan', SLOT.id)
+
+// The changes are damaged in each case, so that the server cannot repair anything meanwhile.
+test.each([
+  ['its changes', ['log'], OF_PLAN],
+  ['its head', ['log', 'documents'], OF_PLAN],
+  ['its version', ['log', 'documents'], OF_SLOT],
+])('an erasure continues past a document with damage in %s, and names it', async (_, tables, which) => {
+  const statements = tables.map((table) => `UPDATE ${table} SET checksum = checksum + 1 WHERE ${which}`)
+  const fill = async (store: Store) => {
+    const { service, write } = await withNamed(store)
+    await write('of ben', { ...caller, subject: 'user:ben' }, 'trip')
+    await service.invitations?.create(caller, 'plan', { role: 'reader', uses: 1, expiresIn: 60 })
+    await store.setValue('rules/acme', '[{"documents":"*","who":"user:ben","role":"owner"}]')
+    await service.drain()
+  }
+  const { call } = await startPeople({ store: await damaged(fill, ...statements) })
+  const { status, json } = await call('backend', 'DELETE', 'people/user:ben')
+  expect({ status, ...json }).toMatchObject({ status: 200, erased: { rules: 1, histories: 1 }, damaged: ['plan'] })
+  expect(json.remains[0]).toContain('"plan"')
+})
+
+test('an erasure continues past a damaged remembered answer', async () => {
+  const fill = async (store: Store) => {
+    const idempotency = { key: 'first', bodyHash: 'hash' }
+    const by = { ...caller, subject: 'user:ben' }
+    await historyServer({ store }).service.put(by, 'plan', { type: 'lww', value: 1, idempotency })
+  }
+  const { call } = await startPeople({ store: await damaged(fill, 'UPDATE receipts SET checksum = checksum + 1') })
+  const { json } = await call('backend', 'DELETE', 'people/user:ben')
+  expect(json).toMatchObject({ erased: { histories: 1 } })
+  expect(json.remains[0]).toContain('remembered answers')
 })
 
 test.each([false, true])('a damaged tombstone keeps files out of a backup (created again: %s)', async (isBack) => {

@@ -1,9 +1,10 @@
 /** Keeps the versions of documents in step with compaction, deletion, erasure and time. */
 import type { Doc } from '@joinery/core'
 import { readHeads } from '@joinery/storage/archive'
-import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
+import type { DocumentHead, DocumentKey, OnDamaged, Store } from '@joinery/sync'
 import { companionTenant, isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
+import { unlessDamaged } from '../../damage/watched-store.ts'
 import { labelOf, nameOf } from '../../documents/document-name.ts'
 import type { Cut, KeptVersions } from '../../documents/kept-versions.ts'
 import { isConflict } from '../../documents/other-servers.ts'
@@ -78,6 +79,11 @@ export class Keeper implements KeptVersions {
     }
   }
 
+  async revision(key: DocumentKey): Promise<string> {
+    const { heads } = await this.#options.slots.read(key)
+    return JSON.stringify([...heads].map(([id, { version }]) => [id, version]))
+  }
+
   async heldFor(key: DocumentKey): Promise<(incarnation: string) => boolean> {
     const { heads, damage } = await this.#options.slots.read(key)
     return (incarnation) => damage.length > 0 || [...heads.values()].some((head) => head.incarnation === incarnation)
@@ -101,9 +107,12 @@ export class Keeper implements KeptVersions {
     return this.writing(key, () => clearCheckpoints(this.#options.slots, key))
   }
 
-  async mentions(key: DocumentKey, subject: string): Promise<boolean> {
+  async mentions(key: DocumentKey, subject: string, onDamaged?: OnDamaged): Promise<boolean> {
     const { used, damage } = await this.#options.slots.read(key)
-    if (damage.length > 0) throw damage[0]
+    for (const error of damage) {
+      if (onDamaged === undefined) throw error
+      onDamaged(error)
+    }
     return used.some((slot) => authorsOf(slot).some((author) => author?.who === subject))
   }
 
@@ -117,10 +126,11 @@ export class Keeper implements KeptVersions {
     })
   }
 
-  async forgetInMissing(tenant: string, subject: string): Promise<void> {
+  async forgetInMissing(tenant: string, subject: string, onDamaged: OnDamaged): Promise<void> {
     const { store } = this.#options
-    for await (const key of ownersIn(store, companionTenant(tenant))) {
-      if ((await store.head(key)) === undefined && (await this.mentions(key, subject))) await this.forget(key, subject)
+    for await (const key of ownersIn(store, companionTenant(tenant), onDamaged)) {
+      const isMissing = (await unlessDamaged(store.head(key))) === undefined
+      if (isMissing && (await this.mentions(key, subject, onDamaged))) await this.forget(key, subject)
     }
   }
 
@@ -189,9 +199,9 @@ export class Keeper implements KeptVersions {
 const authorsOf = ({ kept }: Slot) => ('name' in kept ? [kept.namedBy] : kept.authors)
 
 /** The documents that have slots in a tenant of companions. */
-async function* ownersIn(store: Store, tenant: string): AsyncGenerator<DocumentKey> {
+async function* ownersIn(store: Store, tenant: string, onDamaged?: OnDamaged): AsyncGenerator<DocumentKey> {
   let last: string | undefined
-  for await (const head of readHeads(store, { tenant })) {
+  for await (const head of readHeads(store, { tenant }, undefined, onDamaged)) {
     const owner = ownerOf(head.key)
     if (head.deleted || owner.id === last) continue
     last = owner.id

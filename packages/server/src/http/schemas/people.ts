@@ -48,6 +48,9 @@ export const erasureReceipt: z.ZodType<unknown> = z
       answers: count.openapi({ description: 'Remembered answers to their requests.' }),
     }),
     remains: z.array(z.string()).openapi({ description: 'What the server cannot erase.' }),
+    damaged: z.array(z.string()).optional().openapi({
+      description: 'Damaged documents that this request passed over. Repair them, then repeat the erasure.',
+    }),
     audit: z.string().optional().openapi({ description: 'The hash of the line in the audit log, if there is one.' }),
     cursor,
   })
