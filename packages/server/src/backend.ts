@@ -80,7 +80,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
     metrics.damaged?.(error.record.type)
     onWarning(`${error.message}; joinery verify says what to do`, error)
   }
-  const settings = withReplacedSettings(store, nowMs, onDamaged)
+  const settings = withReplacedSettings(store, nowMs, onDamaged, onWarning)
   const keys = await openKeyRing({ store: settings, random, now: nowMs, audit })
   const actor = await serverActor({ store: settings, clock: new HybridClock(nowMs), epoch: () => random(EPOCH_BYTES) })
   const signOuts = await openSignOuts({ store: settings, random, nowMs })

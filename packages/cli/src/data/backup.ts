@@ -1,6 +1,6 @@
 /** `joinery backup` and `joinery export`: write a store into an archive, directly or through the server that has it open. */
 import { documentShown } from '@joinery/server'
-import { missingWritesNote, withLeftOut } from '@joinery/server/internal'
+import { missingWritesNote, withLeftOut, withMissingSettings } from '@joinery/server/internal'
 import { archiveWithFiles, countDocuments, encodeArchive, readStore, type Scope } from '@joinery/storage/archive'
 import { type DamagedRecord, requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
@@ -113,12 +113,15 @@ async function archiveOf(opened: Opened, selection: Reading, { nowMs }: Environm
 
 function encoded(store: Store, { content, scope, values, damage }: Reading, nowMs: number): AsyncIterable<Uint8Array> {
   const header = { content, scope, storeId: store.identity.storeId, madeAt: new Date(nowMs).toISOString() }
-  const items = readStore(store, {
-    content,
-    scope,
-    expiredMs: nowMs,
-    onDamaged: ({ record }) => damage.records.push(record),
-  })
+  const items = readStore(
+    withMissingSettings(store, () => nowMs),
+    {
+      content,
+      scope,
+      expiredMs: nowMs,
+      onDamaged: ({ record }) => damage.records.push(record),
+    },
+  )
   const noted = content === 'everything' ? withLeftOut(items, damage, nowMs) : items
   return encodeArchive(header, noted, values ? { show: documentShown } : {})
 }

@@ -18,6 +18,7 @@ import {
   listLostFiles,
   listServedFiles,
   markFiles,
+  markLostGrants,
   missingFiles,
   standingOf,
   writePiece,
@@ -30,7 +31,15 @@ import { printable } from '../printable.ts'
 import { nameOfFile, requireIntact } from './damaged-files.ts'
 import { type KnownFiles, openPlace, placeOfFiles, requireFilesOf } from './files-source.ts'
 import { interrupted } from './interruption.ts'
-import { fileOfRecord, type LostFile, listPieces, notesOf, readListPiece, readNote } from './lost-files.ts'
+import {
+  boundDocument,
+  fileOfRecord,
+  type LostFile,
+  listPieces,
+  notesOf,
+  readListPiece,
+  readNote,
+} from './lost-files.ts'
 import type { Progress } from './progress.ts'
 
 export interface FilesFlag {
@@ -55,6 +64,8 @@ export class DocumentFiles {
   readonly #lost: LostFile[] = []
   /** The folders of documents whose files are not written. */
   readonly #skipped = new Set<string>()
+  /** The documents that an archive has files of, by their folders. */
+  readonly #documents = new Map<string, DocumentKey>()
   /** The files that are left out on request. */
   #omitted: DamagedFile[] = []
   #deletions: readonly DocumentDeletion[] = []
@@ -152,6 +163,8 @@ export class DocumentFiles {
     if (listed) this.#omitted.push(...listed.filter(isWanted))
     if (lost || listed || !this.#isWanted(piece.name, scope)) return
     this.#proceed('writing files')
+    const key = isEndOfFile(piece) && boundDocument(piece)
+    if (key) this.#documents.set(folderOfScope(key), key)
     if (!this.#store) {
       if (!isEndOfFile(piece)) return
       this.#leftOut += 1
@@ -180,6 +193,8 @@ export class DocumentFiles {
   async list(scope: FileScope = {}): Promise<void> {
     if (!this.#target) return
     const nowMs = this.#work.environment.nowMs()
+    // An export does not say what it has left out, and the name of a damaged document may be unknown.
+    await markLostGrants(this.#target, this.#documents.values())
     await listLostFiles(this.#target, [...this.#lost, ...this.#omitted], nowMs)
     if (this.#store) await listServedFiles(this.#target, this.#store, { scope, nowMs })
   }

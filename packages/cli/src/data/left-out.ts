@@ -1,5 +1,5 @@
 /** Tells whoever reads a backup of a damaged store what it lacks. */
-import type { LeftOut } from '@joinery/server/internal'
+import { documentsAmong, type LeftOut } from '@joinery/server/internal'
 import type { Output } from '../output.ts'
 import { printable } from '../printable.ts'
 import { describeRecord } from './damage.ts'
@@ -14,6 +14,8 @@ export function leftOutAdvice({ store, records, closedTenants, hasNoKeys, isSign
   const tenants = closedTenants.map((tenant) => printable(JSON.stringify(tenant))).join(', ')
   const lines = [
     'All other data is restored. Devices bring back the documents they have, or import them from an earlier backup.',
+    documentsAmong(records).length > 0 &&
+      'A document that was left out comes back closed to everybody: name its owner with joinery access reopen.',
     tenants !== '' &&
       `Rules may be lost, so these tenants have an empty list of rules: ${tenants}. Set their rules again before people connect.`,
     hasNoKeys && 'No API key is left, and the server still requires one. Run joinery keys create.',

@@ -2,7 +2,9 @@
  * How an archive names the files that it lacks. Damage is found only while files are read, after the values, so each
  * note is a last piece. The archive keeps its format, and earlier releases restore a note as a harmless stray piece.
  */
+
 import type { DamagedFile, FilePiece } from '@joinery/server'
+import type { DocumentKey } from '@joinery/sync'
 
 const NOTES = 'joinery-left-out/'
 
@@ -44,4 +46,10 @@ export function readListPiece({ name, bytes }: FilePiece): readonly DamagedFile[
 export function fileOfRecord({ name, bytes }: FilePiece): DamagedFile {
   const { tenant, document } = JSON.parse(Buffer.from(bytes).toString()) as DamagedFile
   return { tenant, document, hash: name.split('/').at(-2) ?? '' }
+}
+
+/** The document of a record, unless it did not exist yet when the file was added. */
+export function boundDocument({ bytes }: FilePiece): DocumentKey | undefined {
+  const record = JSON.parse(Buffer.from(bytes).toString()) as DamagedFile & { readonly incarnation?: string }
+  return record.incarnation === undefined ? undefined : { tenant: record.tenant, id: record.document }
 }

@@ -1,4 +1,5 @@
 /** `joinery migrate`: copies one store into another. */
+import { withMissingSettings } from '@joinery/server/internal'
 import { migrate } from '@joinery/storage/archive'
 import { openStore } from '@joinery/storage/url'
 import type { Environment } from '../environment.ts'
@@ -35,7 +36,7 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
     if (flag === false) stderr.write('Files are left out; joinery copy-files copies them.\n')
     stderr.write(await webhooksLeftOut({ store: source! }))
     const migrating = migrate({
-      from: source!,
+      from: withMissingSettings(source!, nowMs),
       to: target!,
       nowMs: nowMs(),
       signal,

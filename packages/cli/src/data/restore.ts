@@ -1,8 +1,14 @@
 /** `joinery restore` and `joinery import`: write the content of an archive into a store. */
-import { type LeftOut, leftOutValue, restoredInvitations } from '@joinery/server/internal'
+import {
+  documentsAmong,
+  type LeftOut,
+  leftOutValue,
+  markLostGrants,
+  restoredInvitations,
+} from '@joinery/server/internal'
 import { importArchive, restore, type Scope } from '@joinery/storage/archive'
 import { formatStoreUrl, openStore } from '@joinery/storage/url'
-import { requireFinished, type Store } from '@joinery/sync'
+import { type DocumentKey, requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { isMissing } from '../existing-store.ts'
 import { printLine } from '../output.ts'
@@ -90,6 +96,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
     await warnIfIncomplete({ store: to! }, environment.stderr)
     await files.openFor(to!, url, options)
     if (isNew) environment.stderr.write(`Created the store ${formatStoreUrl(url)}.\n`)
+    let leftOut: LeftOut | undefined
     const importing = importArchive({
       open,
       to: to!,
@@ -99,7 +106,8 @@ export async function importDocuments(options: ImportOptions, environment: Envir
       onValue(name, value) {
         if (name !== leftOutValue) return
         environment.stderr.write('Warning: the backup was made of a damaged store.\n')
-        printLeftOut(environment.stderr, JSON.parse(value) as LeftOut)
+        leftOut = JSON.parse(value) as LeftOut
+        printLeftOut(environment.stderr, leftOut)
       },
       onUnrelated: (key) => files.skip(key),
       onPiece: (piece) => files.write(piece, scope),
@@ -107,6 +115,8 @@ export async function importDocuments(options: ImportOptions, environment: Envir
       onProgress: ({ phase, done }) => shown.update(phase, done),
     })
     const { imported, skipped } = await importing.finally(shown.end)
+    const isInScope = ({ tenant, id }: DocumentKey) => tenant === (scope.tenant ?? tenant) && id === (scope.id ?? id)
+    await markLostGrants(to!, documentsAmong(leftOut?.records ?? []).filter(isInScope))
     await files.list(scope)
     const text = `${imported} documents imported, ${skipped} skipped${files.count > 0 ? `, ${files.count} files` : ''}`
     printLine(environment.stdout, json ? { imported, skipped, ...(files.count > 0 && { files: files.count }) } : text)

@@ -83,6 +83,7 @@ const REPLACED = [
   ['own/file-list/', 'it is removed; the loss of this file would go unnoticed until it is added again'],
   ['own/', 'it is removed; servers write it again'],
   ['future-token/', 'nothing is lost'],
+  ['lost-grants/', 'nothing is lost'],
 ] as const
 
 const UNKNOWN_SETTING =

@@ -11,6 +11,7 @@ import type { SignOuts } from '../access/sign-outs.ts'
 import { type AuditLog, auditUnavailable } from '../audit/audit.ts'
 import { DAMAGE } from '../damage/control.ts'
 import { DamagedDocuments } from '../damage/damaged-documents.ts'
+import { hasLostGrants } from '../damage/lost-grants.ts'
 import { watchedStore } from '../damage/watched-store.ts'
 import type { DocumentService } from '../document-service.ts'
 import { Collections, type CollectionsOptions } from '../documents/collections.ts'
@@ -175,7 +176,7 @@ function assemble(options: DocumentServiceOptions): Parts {
       previews,
       commit: (key, write) => committer.commit(key, write),
       isDraining: () => live.draining,
-      heldFor: (key) => keptVersions?.heldFor(key),
+      remainsOf: async (key) => ((await hasLostGrants(store, key)) ? () => true : keptVersions?.heldFor(key)),
     },
   })
   const kept = options.openHistory?.({ ...context, loader, gate, previews, scheduler })

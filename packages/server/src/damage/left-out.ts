@@ -5,6 +5,7 @@
 import { compareUtf8 } from '@joinery/core'
 import type { StoreItem } from '@joinery/storage/archive'
 import type { DamagedRecord } from '@joinery/sync'
+import { documentsAmong, LOST_GRANTS, MARKED, markOf } from './lost-grants.ts'
 
 /** The name of the value that holds a `LeftOut` as JSON. */
 export const leftOutValue = 'left-out-of-backup'
@@ -31,7 +32,8 @@ const SIGN_OUT = 'sign-out/'
 const NO_KEY = '0'.repeat(16)
 
 /** Names that say what was lost. Any other name may itself be damaged, and may have been that of any setting. */
-const PLAUSIBLE_NAME = /^(key\/|limits\/|sign-out\/|future-token\/|own\/|(keys|rules|limits|sign-outs)-changed$)/
+const PLAUSIBLE_NAME =
+  /^(key\/|limits\/|sign-out\/|future-token\/|lost-grants\/|own\/|(keys|rules|limits|sign-outs)-changed$)/
 
 /** The items of a whole store; unchanged unless `damage` has any when they end. */
 export async function* withLeftOut(
@@ -79,6 +81,9 @@ export function replaceLostSettings(
     for (const tenant of tenants) if (!values.has(RULES + tenant)) closed.add(tenant)
   }
   for (const tenant of closed) values.set(RULES + tenant, '[]')
+
+  for (const name of [...documentsAmong(damage.records).map(markOf), ...under(LOST_GRANTS, lost)])
+    values.set(name, MARKED)
 
   const hasNoKeys = mayLack(KEY, 'keys-changed') && under(KEY, values.keys()).length === 0
   if (hasNoKeys) values.set(KEY + NO_KEY, revokedKey(nowMs))

@@ -7,8 +7,9 @@ import { tokenLifeMsMax } from '../access/token-life.ts'
 
 export type HostValue = Awaited<ReturnType<Store['values']>>[number]
 
-const SIGN_OUT = 'sign-out/'
-const GUARDED = ['rules/', 'key/', SIGN_OUT]
+export const SIGN_OUT = 'sign-out/'
+/** The settings whose absence lets somebody in. */
+export const GUARDED: readonly string[] = ['rules/', 'key/', SIGN_OUT]
 
 export class RenamedSettings {
   /** What each prefix had when it was read last. */

@@ -7,6 +7,7 @@ import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store, unfinis
 import { lostRules } from '../permissions/rule-book.ts'
 import { announceChange } from '../values/announce.ts'
 import { replaceLostSettings } from './left-out.ts'
+import { updateWitnesses, withMissingSettings } from './missing-settings.ts'
 import { type HostValue, RenamedSettings } from './renamed-settings.ts'
 import { overriding } from './watched-store.ts'
 
@@ -62,8 +63,14 @@ async function readValues(store: Store, prefix: string) {
 
 const namesOf = (errors: readonly DamagedRecordError[]): string[] => errors.map(({ record }) => record.id)
 
-/** A store that returns replacements for damaged values, and reports each of them once. */
-export function withReplacedSettings(store: Store, nowMs: () => number, onDamaged: OnDamaged): Store {
+/** A store that returns replacements for damaged and missing values, and reports each of them once. */
+export function withReplacedSettings(
+  stored: Store,
+  nowMs: () => number,
+  onDamaged: OnDamaged,
+  onWarning?: (message: string, cause: unknown) => void,
+): Store {
+  const store = withMissingSettings(stored, nowMs)
   const reported = new Set<string>()
   /** A lost sign-out is from before this time. */
   let noticedMs = 0
@@ -97,6 +104,9 @@ export function withReplacedSettings(store: Store, nowMs: () => number, onDamage
       ),
     async values(prefix) {
       const { errors, intact } = await readValues(store, prefix)
+      await updateWitnesses(store, { prefix, settings: under(prefix, intact) }, nowMs()).catch((cause: unknown) =>
+        onWarning?.('the loss of a setting might go unnoticed, because its witness could not be written', cause),
+      )
       // An embedded store checks its names when it is opened.
       if (store.watch && renamed.needsSearch(prefix, under(prefix, intact), nowMs()))
         return under(prefix, await search())

@@ -13,6 +13,7 @@ import { missingStepsValue } from '@joinery/sync/internal'
 import { documentAttributes } from '../documents/attributes.ts'
 import { announceDamage } from './announce.ts'
 import { REPAIR_NODE } from './damaged-documents.ts'
+import { withMissingSettings } from './missing-settings.ts'
 import { missingWrites } from './missing-writes.ts'
 import { isDeleted, type Remains, readRemains } from './remains.ts'
 import { repair, typeOf } from './repair.ts'
@@ -57,7 +58,8 @@ const SERVERS_WAIT_MS = 5_000
 const POLL_MS = 100
 
 /** Throws errors of the store and of `readStore`, except those about a damaged record. */
-export async function verifyStore(store: Store, options: VerifyOptions): Promise<Verified> {
+export async function verifyStore(stored: Store, options: VerifyOptions): Promise<Verified> {
+  const store = withMissingSettings(stored, Date.now)
   const { scope, signal, onProgress } = options
   const counts = { document: 0, receipt: 0, value: 0 }
   const damaged: DamagedRecord[] = []

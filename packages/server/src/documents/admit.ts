@@ -61,8 +61,8 @@ export interface AdmitOptions {
   /** Why the tenant cannot store more; absent where it can. */
   readonly full: SessionRefusal | undefined
   readonly recovery: Pick<RecoveryTurn, 'lostAuthors' | 'isGuest'>
-  /** For a missing document: whether the store has kept versions of an incarnation. */
-  readonly hasKeptVersions?: ((incarnation: string) => boolean) | undefined
+  /** For a missing document: whether kept versions or files of an incarnation may have outlived its grants. */
+  readonly hasRemains?: ((incarnation: string) => boolean) | undefined
 }
 
 interface Admitted {
@@ -76,17 +76,7 @@ interface Admitted {
 export function admitAll(
   loaded: LoadedDocument | undefined,
   batches: readonly Batch[],
-  {
-    scheduler,
-    driftMsMax,
-    observer,
-    newDocument,
-    permissions,
-    document,
-    full,
-    recovery,
-    hasKeptVersions,
-  }: AdmitOptions,
+  { scheduler, driftMsMax, observer, newDocument, permissions, document, full, recovery, hasRemains }: AdmitOptions,
 ): Admitted {
   const { lostAuthors } = recovery
   const roles = { grants: grantsOf(loaded?.head), suspended: suspendedOf(loaded?.head) }
@@ -95,8 +85,8 @@ export function admitAll(
   const type = loaded === undefined ? (first?.type as DocumentType) : documentAttributes(loaded.head).type
   const lossAt = loaded === undefined && lostAuthors !== undefined ? scheduler.nowMs() : undefined
   const doc = loaded === undefined ? first && afterLoss(newDocument(first.incarnation), lossAt) : loaded.doc
-  // Kept versions may be later than the sender's copy, and the grants that protected them are lost.
-  const isUnprotected = first !== undefined && hasKeptVersions?.(first.incarnation) === true
+  // What remains may be later than the sender's copy, and the grants that protected it are lost.
+  const isUnprotected = first !== undefined && hasRemains?.(first.incarnation) === true
   const arrivals = loaded?.doc === undefined ? new Arrivals() : loaded.arrivals
   const entries: NewEntry[] = []
   const sources: object[] = []

@@ -21,7 +21,6 @@ import { type Excess, sessionRefusalOf } from '../quotas/refusals.ts'
 import type { EditTracer } from '../tracing/edit-tracer.ts'
 import type { DocumentType } from '../types.ts'
 import { type AdmitOptions, admitAll, type Batch, type Decision } from './admit.ts'
-import type { KeptVersions } from './kept-versions.ts'
 import type { Commit, Outcome, WriteTask } from './outcome.ts'
 import type { Previews } from './previews.ts'
 import type { RecoveryTurn } from './recovery.ts'
@@ -41,7 +40,7 @@ export interface InboxOptions {
   readonly commit: Commit
   readonly previews: Previews
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
-  readonly heldFor?: (key: DocumentKey) => ReturnType<KeptVersions['heldFor']> | undefined
+  readonly remainsOf?: (key: DocumentKey) => Promise<AdmitOptions['hasRemains']>
   /** Whether the server takes no more changes. */
   readonly isDraining: () => boolean
 }
@@ -221,17 +220,14 @@ export class Inbox {
     let decisions: readonly Decision[] = []
     let isClosed = false
     const write: WriteTask<number> = (loaded) => {
-      const admit = (
-        excess: Excess | undefined,
-        hasKeptVersions?: AdmitOptions['hasKeptVersions'],
-      ): Outcome<number> => {
+      const admit = (excess: Excess | undefined, hasRemains?: AdmitOptions['hasRemains']): Outcome<number> => {
         const full = excess && sessionRefusalOf(excess)
         const admitted = admitAll(loaded, batches, {
           ...this.#options,
           document: key.id,
           full,
           recovery,
-          hasKeptVersions,
+          hasRemains,
         })
         isClosed = admitted.outcome.suspended !== undefined
         decisions = admitted.decisions
@@ -240,7 +236,7 @@ export class Inbox {
       }
       const more = { documents: loaded?.doc === undefined ? 1 : 0, bytes: bytesOf(batches) }
       const excess = this.#options.quotas?.excess(key.tenant, more)
-      const held = loaded === undefined ? this.#options.heldFor?.(key) : undefined
+      const held = loaded === undefined ? this.#options.remainsOf?.(key) : undefined
       if (held !== undefined) return Promise.all([excess, held]).then((found) => admit(...found))
       return excess instanceof Promise ? excess.then(admit) : admit(excess)
     }

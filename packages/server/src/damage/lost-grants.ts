@@ -1,0 +1,40 @@
+/**
+ * Marks for the documents that a backup has left out. Their grants are lost, and their files may be later than the copy
+ * that a device brings back. A mark is an ordinary value, so that later backups keep it. It counts while the document is missing.
+ */
+import { createHash } from 'node:crypto'
+import { type DamagedRecord, DamagedRecordError, type DocumentKey, type Store } from '@joinery/sync'
+import { isCompanionTenant } from '@joinery/sync/internal'
+import { unlessDamaged } from './watched-store.ts'
+
+export const LOST_GRANTS = 'lost-grants/'
+/** A mark counts only by being there. */
+export const MARKED = 'lost'
+
+export const markOf = ({ tenant, id }: DocumentKey): string =>
+  LOST_GRANTS +
+  createHash('sha256')
+    .update(JSON.stringify([tenant, id]))
+    .digest('base64url')
+
+/** The documents among damaged records. */
+export function documentsAmong(records: readonly DamagedRecord[]): DocumentKey[] {
+  return records.flatMap(({ type, tenant, id }) =>
+    type === 'value' || type === 'receipt' || isCompanionTenant(tenant) ? [] : [{ tenant, id }],
+  )
+}
+
+/** Marks those of some documents that a store lacks. */
+export async function markLostGrants(store: Store, keys: Iterable<DocumentKey>): Promise<void> {
+  for (const key of keys)
+    if ((await unlessDamaged(store.head(key))) === undefined) await store.setValue(markOf(key), MARKED)
+}
+
+export async function hasLostGrants(store: Pick<Store, 'value'>, key: DocumentKey): Promise<boolean> {
+  try {
+    return (await store.value(markOf(key))) !== undefined
+  } catch (error) {
+    if (!(error instanceof DamagedRecordError)) throw error
+    return true
+  }
+}

@@ -1,0 +1,83 @@
+/**
+ * Notices rules, keys and sign-outs whose whole row is gone from a shared store; an embedded store does that itself.
+ * Each has a witness, a value that is written after it and removed before it, and so proves that it must be there.
+ *
+ * Earlier releases know no witnesses. They never remove rules or keys, and remove a sign-out only when it has expired.
+ * What they and the commands write gets its witness when a server reads it.
+ */
+import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store } from '@joinery/sync'
+import { tokenLifeMsMax } from '../access/token-life.ts'
+import { GUARDED, type HostValue, SIGN_OUT } from './renamed-settings.ts'
+import { overriding, unlessDamaged } from './watched-store.ts'
+
+const WITNESS = `${ownValuePrefix}witness/`
+/** The clocks of servers may differ by this much. */
+const SKEW_MS = 300_000
+
+const isGuarded = (name: string): boolean => GUARDED.some((prefix) => name.startsWith(prefix))
+
+/** The witness of a sign-out has its time. */
+const witnessOf = ({ name, value }: HostValue): string => (name.startsWith(SIGN_OUT) ? value : 'present')
+
+const mustExist = ({ name, value }: HostValue, nowMs: number): boolean =>
+  !name.startsWith(SIGN_OUT) || Number(value) > nowMs - tokenLifeMsMax + SKEW_MS
+
+/** By the names of their settings. A damaged witness is written again. */
+async function readWitnesses(store: Store, prefix: string): Promise<HostValue[]> {
+  if (prefix !== '' && !isGuarded(prefix)) return []
+  const found = await store.values(WITNESS + prefix, () => {})
+  return found.map(({ name, value }) => ({ name: name.slice(WITNESS.length), value }))
+}
+
+const missing = (id: string) => new DamagedRecordError({ type: 'value', id })
+
+/** A store in which a missing setting reads as a damaged one. Witnesses are read first, because they are written last. */
+export function withMissingSettings(store: Store, nowMs: () => number): Store {
+  if (store.watch === undefined) return store
+  return overriding(store, {
+    async value(name) {
+      const witness = isGuarded(name) ? await unlessDamaged(store.value(WITNESS + name)) : undefined
+      const value = await store.value(name)
+      if (value === undefined && witness !== undefined && mustExist({ name, value: witness }, nowMs()))
+        throw missing(name)
+      return value
+    },
+    async values(prefix, onDamaged = fail) {
+      const witnesses = await readWitnesses(store, prefix)
+      const present = new Set<string>()
+      const values = await store.values(prefix, (error) => {
+        present.add(error.record.id)
+        onDamaged(error)
+      })
+      for (const { name } of values) present.add(name)
+      for (const each of witnesses)
+        if (!present.has(each.name) && mustExist(each, nowMs())) onDamaged(missing(each.name))
+      return values
+    },
+    async setValue(name, value) {
+      if (!isGuarded(name)) return store.setValue(name, value)
+      if (value === undefined) await store.setValue(WITNESS + name, undefined)
+      await store.setValue(name, value)
+      if (value !== undefined) await store.setValue(WITNESS + name, witnessOf({ name, value }))
+    },
+  })
+}
+
+const fail: OnDamaged = (error) => {
+  throw error
+}
+
+/** Writes the witnesses that intact settings under a prefix lack, and removes those of expired sign-outs. */
+export async function updateWitnesses(
+  store: Store,
+  { prefix, settings }: { readonly prefix: string; readonly settings: readonly HostValue[] },
+  nowMs: number,
+): Promise<void> {
+  if (store.watch === undefined || !isGuarded(prefix)) return
+  const witnesses = await readWitnesses(store, prefix)
+  const known = new Map(witnesses.map(({ name, value }) => [name, value]))
+  const expired = witnesses.filter((each) => !mustExist(each, nowMs))
+  await Promise.all(expired.map(({ name }) => store.setValue(WITNESS + name, undefined)))
+  const lacking = settings.filter((each) => mustExist(each, nowMs) && known.get(each.name) !== witnessOf(each))
+  await Promise.all(lacking.map((each) => store.setValue(WITNESS + each.name, witnessOf(each))))
+}
