@@ -158,7 +158,9 @@ test.each(['value', 'name'])('rules with a damaged %s let nobody in until they a
   expect([await read(server, 'ben'), (await add(server, 'b', 'ben')).status]).toEqual(['a', 403])
   expect(await read(server, 'other:eve')).toBe(column === 'name' ? 403 : 'a')
 
-  expect(await database.verify(true)).toMatchObject([{ isRepaired: true }])
+  // A row with another name is also missing under its own.
+  const names = column === 'name' ? ['rules/acmd', 'rules/acme'] : ['rules/acme']
+  expect(await database.verify(true)).toMatchObject(names.map((id) => ({ record: { id }, isRepaired: true })))
   expect(await database.verify()).toEqual([])
   await expect.poll(async () => (await add(server, 'b', 'ben')).status).toBe(200)
   expect(await read(server, 'eve', 'absent')).toBe(403)
