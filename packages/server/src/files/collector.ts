@@ -108,6 +108,8 @@ export class Sweep {
       if (signal.aborted) return
       this.files += 1
       if (sinceMs === undefined) continue
+      // The failure to read one document must not count for the files of the next.
+      if (!file.folder.startsWith(this.#last?.folder ?? '')) this.#last = undefined
       try {
         const { verdict, key, used } = await this.#judge(file, sinceMs)
         if (key && used) await listFile(store, { tenant: key.tenant, document: key.id, hash: file.hash }, used)

@@ -127,6 +127,13 @@ describe('files are kept', () => {
     expect(server.lines.at(-1)).toMatchObject({ count: 2, message: expect.stringContaining('could not be read') })
   })
 
+  test('if their document cannot be read, while abandoned uploads before and after them are removed', async () => {
+    for (const id of 'abcdefgh') await first.send(id, other, [other.subarray(0, 2)])
+    const server = broken({ log: () => Promise.reject(new Error('damaged')) })
+    await server.pass(31)
+    expect([await has(used), await has(unused), await has(other)]).toEqual([true, true, false])
+  })
+
   test('if their document is missing without a deletion', async () => {
     const server = broken({ head: async () => undefined })
     await server.pass(31)
