@@ -101,13 +101,16 @@ class Model {
 
   async #spoil(device: Device): Promise<void> {
     const isCleared = this.#pick([true, false])
-    for (const kept of await device.storage.list()) {
+    const records = await device.storage.list()
+    for (const kept of records) {
       await (isCleared ? device.storage.remove(kept) : device.storage.put(kept, new Blob(['noise'])))
     }
     const unsent = device.files.uploads.list.filter(({ error }) => error?.code === 'CLIENT_OFFLINE' || !error)
     for (const each of this.#added.filter((added) => added.device === device)) {
       each.isKept = false
-      each.mayBeForgotten ||= !unsent.some(({ file }) => file.hash === each.file.hash)
+      // A file that is offered again after a restore is in the list too, but the server has had it.
+      const wasSent = records.some(({ hash, storeId }) => hash === each.file.hash && storeId !== undefined)
+      each.mayBeForgotten ||= wasSent || !unsent.some(({ file }) => file.hash === each.file.hash)
     }
   }
 
