@@ -122,14 +122,10 @@ async function step(options: SenderOptions, sent: { seal: Seal | undefined }): P
 async function makeSeal(outbox: Outbox): Promise<Seal | undefined> {
   const next = nextSeal(outbox)
   if (next === undefined) return undefined
-  if ('problem' in next) {
-    setAside(outbox, next.entry, next.problem)
-    await outbox.commit()
-    return undefined
-  }
-  outbox.seal = next
+  if ('problem' in next) setAside(outbox, next.entry, next.problem)
+  else outbox.seal = next
   await outbox.commit()
-  return next
+  return outbox.seal
 }
 
 async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promise<Accepted> {

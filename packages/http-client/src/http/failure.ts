@@ -35,23 +35,13 @@ export class Refusal extends Error {
  * Refusals that say nothing about the request: a key that is missing or wrong, a url that leads elsewhere, a server that is
  * busy. Whoever runs the client mends them; what is queued must not be set aside for them.
  */
-const CIRCUMSTANCES = new Set([
-  'UNAUTHENTICATED',
-  'FORBIDDEN',
-  'ROUTE_UNKNOWN',
-  'METHOD_NOT_ALLOWED',
-  'OVERLOADED',
-  'SHUTTING_DOWN',
-  'INTERNAL',
-])
-
 const LATER_STATUSES = new Set([401, 403, 405, 407, 408, 421, 425, 429])
 
 /** Whether a problem is a permanent refusal of this very request. */
 export function isPermanent({ code, status }: Problem): boolean {
   // About what is asked for, unlike the other refusals of this status, which are about who asks.
   if (code === 'PERMISSION_DENIED') return true
-  return status >= 400 && status < 500 && !LATER_STATUSES.has(status) && !CIRCUMSTANCES.has(code)
+  return status >= 400 && status < 500 && !LATER_STATUSES.has(status) && code !== 'ROUTE_UNKNOWN'
 }
 
 /** What the caller of a request sees of its failure. */

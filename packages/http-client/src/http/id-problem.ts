@@ -9,5 +9,5 @@ const ENCODED_MAX = 8_192
  */
 export function idProblem(id: string): Problem | undefined {
   if (!/^\.{0,2}$|\p{Cs}/u.test(id) && encodeURIComponent(id).length <= ENCODED_MAX) return undefined
-  return { code: 'CLIENT_ARGUMENT', status: 0, detail: 'the document id is empty, ".", "..", malformed or too long' }
+  return { code: 'CLIENT_ARGUMENT', status: 0, detail: 'invalid document id' }
 }

@@ -1,6 +1,6 @@
 /** What becomes of a sealed request once the server has answered. All of it is to be committed by the caller. */
 import type { JsonValue } from '@joinery/core'
-import { ClientError, type Problem } from '../errors.ts'
+import type { Problem } from '../errors.ts'
 import { refusedError } from '../http/failure.ts'
 import type { DocumentState, DocumentValue } from '../types.ts'
 import { unpackIds } from '../view/packed-ids.ts'
@@ -119,8 +119,7 @@ export function setAside(outbox: Outbox, entry: Entry, problem: Problem): void {
 
 /** The reason of an entry that names what never came to be. */
 export function unresolvedProblem(): Problem {
-  const { code, message } = new ClientError('CLIENT_UNRESOLVED', 'an element it names was never inserted on the server')
-  return { code, status: 0, detail: message }
+  return { code: 'CLIENT_UNRESOLVED', status: 0, detail: 'an element it names was never inserted on the server' }
 }
 
 /** Refusals that mean: the version you are at counts for nothing here. */
