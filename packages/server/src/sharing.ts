@@ -46,7 +46,7 @@ export interface DocumentAccess {
 export interface InvitationRequest {
   /** What whoever accepts it may do. */
   readonly role: Role
-  /** How many people may accept it. */
+  /** How often it may be accepted. */
   readonly uses: number
   /** Seconds until it ends. */
   readonly expiresIn: number
@@ -56,7 +56,7 @@ export interface InvitationRequest {
 export interface Invitation {
   readonly id: string
   readonly role: Role
-  /** How many more people may accept it. */
+  /** How often it may still be accepted. */
   readonly uses: number
   /** RFC 3339. */
   readonly expiresAt: string

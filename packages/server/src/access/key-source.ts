@@ -7,6 +7,8 @@ import type { JWK } from 'jose'
 const FETCH_MS_MAX = 5_000
 /** Issuers have a few keys of a kilobyte each. */
 const KEY_SET_BYTES_MAX = 1_048_576
+/** Required by RFC 7518. */
+const RSA_BITS_MIN = 2_048
 
 export interface PublishedKeys {
   readonly keys: JWK[]
@@ -136,9 +138,10 @@ function keysOf(document: Readonly<Record<string, unknown>>, place: string): JWK
 function certificateKeys(document: Readonly<Record<string, unknown>>, place: string): JWK[] {
   const entries = Object.entries(document)
   const isCertificate = (value: unknown) => typeof value === 'string' && value.startsWith('-----BEGIN CERTIFICATE')
-  if (entries.length === 0 || !entries.every(([, value]) => isCertificate(value))) {
-    throw wrong(place, 'is neither a JSON Web Key Set nor a discovery document')
-  }
+  const problem = 'is neither a JSON Web Key Set nor a discovery document'
+  // Also what remains of a map of certificates after the last one was removed.
+  if (entries.length === 0) throw new EmptyKeySet(`${shown(place)} ${problem}`)
+  if (!entries.every(([, value]) => isCertificate(value))) throw wrong(place, problem)
   return entries.map(([kid, pem]) => {
     try {
       return { ...(createPublicKey(pem as string).export({ format: 'jwk' }) as JWK), kid }
@@ -151,7 +154,14 @@ function certificateKeys(document: Readonly<Record<string, unknown>>, place: str
 /** Whether a key can verify signatures. Key sets also contain keys for encryption. */
 function isPublicSigningKey(key: JWK | null): boolean {
   const { kty = '', use = 'sig', d } = key ?? {}
-  return ['RSA', 'EC', 'OKP'].includes(kty) && use === 'sig' && d === undefined
+  if (!['RSA', 'EC', 'OKP'].includes(kty) || use !== 'sig' || d !== undefined) return false
+  try {
+    const { asymmetricKeyDetails } = createPublicKey({ key: { ...key }, format: 'jwk' })
+    return (asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN) >= RSA_BITS_MIN
+  } catch {
+    // A malformed key must not disable the others. Its tokens are refused as signed with an unknown key.
+    return false
+  }
 }
 
 function wrong(place: string, problem: string): WrongKeySet {

@@ -1,4 +1,5 @@
 /** Which tokens are accepted, whom they name, and where their keys come from. */
+import { generateKeyPairSync } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,7 +8,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import type { TokenOptions } from '../../src/access/token-options.ts'
 import { openTokens } from '../../src/access/tokens.ts'
 import { ServerStartError } from '../../src/start-error.ts'
-import { audience, issuer, startIssuer } from './issuer.ts'
+import { audience, issuer, listenForJson, startIssuer } from './issuer.ts'
 
 const HOUR_MS = 3_600_000
 const secret = 'a secret of thirty-two bytes, ok'
@@ -137,6 +138,31 @@ describe('the key set', () => {
     login.keys.push(...removed)
     clock.aheadMs += 1_000
     expect(await admit()).toMatchObject({ subject: 'user:anna' })
+  })
+
+  test('withdraws its last certificate', async () => {
+    const login = await startIssuer()
+    const clock = { aheadMs: 0 }
+    const origin = await listenForJson(() => (clock.aheadMs === 0 ? { keys: login.keys } : {}))
+    const tokens = await opened({ jwks: origin }, clock, [])
+    const token = await login.sign('anna', { exp: nowS() + 3_600 })
+    const admit = () => tokens.admit(token).catch((error: unknown) => error)
+    expect(await admit()).toMatchObject({ subject: 'user:anna' })
+    clock.aheadMs = 600_000
+    await expect.poll(admit).toMatchObject({ code: 'POLICY_UNAVAILABLE' })
+  })
+
+  test.each([
+    ['malformed', { kty: 'RSA', e: 'AQAB' }],
+    ['too short', generateKeyPairSync('rsa', { modulusLength: 1_024 }).publicKey.export({ format: 'jwk' })],
+  ])('leaves out a key that is %s', async (_, unusable) => {
+    const login = await startIssuer('RS256')
+    const token = await login.sign('anna')
+    await login.rotate()
+    login.keys[0] = { ...unusable, kid: 'key-0' }
+    const tokens = await opened({ jwks: login.url })
+    await expect(tokens.admit(token)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
+    expect(await tokens.admit(await login.sign('ben'))).toMatchObject({ subject: 'user:ben' })
   })
 
   test('can be a file', async () => {

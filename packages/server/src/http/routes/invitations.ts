@@ -36,7 +36,13 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
     body: z
       .strictObject({
         role: z.enum(offered),
-        uses: z.number().int().min(1).max(USES_MAX).default(1).openapi({ description: 'How many people may accept.' }),
+        uses: z
+          .number()
+          .int()
+          .min(1)
+          .max(USES_MAX)
+          .default(1)
+          .openapi({ description: 'How often it may be accepted.' }),
         expiresIn: z
           .number()
           .int()

@@ -87,7 +87,7 @@ const invitation = z
   .strictObject({
     id: z.string(),
     role: z.enum(roles),
-    uses: z.number().int().openapi({ description: 'How many more people may accept it.' }),
+    uses: z.number().int().openapi({ description: 'How often it may still be accepted.' }),
     expiresAt: z.string().openapi({ format: 'date-time' }),
     by: z.string().optional().openapi({ description: 'Who made it; absent for a key that acts for the tenant.' }),
   })
