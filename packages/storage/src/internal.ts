@@ -2,26 +2,24 @@
 import { realpath, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
+import type { DamagedCopy } from './common/damaged-copy.ts'
 import type { StoreUrl } from './url.ts'
 
-/**
- * Opens what is readable of an embedded store whose files fail their check. A LevelDB store is opened as a temporary
- * copy, so writes to it are lost.
- */
-export async function openDamagedStore({
-  kind,
-  path,
-}: {
-  readonly kind: 'sqlite' | 'leveldb'
-  readonly path: string
-}): Promise<Store> {
-  if (kind === 'sqlite') {
-    const { sqliteStore } = await import('./sqlite.ts')
-    return await sqliteStore({ path, limits: { checkedBytesMax: 0 } })
-  }
-  const { storeOver } = await import('./leveldb/store.ts')
-  const { openDamagedCopy } = await import('./leveldb/damaged-copy.ts')
-  return await storeOver(openDamagedCopy, { path })
+export { structureOf } from './common/structure.ts'
+
+type EmbeddedUrl = Extract<StoreUrl, { readonly path: string }>
+
+/** Opens an embedded store after a check of all its files, whatever their size. */
+export async function openCheckedStore({ kind, path }: EmbeddedUrl): Promise<Store> {
+  const options = { path, limits: { checkedBytesMax: Number.POSITIVE_INFINITY } }
+  if (kind === 'sqlite') return (await import('./sqlite.ts')).sqliteStore(options)
+  return (await import('./leveldb.ts')).levelStore(options)
+}
+
+/** Opens what is readable of an embedded store whose files fail their check. Writes to it are lost. */
+export async function openDamagedStore({ kind, path }: EmbeddedUrl): Promise<DamagedCopy> {
+  if (kind === 'sqlite') return (await import('./sqlite/damaged-copy.ts')).openDamagedCopy(path)
+  return (await import('./leveldb/damaged-copy.ts')).openDamagedCopy(path)
 }
 
 /** Makes a store get a new id when it is opened next. The caller has it open, so that no server has its files. */

@@ -12,6 +12,7 @@ import { loadDriver } from './common/driver.ts'
 import { possibleLoss } from './common/loss.ts'
 import { platformRandom, type RandomBytes } from './common/random.ts'
 import { type Select, sqlReads } from './common/sql-reads.ts'
+import { withStructure } from './common/structure.ts'
 import { addressOf } from './postgres/address.ts'
 import { connectionPool } from './postgres/connection-pool.ts'
 import { openDocumentLocks } from './postgres/document-locks.ts'
@@ -19,6 +20,7 @@ import { storeFailure } from './postgres/failure.ts'
 import { defaultPostgresLimits, type PostgresLimits } from './postgres/limits.ts'
 import { purgeReceipts, readUsage, selectFrom } from './postgres/select.ts'
 import { openSession } from './postgres/session.ts'
+import { postgresStructure } from './postgres/structure.ts'
 import type { PostgresTransaction } from './postgres/transaction.ts'
 import type { Wait } from './postgres/wait.ts'
 import { openWriter } from './postgres/writer.ts'
@@ -89,7 +91,7 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
         return limits.gatherMsMax * session.writers()
       },
     }
-    return adapterStore(adapter, { limits: shared, schedule })
+    return withStructure(adapterStore(adapter, { limits: shared, schedule }), postgresStructure(pool), storeFailure)
   } catch (error) {
     throw storeFailure(error, 'cannot open the PostgreSQL store')
   }

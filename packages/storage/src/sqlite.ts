@@ -12,6 +12,7 @@ import { type DiskSpace, fullDisk, withSpaceCheck } from './common/disk-space.ts
 import { possibleLoss } from './common/loss.ts'
 import { platformRandom, type RandomBytes } from './common/random.ts'
 import { type Select, sqlReads } from './common/sql-reads.ts'
+import { saveCounters, withStructure } from './common/structure.ts'
 import { loadDriver, type SqliteDriver } from './sqlite/driver.ts'
 import { storeFailure } from './sqlite/failure.ts'
 import { Group } from './sqlite/group.ts'
@@ -20,6 +21,7 @@ import { type LogFile, openLogFile } from './sqlite/log-file.ts'
 import { type OpenedStore, openStore, releaseDatabase } from './sqlite/open.ts'
 import { scrub } from './sqlite/scrub.ts'
 import { selectFrom } from './sqlite/select.ts'
+import { sqliteStructure } from './sqlite/structure.ts'
 import type { SqliteTransaction } from './sqlite/transaction.ts'
 import { readUsage } from './sqlite/usage.ts'
 
@@ -69,7 +71,9 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
       failure: storeFailure,
       release: () => release(opened),
     }
-    return adapterStore(adapter, { limits, schedule })
+    const store = adapterStore(adapter, { limits, schedule })
+    const structure = sqliteStructure(opened, () => saveCounters(store))
+    return withStructure(store, structure, storeFailure)
   } catch (error) {
     throw storeFailure(error, `cannot open ${path}`)
   }

@@ -1,9 +1,9 @@
 /** What the commands that read a whole store do about its damage. */
-import { openDamagedStore } from '@joinery/storage/internal'
+import { openCheckedStore, openDamagedStore } from '@joinery/storage/internal'
 import type { StoreUrl } from '@joinery/storage/url'
 import { type DamagedRecord, DamagedStoreError, type Store } from '@joinery/sync'
 import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
-import { openExisting } from '../existing-store.ts'
+import { isMissing, openExisting } from '../existing-store.ts'
 
 /** Damage was found, after everything else was done. The exit status is 3. */
 export class DamagedDataError extends Error {
@@ -16,14 +16,22 @@ export class DamagedDataError extends Error {
   }
 }
 
-/** Opens an existing store. An embedded one whose files fail their check is opened all the same, if it can be. */
-export async function openDespiteDamage(url: StoreUrl, onDamaged: (error: DamagedStoreError) => void): Promise<Store> {
+/**
+ * Opens an existing store. If the files of an embedded one fail their check, it opens a copy of what is readable.
+ * @param onDamaged is told whether the copy is proved to have no outdated records.
+ */
+export async function openDespiteDamage(
+  url: StoreUrl,
+  onDamaged: (error: DamagedStoreError, isCurrent: boolean) => void,
+): Promise<Store> {
+  if (!('path' in url) || isMissing(url)) return await openExisting(url)
   try {
-    return await openExisting(url)
+    return await openCheckedStore(url)
   } catch (error) {
-    if (!(error instanceof DamagedStoreError) || !('path' in url)) throw error
-    onDamaged(error)
-    return await openDamagedStore(url)
+    if (!(error instanceof DamagedStoreError)) throw error
+    const { store, isCurrent } = await openDamagedStore(url)
+    onDamaged(error, isCurrent)
+    return store
   }
 }
 

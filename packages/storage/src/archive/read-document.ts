@@ -6,6 +6,7 @@ import {
   type Store,
   type StoredDocument,
 } from '@joinery/sync'
+import { damaged } from '../common/checked-records.ts'
 import { misfit } from '../common/stored-document.ts'
 import type { ArchiveLimits } from './limits.ts'
 
@@ -18,7 +19,14 @@ export async function readDocument(
   key: DocumentKey,
   { pageEntriesMax, readAttemptsMax }: Pick<ArchiveLimits, 'pageEntriesMax' | 'readAttemptsMax'>,
 ): Promise<StoredDocument | undefined> {
-  return readConsistently(store, key, (head) => readParts(store, head, pageEntriesMax), readAttemptsMax)
+  let misfitting: DocumentHead | undefined
+  const read = async (head: DocumentHead) => {
+    // No write explains parts that do not fit a head which has stayed the same.
+    if (misfitting && JSON.stringify(misfitting) === JSON.stringify(head)) throw damaged('change', key)
+    misfitting = head
+    return readParts(store, head, pageEntriesMax)
+  }
+  return readConsistently(store, key, read, readAttemptsMax)
 }
 
 /** Undefined where the parts do not fit each other. */

@@ -13,6 +13,7 @@ import {
 } from '@joinery/sync'
 import { companionPrefix, companionTenant } from '@joinery/sync/internal'
 import { documentBytes } from '../common/stored-document.ts'
+import { structureOf } from '../common/structure.ts'
 import { DataError } from './errors.ts'
 import { inOrder } from './in-order.ts'
 import type { Scope, StoreItem } from './items.ts'
@@ -69,9 +70,16 @@ export async function* readStore(store: Store, options: ReadStoreOptions): Async
       yield { type: 'receipt', receipt }
     }
   }
+  if (scope.tenant === undefined && reading.onDamaged) await reportHeadless(store, reading.onDamaged)
   if (scope.tenant === undefined && content === 'everything') yield* valuesOf(store, reading.onDamaged)
   // With `wants`, a document may exist and be left out; no caller combines that with a scope.
   if (!found && scope.tenant !== undefined && options.wants === undefined) throw notFound(scope)
+}
+
+/** No listing shows a document whose head is gone. */
+async function reportHeadless(store: Store, onDamaged: OnDamaged): Promise<void> {
+  for (const key of (await structureOf(store)?.headless()) ?? [])
+    onDamaged(new DamagedRecordError({ type: 'head', ...key }))
 }
 
 /** The heads of all documents of a scope, deleted ones included, in the order of a store. */

@@ -36,18 +36,26 @@ export interface RestoreOptions {
   readonly limits?: Partial<ArchiveLimits> | undefined
 }
 
+interface OpeningRestoreOptions extends Omit<RestoreOptions, 'to'> {
+  /** Called once the archive has passed its check, so that a refused one creates no store. */
+  readonly to: () => Promise<Store>
+}
+
 /**
  * Reads the archive through, and only then writes: a damaged one changes nothing. Throws `DATA_NOT_BACKUP` for an archive of a part
  * of a store, `DATA_TARGET_NOT_EMPTY`, `DATA_INTERRUPTED`, `DATA_DIFFERS`, `DATA_DAMAGED` and its like, and the errors of the store.
  */
-export async function restore(options: RestoreOptions): Promise<Totals & { readonly isResumed: boolean }> {
-  const { open, to, signal, limits, onProgress = () => {}, onHash, onPiece } = options
+export async function restore(
+  options: RestoreOptions | OpeningRestoreOptions,
+): Promise<Totals & { readonly isResumed: boolean }> {
+  const { open, signal, limits, onProgress = () => {}, onHash, onPiece } = options
   const { header, totals } = await checkArchive(open, {
     signal,
     limits,
     onDocument: counter((done) => onProgress({ phase: 'reading', done })),
   })
   requireWhole(header)
+  const to = typeof options.to === 'function' ? await options.to() : options.to
   const { isResumed } = await beginFilling(to, `archive ${header.storeId} ${header.madeAt} ${totals.hash}`)
   if (isResumed) await dropValues(to)
   const total = totals.documents

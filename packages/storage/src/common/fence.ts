@@ -12,6 +12,7 @@
  */
 import {
   closeSync,
+  existsSync,
   fstatSync,
   fsyncSync,
   lstatSync,
@@ -69,6 +70,13 @@ export function transactionsAhead(path: string, { token, transactions }: FenceSt
     // The count only serves a warning. The store gets a new identity either way.
     return 0
   }
+}
+
+/** Whether a fence proves that the data has every acknowledged transaction. */
+export function isCaughtUp(path: string, { token, transactions }: FenceState): boolean {
+  if (!existsSync(path)) return false
+  const record = readFileSync(path)
+  return isRecord(record) && record.subarray(8, 24).equals(token) && record.readBigUInt64BE(countOffset) <= transactions
 }
 
 /** Whether a fence may be created at this path without destroying another file. A crash may have left it empty. */

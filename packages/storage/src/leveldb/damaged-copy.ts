@@ -1,59 +1,98 @@
 /**
- * Opens a temporary copy of a damaged store. LevelDB deletes a log once it has read what it can of it, so it must never
- * open the original.
+ * Builds a new database from every intact block and batch of a damaged one. It needs neither `CURRENT` nor the manifest,
+ * because each write has its number. LevelDB's own repair would take damaged blocks for data.
  */
-import { constants } from 'node:fs'
-import { copyFile, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { existsSync } from 'node:fs'
+import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DamagedStoreError } from '@joinery/sync'
+import { type DamagedCopy, inTemporaryDirectory, nothingReadable } from '../common/damaged-copy.ts'
+import { isCaughtUp } from '../common/fence.ts'
+import { newStoreId } from '../common/random.ts'
 import { type Database, openDatabase, requireUnlocked } from './database.ts'
-import { logFile, logRecords } from './files/log-file.ts'
-import { markKey, withPrefix } from './keys.ts'
-import { DATABASE, type OpenedStore, type OpenOptions } from './open.ts'
-import { decodeHead, decodeStore } from './records.ts'
+import { logWrites } from './files/batches.ts'
+import { readManifest } from './files/manifest.ts'
+import { tableWrites } from './files/table.ts'
+import type { LevelWrite } from './files/write.ts'
+import { inspectFiles, LOG, TABLE } from './inspect.ts'
+import { markKey, sequenceKey } from './keys.ts'
+import { DATABASE, type OpenOptions } from './open.ts'
+import { markOutdatedHeads } from './outdated-heads.ts'
+import { decodeStore } from './records.ts'
+import { storeOver } from './store.ts'
 
-/** The copy is removed when its database is closed with `release`. */
-export async function openDamagedCopy({ path, limits }: OpenOptions): Promise<OpenedStore> {
-  const original = join(path, DATABASE)
-  const names = await readdir(original).catch((cause: unknown) => {
-    throw new DamagedStoreError('STORE_FORMAT', `the store is damaged: ${DATABASE} cannot be read`, { cause })
+export function openDamagedCopy(path: string): Promise<DamagedCopy> {
+  return inTemporaryDirectory(async (directory) => {
+    let isCurrent = false
+    const open = async ({ limits, random }: OpenOptions) => {
+      const database = await openDatabase({ path: directory, limits })
+      try {
+        const isWhole = await copyReadable(join(path, DATABASE), database)
+        const stored = await database.get(markKey)
+        const mark = stored
+          ? decodeStore(stored)
+          : { storeId: newStoreId(random), token: new Uint8Array(0), transactions: 0, lastPosition: 0 }
+        isCurrent = isWhole && isCaughtUp(join(path, 'fence'), mark)
+        const identity = { storeId: mark.storeId, continuous: false }
+        // Nothing opens the copy again, so it needs no fence.
+        const established = { identity, mark, fence: { advance() {}, close() {} } }
+        await markOutdatedHeads({ database, limits })
+        return { database, established, counters: { lastPosition: mark.lastPosition }, driveCache: undefined }
+      } catch (error) {
+        await database.close()
+        throw error
+      }
+    }
+    const store = await storeOver(open, { path })
+    return { store, isCurrent }
   })
-  await requireUnlocked(original)
-  const copy = await mkdtemp(join(tmpdir(), 'joinery-damaged-'))
-  const remove = () => rm(copy, { recursive: true, force: true })
-  let database: Database | undefined
+}
+
+/** Returns whether all tables and logs of the manifest were there and intact. */
+async function copyReadable(path: string, copy: Database): Promise<boolean> {
+  if (!existsSync(path)) throw nothingReadable()
+  await requireUnlocked(path)
+  const names = await readdir(path)
+  const whole = await wholeFiles(path, names)
+  let isEmpty = true
+  for (const name of whole ?? names) {
+    const writesOf = LOG.test(name) ? logWrites : TABLE.test(name) ? tableWrites : undefined
+    for (const writes of writesOf?.(await readFile(join(path, name))) ?? []) {
+      await keepNewest(copy, writes)
+      isEmpty = false
+    }
+  }
+  if (isEmpty) throw nothingReadable()
+  return whole !== undefined
+}
+
+/** The files of the newest manifest, if they pass their check. Others are leftovers, and may have values that were deleted. */
+async function wholeFiles(path: string, names: readonly string[]): Promise<string[] | undefined> {
+  const manifests = names.filter((name) => /^MANIFEST-\d+$/.test(name))
+  const newest = manifests.toSorted((a, b) => a.length - b.length || a.localeCompare(b)).at(-1)
+  const manifest = newest === undefined ? undefined : readManifest(await readFile(join(path, newest)))
+  if (manifest === undefined || manifest.log === 0) return undefined
   try {
-    for (const name of names) if (!/^LO(CK|G)/.test(name)) await copyReadable(join(original, name), join(copy, name))
-    database = await openDatabase({ path: copy, limits })
-    const stored = await database.get(markKey)
-    if (stored === undefined) throw new DamagedStoreError('STORE_FORMAT', 'the store is damaged: nothing is left in it')
-    await dropOutdatedHeads(database)
-    const mark = decodeStore(stored)
-    const identity = { storeId: mark.storeId, continuous: false }
-    // Nothing opens the copy again, so it needs no fence.
-    const established = { identity, mark, fence: { advance() {}, close() {} } }
-    return { database, established, lastPosition: mark.lastPosition, driveCache: undefined, remove }
+    await inspectFiles(manifest, { path, names, limits: { checkedBytesMax: Number.POSITIVE_INFINITY } })
   } catch (error) {
-    await database?.close()
-    await remove()
+    if (error instanceof DamagedStoreError) return undefined
     throw error
   }
+  return names.filter(
+    (name) => manifest.tables.has(Number(TABLE.exec(name)?.[1])) || Number(LOG.exec(name)?.[1]) >= manifest.log,
+  )
 }
 
-/** A log is written anew with its whole records: LevelDB would also skip the intact rest of a damaged block. */
-async function copyReadable(from: string, to: string): Promise<void> {
-  if (!from.endsWith('.log')) return await copyFile(from, to, constants.COPYFILE_FICLONE)
-  const records = [...logRecords(await readFile(from))].filter(({ isWhole }) => isWhole)
-  await writeFile(to, logFile(records.map(({ bytes }) => bytes)))
-}
-
-/** If the write that deleted or recreated a document is lost, it may have a head among both the living and the deleted. */
-async function dropOutdatedHeads(database: Database): Promise<void> {
-  const versionOf = (head: Uint8Array) => decodeHead({ tenant: '', id: '' }, false, head).version
-  for await (const [deletedKey, deleted] of database.iterator(withPrefix('e'))) {
-    const livingKey = `d${deletedKey.slice(1)}`
-    const living = database.getSync(livingKey)
-    if (living !== undefined) await database.del(versionOf(living) > versionOf(deleted) ? deletedKey : livingKey)
+/** The number of each key's newest write is kept in the copy too: there may be more keys than fit into memory. */
+async function keepNewest(copy: Database, writes: readonly LevelWrite[]): Promise<void> {
+  const batch = copy.batch()
+  for (const { key: bytes, sequence, value } of writes.toSorted((a, b) => a.sequence - b.sequence)) {
+    const key = Buffer.from(bytes).toString()
+    const newest = copy.getSync(sequenceKey(key))
+    if (newest !== undefined && Number(Buffer.from(newest).toString()) >= sequence) continue
+    batch.put(sequenceKey(key), Buffer.from(String(sequence)))
+    if (value === undefined) batch.del(key)
+    else batch.put(key, value)
   }
+  await batch.write()
 }

@@ -13,7 +13,7 @@ import { LevelTransaction } from './transaction.ts'
 export interface GroupOptions {
   readonly database: Database
   readonly established: Established
-  readonly lastPosition: number
+  readonly counters: { lastPosition: number }
   /** There where LevelDB's own flush leaves something to do. */
   readonly driveCache?: DriveCache | undefined
   /** Nothing is written any more until the store was opened again. */
@@ -23,21 +23,20 @@ export interface GroupOptions {
 /** Stores the writes of a turn as one batch with one flush. */
 export type Group = (writes: readonly Write<LevelTransaction>[]) => Promise<readonly Outcome[]>
 
-export function groupOver({ database, established, lastPosition, driveCache, lose }: GroupOptions): Group {
+export function groupOver({ database, established, counters, driveCache, lose }: GroupOptions): Group {
   const { mark, fence } = established
   let transactions = mark.transactions
-  let position = lastPosition
   let broken: StoreError | undefined
 
   return async (writes) => {
     if (broken) return writes.map(() => refused(broken!))
     const batch = new Batch(database)
-    const transaction = new LevelTransaction(batch, position)
+    const transaction = new LevelTransaction(batch, counters.lastPosition)
     const outcomes = writes.map((write) => runOne(write, transaction))
-    position = transaction.lastPosition
+    counters.lastPosition = transaction.lastPosition
     if (batch.isEmpty) return outcomes
     transactions += 1
-    batch.put(markKey, encodeStore({ ...mark, transactions, lastPosition: position }))
+    batch.put(markKey, encodeStore({ ...mark, transactions, ...counters }))
     batch.accept()
     try {
       await batch.store()

@@ -18,8 +18,8 @@ export interface InspectOptions {
   readonly limits: { readonly checkedBytesMax: number }
 }
 
-const LOG = /^(\d+)\.log$/
-const TABLE = /^(\d+)\.(?:ldb|sst)$/
+export const LOG: RegExp = /^(\d+)\.log$/
+export const TABLE: RegExp = /^(\d+)\.(?:ldb|sst)$/
 
 /** Throws `DamagedStoreError`. */
 export async function inspect(options: InspectOptions): Promise<void> {
@@ -36,11 +36,18 @@ export async function inspect(options: InspectOptions): Promise<void> {
   if (!names.includes(name)) throw damaged(name, 'is missing')
   const manifest = readManifest(await readFile(join(path, name)))
   if (manifest === undefined) throw damaged(name, 'is not what was written')
+  await inspectFiles(manifest, options)
+}
+
+type Files = Omit<InspectOptions, 'wasStore'>
+
+/** Checks the logs and tables of a manifest. Throws `DamagedStoreError`. */
+export async function inspectFiles(manifest: Manifest, options: Files): Promise<void> {
   await inspectLogs(manifest, options)
   await inspectTables(manifest, options)
 }
 
-async function inspectLogs({ log, lastSequence }: Manifest, { path, names }: InspectOptions): Promise<void> {
+async function inspectLogs({ log, lastSequence }: Manifest, { path, names }: Files): Promise<void> {
   const numbered = names
     .map((name) => ({ name, number: Number(LOG.exec(name)?.[1] ?? -1) }))
     .filter(({ number }) => number >= log && number >= 0)
@@ -52,7 +59,7 @@ async function inspectLogs({ log, lastSequence }: Manifest, { path, names }: Ins
 }
 
 /** The youngest first: the limit is for stores so large that to read all of one would take long. */
-async function inspectTables({ tables }: Manifest, { path, names, limits }: InspectOptions): Promise<void> {
+async function inspectTables({ tables }: Manifest, { path, names, limits }: Files): Promise<void> {
   const present = new Map(names.map((name) => [Number(TABLE.exec(name)?.[1] ?? -1), name]))
   let left = limits.checkedBytesMax
   for (const [number, size] of [...tables].toSorted(([a], [b]) => b - a)) {

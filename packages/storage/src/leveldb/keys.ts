@@ -32,13 +32,18 @@ function inner(name: string): string {
 /** What `inner` made of a name, and what stands behind it. */
 function outer(text: string): { readonly name: string; readonly rest: string } {
   let end = text.indexOf('\0')
-  while (text[end + 1] !== '\0') end = text.indexOf('\0', end + 1)
+  while (end >= 0 && text[end + 1] !== '\0') end = text.indexOf('\0', end + 1)
+  // Only a damaged key has no end.
+  if (end < 0) return { name: text, rest: '' }
   const name = text.slice(0, end)
   return { name: name.includes('\0') ? name.replaceAll('\0\u0001', '\0') : name, rest: text.slice(end + 2) }
 }
 
 /** Where tenants show: heads of the living, of the deleted, receipts. */
 export const tenantSpaces = ['d', 'e', 'r'] as const
+
+/** The spaces whose records have checksums. */
+export const checkedSpaces = ['d', 'e', 'l', 'r', 's', 't', 'v'] as const
 
 /** Keys of a space that belong to tenants after this one. */
 export function tenantsAfter(space: (typeof tenantSpaces)[number], tenant: string | undefined): KeyRange {
@@ -47,6 +52,12 @@ export function tenantsAfter(space: (typeof tenantSpaces)[number], tenant: strin
 
 export function tenantOf(key: string): string {
   return outer(key.slice(1)).name
+}
+
+/** The document of an entry, snapshot or tombstone. */
+export function documentOf(key: string): DocumentKey {
+  const { name: tenant, rest } = outer(key.slice(1))
+  return { tenant, id: key.startsWith('l') ? outer(rest).name : rest }
 }
 
 /** Heads of the living, or of the deleted, of one tenant; the id follows. */
@@ -76,6 +87,10 @@ function arrivalSpace(tenant: string): string {
 
 export function arrivalKey(tenant: string, position: number): string {
   return arrivalSpace(tenant) + ordered(position)
+}
+
+export function positionOf(arrival: string): number {
+  return Number.parseInt(arrival.slice(-numberDigits), 16)
 }
 
 export function snapshotKey({ tenant, id }: DocumentKey): string {
@@ -117,6 +132,11 @@ export function receiptOfExpiry(expiry: string): string {
 
 export function valueKey(name: string): string {
   return `v${name}`
+}
+
+/** Only in the copy of a damaged store: the number of the newest write of a key. */
+export function sequenceKey(key: string): string {
+  return `q${key}`
 }
 
 /** Keys from `gte` on and below `lt`, in the order of their bytes. */

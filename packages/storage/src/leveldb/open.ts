@@ -24,10 +24,9 @@ import { decodeStore, decodeValue, encodeStore, encodeValue, format, type StoreR
 export interface OpenedStore {
   readonly database: Database
   readonly established: Established
-  readonly lastPosition: number
+  /** Stored with every batch. */
+  readonly counters: { lastPosition: number }
   readonly driveCache: DriveCache | undefined
-  /** Removes a temporary copy, after its database is closed. */
-  readonly remove?: () => Promise<void>
 }
 
 export interface OpenOptions {
@@ -72,7 +71,7 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
     const inner = continueIdentity(options) ?? (await establish(database, options, record))
     const established = withOuterFence(inner, directory)
     const driveCache = process.platform === 'darwin' ? driveCacheOf(databasePath) : undefined
-    return { database, established, lastPosition: record.lastPosition, driveCache }
+    return { database, established, counters: { lastPosition: record.lastPosition }, driveCache }
   } catch (error) {
     await database.close()
     throw error

@@ -46,13 +46,17 @@ interface Fields {
 
 const NO_FIELDS: Fields = { number: () => 0, text: () => '', rest: () => new Uint8Array(0) }
 
+export function hasChecksum(bytes: Uint8Array | undefined): boolean {
+  return CHECKSUM_MARK.every((byte, i) => bytes?.[i] === byte)
+}
+
 /** A record that is missing or cannot be decoded has empty fields and the checksum `UNREADABLE`, so it fails alone. */
 export function decode<T>(bytes: Uint8Array | undefined, read: (fields: Fields) => T): Unchecked<T> {
   try {
     const reader = new Reader(bytes ?? new Uint8Array(0))
-    const hasChecksum = CHECKSUM_MARK.every((byte, i) => bytes?.[i] === byte)
-    if (hasChecksum) reader.view(CHECKSUM_MARK.length)
-    const checksum = hasChecksum ? reader.varint() : undefined
+    const isChecked = hasChecksum(bytes)
+    if (isChecked) reader.view(CHECKSUM_MARK.length)
+    const checksum = isChecked ? reader.varint() : undefined
     const found = read(fieldsOf(reader))
     return { ...found, checksum: reader.remaining === 0 ? checksum : UNREADABLE }
   } catch (error) {

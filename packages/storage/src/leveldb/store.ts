@@ -5,12 +5,14 @@ import { adapterStore } from '../common/adapter-store.ts'
 import { type DiskSpace, fullDisk, withSpaceCheck } from '../common/disk-space.ts'
 import { possibleLoss } from '../common/loss.ts'
 import { platformRandom, type RandomBytes } from '../common/random.ts'
+import { saveCounters, withStructure } from '../common/structure.ts'
 import { storeFailure } from './failure.ts'
 import { groupOver } from './group.ts'
 import { defaultLevelLimits, type LevelLimits } from './limits.ts'
 import type { OpenedStore, OpenOptions } from './open.ts'
 import { levelReads, type ReadContext, readDueExpiries } from './reads.ts'
 import { scrub } from './scrub.ts'
+import { levelStructure } from './structure.ts'
 import type { LevelTransaction } from './transaction.ts'
 
 export interface LevelStoreOptions {
@@ -51,18 +53,22 @@ export async function storeOver(
       failure: storeFailure,
       release: () => release(opened),
     }
-    return adapterStore(adapter, { limits, schedule })
+    const store = adapterStore(adapter, { limits, schedule })
+    const raiseTo = (position: number) => {
+      opened.counters.lastPosition = Math.max(opened.counters.lastPosition, position)
+      return saveCounters(store)
+    }
+    return withStructure(store, levelStructure(source, raiseTo), storeFailure)
   } catch (error) {
     throw storeFailure(error, `cannot open ${path}`)
   }
 }
 
-async function release({ database, established, driveCache, remove }: OpenedStore): Promise<void> {
+async function release({ database, established, driveCache }: OpenedStore): Promise<void> {
   try {
     await database.close()
   } finally {
     established.fence.close()
     await driveCache?.close()
-    await remove?.()
   }
 }

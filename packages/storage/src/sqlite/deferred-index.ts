@@ -10,6 +10,8 @@ import type { Statements } from './statements.ts'
 export interface Counters {
   transactions: number
   lastPosition: number
+  /** The highest number of a document in any table. */
+  lastDocument: number
   /** The number of the newest entry of the log. */
   lastEntry: number
   /** That of the newest one that is in the indexes of the log. */

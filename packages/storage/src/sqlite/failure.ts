@@ -31,6 +31,16 @@ export function isNoDatabase(error: unknown): boolean {
   return (resultCode(error) & 0xff) === 26
 }
 
+/** The content of the file has made a read fail: SQLITE_CORRUPT, SQLITE_TOOBIG or SQLITE_NOTADB. */
+export function isUnreadable(error: unknown): boolean {
+  return [CORRUPT, 18, 26].includes(resultCode(error) & 0xff)
+}
+
+/** SQLITE_CONSTRAINT or SQLITE_MISMATCH. */
+export function isRefusedRow(error: unknown): boolean {
+  return [19, 20].includes(resultCode(error) & 0xff)
+}
+
 function resultCode(error: unknown): number {
   if (typeof error !== 'object' || error === null || !('errcode' in error)) return 0
   return typeof error.errcode === 'number' ? error.errcode : 0

@@ -154,7 +154,7 @@ function takeOwnership(database: SqliteDatabase, peek: Peek, isSmall: boolean): 
 }
 
 /** The first format with checksums. */
-const CHECKSUMS_FORMAT = 4
+export const CHECKSUMS_FORMAT = 4
 
 /** An older store, or a file that only calls itself one. After a failure the caller closes, which takes everything back. */
 function upgrade(database: SqliteDatabase, version: number, addsChecksums: boolean): void {
@@ -179,7 +179,7 @@ function bringUpToDate(database: SqliteDatabase, version: number, afterwards: st
     COMMIT;`)
 }
 
-const newStore = `INSERT INTO store (one, store_id, fence_token, transactions, last_position) VALUES (1, x'', x'', 0, 0);`
+export const newStore: string = `INSERT INTO store (one, store_id, fence_token, transactions, last_position) VALUES (1, x'', x'', 0, 0);`
 
 function configure(database: SqliteDatabase, limits: SqliteLimits): void {
   // On macOS only `fullfsync` reaches the disk; elsewhere it changes nothing.
@@ -225,7 +225,15 @@ interface StoreRow {
   readonly last_position: number
   readonly indexed_to: number
   readonly last_entry: number
+  readonly last_document: number
 }
+
+/** The number of a head that is gone must not be used again: the new document would get its log and snapshot. */
+const STORE_ROW = `SELECT *, (SELECT coalesce(max(entry), 0) FROM log) AS last_entry, max(
+    (SELECT coalesce(max(document), 0) FROM documents), (SELECT coalesce(max(document), 0) FROM snapshots),
+    (SELECT coalesce(max(document), 0) FROM log WHERE young IS NULL),
+    (SELECT coalesce(max(document), 0) FROM log WHERE entry > indexed_to)) AS last_document
+  FROM store`
 
 /** Keeps the identity when the fence vouches for the data. Otherwise takes a new one, in the database first. */
 function establishIdentity(
@@ -234,9 +242,8 @@ function establishIdentity(
   file: string,
   random: RandomBytes,
 ): { readonly fence: Fence; readonly identity: StoreIdentity; readonly counters: Counters } {
-  const row = database
-    .prepare('SELECT *, (SELECT coalesce(max(entry), 0) FROM log) AS last_entry FROM store')
-    .get() as StoreRow
+  const row = database.prepare(STORE_ROW).get() as StoreRow | undefined
+  if (row === undefined) throw damaged('its identity is missing')
   const mark = { storeId: toText(row.store_id), token: row.fence_token, transactions: row.transactions }
   const noted = statements.value.get(toBytes(missingStepsValue)) as { readonly value: Uint8Array } | undefined
   const notedMissing = noted && Buffer.from(noted.value).toString()
@@ -249,8 +256,15 @@ function establishIdentity(
     fence,
     mark: current,
   } = continueIdentity(options) ?? beginIdentity(options, remark(database, statements, options))
-  const { last_position: lastPosition, last_entry: lastEntry, indexed_to: indexedTo } = row
-  const counters = { transactions: current.transactions, lastPosition, lastEntry, indexedTo, unindexedBytes: 0 }
+  const { last_position: lastPosition, last_entry: lastEntry, last_document: lastDocument, indexed_to: indexedTo } = row
+  const counters = {
+    transactions: current.transactions,
+    lastPosition,
+    lastEntry,
+    lastDocument,
+    indexedTo,
+    unindexedBytes: 0,
+  }
   return { identity, fence, counters }
 }
 

@@ -64,8 +64,8 @@ const others = {
     WHERE tenant = (SELECT tenant FROM tenants WHERE name = ?) AND id = ? AND version = ? AND deleted = 0 AND incarnation = ?
     RETURNING document, tenant`,
   addDocument: `INSERT INTO documents
-    (version, deleted, snapshot_version, compacted_version, incarnation, attributes, checksum, tenant, id)
-    VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+    (version, deleted, snapshot_version, compacted_version, incarnation, attributes, checksum, document, tenant, id)
+    VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
   setDocument: `UPDATE documents SET version = ?, deleted = ?, snapshot_version = ?, compacted_version = ?, incarnation = ?,
     attributes = ?, checksum = ? WHERE document = ?`,
 

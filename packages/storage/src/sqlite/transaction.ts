@@ -54,7 +54,7 @@ export class SqliteTransaction implements Transaction {
   }
 
   setHead(head: DocumentHead, before: DocumentHead | undefined): void {
-    const { statements } = this.#context
+    const { statements, counters } = this.#context
     const { key, version, incarnation, deleted, attributes, snapshotVersion, compactedVersion } = head
     const texts = [toBytes(incarnation), toBytes(attributes)] as const
     const columns = [version, deleted ? 1 : 0, snapshotVersion, compactedVersion, ...texts, headChecksum(head)]
@@ -63,8 +63,9 @@ export class SqliteTransaction implements Transaction {
       return
     }
     const tenant = this.#tenant(key.tenant)
-    const { lastInsertRowid } = statements.addDocument.run(...columns, tenant, toBytes(key.id))
-    this.#numbers = { document: Number(lastInsertRowid), tenant }
+    counters.lastDocument += 1
+    statements.addDocument.run(...columns, counters.lastDocument, tenant, toBytes(key.id))
+    this.#numbers = { document: counters.lastDocument, tenant }
     this.#tenantName = key.tenant
   }
 

@@ -1,5 +1,7 @@
 /** The batches of LevelDB's logs: each says which writes it holds, so that one that is lost leaves a gap. */
+import { Reader } from '@joinery/core'
 import { logRecords } from './log-file.ts'
+import { type LevelWrite, VALUE } from './write.ts'
 
 /** Number of the first write and count of writes. */
 const HEADER_BYTES = 12
@@ -28,4 +30,21 @@ export function damagedLog(logs: readonly LogFile[], lastSequence: number): stri
     }
   }
   return undefined
+}
+
+/** The writes of each whole batch, also behind damage. LevelDB would skip the intact rest of a damaged block. */
+export function* logWrites(file: Uint8Array): Iterable<readonly LevelWrite[]> {
+  for (const { bytes, isWhole } of logRecords(file)) {
+    if (!isWhole || bytes.length < HEADER_BYTES) continue
+    const first = Number(new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(0, true))
+    const reader = new Reader(bytes.subarray(HEADER_BYTES))
+    const writes: LevelWrite[] = []
+    while (reader.remaining > 0) {
+      const kind = reader.byte()
+      const key = reader.view(reader.varint())
+      const value = kind === VALUE ? reader.view(reader.varint()) : undefined
+      writes.push({ key, sequence: first + writes.length, value })
+    }
+    yield writes
+  }
 }

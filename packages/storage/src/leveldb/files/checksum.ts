@@ -11,7 +11,21 @@ const table = Uint32Array.from({ length: 256 }, (_, byte) => {
 /** As it stands beside these bytes. */
 export function checksum(bytes: Uint8Array, from: number, to: number): number {
   let crc = -1
-  for (let at = from; at < to; at += 1) crc = (crc >>> 8) ^ (table[(crc ^ (bytes[at] as number)) & 0xff] as number)
-  crc = ~crc
-  return (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0
+  for (let at = from; at < to; at += 1) crc = extended(crc, bytes[at] as number)
+  return masked(~crc)
 }
+
+/** The end of the shortest run of bytes that is followed by its checksum. */
+export function checksummedEnd(bytes: Uint8Array, from: number): number | undefined {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  let crc = -1
+  for (let end = from + 1; end + 4 <= bytes.length; end += 1) {
+    crc = extended(crc, bytes[end - 1] as number)
+    if (masked(~crc) === view.getUint32(end, true)) return end
+  }
+  return undefined
+}
+
+const extended = (crc: number, byte: number): number => (crc >>> 8) ^ (table[(crc ^ byte) & 0xff] as number)
+
+const masked = (crc: number): number => (((crc >>> 15) | (crc << 17)) + MASK_DELTA) >>> 0

@@ -8,7 +8,6 @@ const BLOCK_BYTES = 32_768
 const HEADER_BYTES = 7
 const FULL = 1
 const FIRST = 2
-const MIDDLE = 3
 const LAST = 4
 
 export interface LogRecord {
@@ -41,34 +40,6 @@ export function* logRecords(file: Uint8Array): Iterable<LogRecord> {
     begun = []
   }
   if (begun.length > 0) yield { bytes: Buffer.concat(begun), isWhole: false }
-}
-
-/** A file with these records. */
-export function logFile(records: readonly Uint8Array[]): Uint8Array {
-  const parts: Uint8Array[] = []
-  let room = BLOCK_BYTES
-  for (const record of records) {
-    for (let at = 0, isFirst = true; at < record.length; isFirst = false) {
-      if (room < HEADER_BYTES) {
-        parts.push(new Uint8Array(room))
-        room = BLOCK_BYTES
-      }
-      const bytes = record.subarray(at, at + room - HEADER_BYTES)
-      at += bytes.length
-      room -= HEADER_BYTES + bytes.length
-      const isLast = at === record.length
-      parts.push(encodeFragment(isFirst ? (isLast ? FULL : FIRST) : isLast ? LAST : MIDDLE, bytes))
-    }
-  }
-  return Buffer.concat(parts)
-}
-
-function encodeFragment(kind: number, bytes: Uint8Array): Uint8Array {
-  const fragment = Buffer.concat([new Uint8Array(HEADER_BYTES), bytes])
-  fragment.writeUInt16LE(bytes.length, 4)
-  fragment[6] = kind
-  fragment.writeUInt32LE(checksum(fragment, 6, fragment.length), 0)
-  return fragment
 }
 
 function* fragments(file: Uint8Array): Iterable<Fragment> {

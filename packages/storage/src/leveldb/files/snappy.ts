@@ -4,7 +4,7 @@ import { Reader } from '@joinery/core'
 /** Undefined for what is none. */
 export function unpackSnappy(packed: Uint8Array): Uint8Array | undefined {
   const reader = new Reader(packed)
-  const bytes = new Uint8Array(reader.varint(64 * 1024 * 1024))
+  const bytes = new Uint8Array(reader.varint(2 ** 31))
   let at = 0
   while (reader.remaining > 0) {
     const tag = reader.byte()

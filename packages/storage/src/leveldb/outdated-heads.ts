@@ -1,0 +1,33 @@
+/** Where the newest write of a head is lost, an older one shows through, with grants that may have ended. */
+import type { DocumentHead } from '@joinery/sync'
+import type { Database } from './database.ts'
+import { headKey, withPrefix } from './keys.ts'
+import { levelReads, type ReadContext } from './reads.ts'
+import { decodeHead } from './records.ts'
+import { documentsWithRecords } from './structure.ts'
+
+/** In the copy of a damaged store, makes each head unreadable that is missing or older than a record of its document. */
+export async function markOutdatedHeads(context: ReadContext): Promise<void> {
+  await dropSecondHeads(context.database)
+  for await (const key of documentsWithRecords(context.database)) {
+    const head = await levelReads.head(context, key)
+    if (head !== undefined && !(await isBehind(context, head))) continue
+    await context.database.batch().del(headKey(key, true)).put(headKey(key, false), new Uint8Array(1)).write()
+  }
+}
+
+async function isBehind(context: ReadContext, { key, version }: DocumentHead): Promise<boolean> {
+  const later = await levelReads.log(context, key, { after: version, limit: 1 })
+  const others = [await levelReads.tombstone(context, key), await levelReads.snapshot(context, key)]
+  return later.length > 0 || others.some((record) => record !== undefined && record.version > version)
+}
+
+/** If the write that deleted or recreated a document is lost, it may have a head among both the living and the deleted. */
+async function dropSecondHeads(database: Database): Promise<void> {
+  const versionOf = (head: Uint8Array) => decodeHead({ tenant: '', id: '' }, false, head).version
+  for await (const [deletedKey, deleted] of database.iterator(withPrefix('e'))) {
+    const livingKey = `d${deletedKey.slice(1)}`
+    const living = database.getSync(livingKey)
+    if (living !== undefined) await database.del(versionOf(living) > versionOf(deleted) ? deletedKey : livingKey)
+  }
+}
