@@ -38,7 +38,7 @@ export async function openOrWarn(url: StoreUrl, stderr: Output): Promise<Store> 
   return await openStore({ kind: 'memory' })
 }
 
-async function openIfPresent(url: StoreUrl): Promise<Store | undefined> {
+export async function openIfPresent(url: StoreUrl): Promise<Store | undefined> {
   if (isMissing(url)) return undefined
   try {
     return await openStore(url, { mayCreate: false })

@@ -1,6 +1,8 @@
 /** Rows that are gone, and counters that are behind: damage that no checksum shows. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { filesPlace } from '@joinery/server'
+import { withMissingSettings } from '@joinery/server/internal'
 import type { Store } from '@joinery/sync'
 import { startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
@@ -95,6 +97,26 @@ describe.each(['sqlite', 'leveldb', 'postgres'] as const)('%s', (kind) => {
     const { verify } = await harmed('checksum')
     expect(await verify()).toMatchObject({ code: 0, stderr: expect.stringContaining('1 record has no checksum') })
   })
+})
+
+test.each(['sqlite', 'leveldb'] as const)('rules whose row is gone from %s are noticed', async (kind) => {
+  const { url } = kinds[kind]()
+  await withStore(url, async (store) => {
+    await create(store, 'first')
+    await withMissingSettings(store, Date.now).setValue('rules/acme', '[]')
+    await store.setValue('rules/acme', undefined)
+  })
+  const found = await joineryHere(['verify', '--store', url])
+  expect(found).toMatchObject({ code: 3, stdout: expect.stringContaining('setting "rules/acme"') })
+})
+
+test('a restore into a store that has data leaves its place for files as it is', async () => {
+  const [{ url }, directory] = [kinds.sqlite(), temporaryDirectory()]
+  await withStore(url, (store) => create(store, 'first'))
+  await joineryHere(['backup', '--store', url, join(directory, 'backup')])
+  const files = ['--files', `folder:${join(directory, 'files')}`]
+  expect((await joineryHere(['restore', join(directory, 'backup'), '--store', url, ...files])).code).toBe(4)
+  expect(await withStore(url, filesPlace)).toBeUndefined()
 })
 
 test('a refused restore, import or migration creates no store', async () => {

@@ -5,6 +5,7 @@ import type { Store } from '@joinery/sync'
 import type { DamagedCopy } from './common/damaged-copy.ts'
 import type { StoreUrl } from './url.ts'
 
+export { requireImportable } from './archive/import-archive.ts'
 export { structureOf } from './common/structure.ts'
 
 type EmbeddedUrl = Extract<StoreUrl, { readonly path: string }>

@@ -55,8 +55,9 @@ async function write(
   const said = report(file === STDOUT ? environment.stderr : environment.stdout, options)
   const damage: Damage = { records: [] }
   const open = () =>
-    openDespiteDamage(url, ({ message }) => {
+    openDespiteDamage(url, ({ message }, isCurrent) => {
       damage.store = message
+      damage.isCurrent = isCurrent
     })
   const opened = await openOrRunning(url, environment.stderr, open)
   const files = new DocumentFiles({ environment, shown, signal })
@@ -95,6 +96,7 @@ interface Source {
 interface Damage {
   readonly records: DamagedRecord[]
   store?: string
+  isCurrent?: boolean
 }
 
 type Reading = Selection & { readonly damage: Damage }
@@ -107,7 +109,7 @@ async function archiveOf(opened: Opened, selection: Reading, { nowMs }: Environm
   const { damage, scope } = selection
   // Missing writes are noted in the archive, but do not fail the backup.
   const note = damage.store ?? (await missingWritesNote(store))
-  const noted = note === undefined ? damage : { records: damage.records, store: note }
+  const noted = note === undefined ? damage : { ...damage, store: note }
   return { chunks: encoded(store, { ...selection, damage: noted }, nowMs()), total: await countDocuments(store, scope) }
 }
 

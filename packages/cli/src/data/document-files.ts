@@ -73,6 +73,8 @@ export class DocumentFiles {
   #store: FileStore | undefined
   /** The store that files are written for. */
   #target: Store | undefined
+  /** The place that the target does not know of yet. */
+  #newPlace: string | undefined
   #isMarked = false
   #pieces = 0
   #leftOut = 0
@@ -109,12 +111,24 @@ export class DocumentFiles {
     if (!this.#store) this.#omitted = [...(await expected({}))]
   }
 
-  /** Opens the place for the files of a store that is written, and remembers it there. */
+  /** Throws `UsageError` for a place that cannot take files. Call it before the target store is created. */
+  async checkTarget(url: StoreUrl, { files }: FilesFlag): Promise<void> {
+    if (typeof files !== 'string') return
+    const options = { advice: ADVICE, isTarget: true }
+    await (await openPlace(placeOfFiles(url, files, ADVICE), this.#work.environment.variables, options)).close()
+  }
+
+  /** Opens the place for the files of a store that is written. The store remembers it once it is sure to be written. */
   async openFor(store: Store, url: StoreUrl, { files }: FilesFlag): Promise<void> {
     const opened = await this.open(url, { known: await filesPlace(store), ...(files !== undefined && { files }) }, true)
-    if (opened && files !== undefined) await setFilesPlace(store, formatFilesUrl(opened))
+    if (opened && files !== undefined) this.#newPlace = formatFilesUrl(opened)
     await endServicePeriod(store)
     this.#target = store
+  }
+
+  async #rememberPlace(store: Store): Promise<void> {
+    if (this.#newPlace !== undefined) await setFilesPlace(store, this.#newPlace)
+    this.#newPlace = undefined
   }
 
   /** Marks the place before the first file is written to it. */
@@ -122,6 +136,7 @@ export class DocumentFiles {
     const store = this.#target
     if (store === undefined || this.#isMarked) return
     this.#isMarked = true
+    await this.#rememberPlace(store)
     await markFiles(files, store)
     if ((await standingOf(files, await filesOwner(store))) !== 'foreign') return
     this.#work.environment.stderr.write(
@@ -192,6 +207,7 @@ export class DocumentFiles {
   /** Notes in the store that was written which files it has or should have, so that `verify` can name those it lacks. */
   async list(scope: FileScope = {}): Promise<void> {
     if (!this.#target) return
+    await this.#rememberPlace(this.#target)
     const nowMs = this.#work.environment.nowMs()
     // An export does not say what it has left out, and the name of a damaged document may be unknown.
     await markLostGrants(this.#target, this.#documents.values())

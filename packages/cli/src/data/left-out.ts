@@ -10,7 +10,8 @@ export function printLeftOut(stderr: Output, { records, store }: Pick<LeftOut, '
 }
 
 /** What to do about the settings that were replaced. */
-export function leftOutAdvice({ store, records, closedTenants, hasNoKeys, isSignedOut }: LeftOut): string {
+export function leftOutAdvice(leftOut: LeftOut): string {
+  const { store, records, closedTenants, hasNoKeys, isSignedOut, outdatedRules = {}, outdatedKeys = 0 } = leftOut
   const tenants = closedTenants.map((tenant) => printable(JSON.stringify(tenant))).join(', ')
   const lines = [
     'All other data is restored. Devices bring back the documents they have, or import them from an earlier backup.',
@@ -18,12 +19,18 @@ export function leftOutAdvice({ store, records, closedTenants, hasNoKeys, isSign
       'A document that was left out comes back closed to everybody: name its owner with joinery access reopen.',
     tenants !== '' &&
       `Rules may be lost, so these tenants have an empty list of rules: ${tenants}. Set their rules again before people connect.`,
-    hasNoKeys && 'No API key is left, and the server still requires one. Run joinery keys create.',
+    ...Object.entries(outdatedRules).map(([tenant, rules]) =>
+      printable(
+        `The rules of ${JSON.stringify(tenant)} may be outdated, so its list is empty. Check these and set them again: ${rules}`,
+      ),
+    ),
+    outdatedKeys > 0 && 'The revocation of a key may be lost, so all API keys are revoked. Run joinery keys create.',
+    hasNoKeys && 'No API key is left, and the server requires one. Run joinery keys create.',
     isSignedOut && 'Sign-outs may be lost, so all tokens issued before the backup are revoked.',
     records.some(({ type, id }) => type === 'value' && /^(key|limits)\//.test(id)) &&
       'Create the keys and set the limits that are named above again.',
     store !== undefined &&
-      'Any write may be among the lost ones, also one that took access away. Compare roles, rules and keys with the audit log.',
+      'Any write may be among the lost ones, also one that took access away or deleted a document. Compare roles and deletions with the audit log.',
   ]
   return lines.filter((line) => line !== false).join('\n')
 }

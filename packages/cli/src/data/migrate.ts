@@ -2,6 +2,7 @@
 import { withMissingSettings } from '@joinery/server/internal'
 import { migrate } from '@joinery/storage/archive'
 import { openStore } from '@joinery/storage/url'
+import { requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { openExisting } from '../existing-store.ts'
 import { warnIfIncomplete } from '../running.ts'
@@ -26,18 +27,28 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
   const said = report(stdout, options)
   const files = new DocumentFiles({ environment, shown, signal })
   const copies = new DocumentFiles({ environment, shown, signal })
-  await withStores([() => openExisting(from), () => openStore(to)], async (source, target) => {
+  await withStores([() => openExisting(from)], async (source) => {
+    await requireFinished(source!)
     await warnIfIncomplete({ store: source! }, stderr)
     const { files: flag } = options
     const known = await filesKnownTo({ store: source! })
     await files.openFrom(from, { ...known, ...(flag === false && { files: flag }) })
     await files.nameOmitted(known)
-    await copies.openFor(target!, to, options)
-    if (flag === false) stderr.write('Files are left out; joinery copy-files copies them.\n')
-    stderr.write(await webhooksLeftOut({ store: source! }))
+    await copies.checkTarget(to, options)
+    // Only now, so that a refused migration creates no store.
+    await withStores([() => openStore(to)], (target) => copy(source!, target!))
+  }).finally(async () => {
+    await files.close()
+    await copies.close()
+  })
+
+  async function copy(source: Store, target: Store): Promise<void> {
+    await copies.openFor(target, to, options)
+    if (options.files === false) stderr.write('Files are left out; joinery copy-files copies them.\n')
+    stderr.write(await webhooksLeftOut({ store: source }))
     const migrating = migrate({
-      from: withMissingSettings(source!, nowMs),
-      to: target!,
+      from: withMissingSettings(source, nowMs),
+      to: target,
       nowMs: nowMs(),
       signal,
       onHash: said.onHash,
@@ -49,8 +60,5 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
     await copies.list()
     said.end(migrated, files.count)
     files.requireIntact()
-  }).finally(async () => {
-    await files.close()
-    await copies.close()
-  })
+  }
 }

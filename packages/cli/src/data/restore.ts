@@ -7,10 +7,11 @@ import {
   restoredInvitations,
 } from '@joinery/server/internal'
 import { importArchive, restore, type Scope } from '@joinery/storage/archive'
+import { requireImportable } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore } from '@joinery/storage/url'
 import { type DocumentKey, requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
-import { isMissing } from '../existing-store.ts'
+import { isMissing, openIfPresent } from '../existing-store.ts'
 import { printLine } from '../output.ts'
 import { warnIfIncomplete } from '../running.ts'
 import { fileBytes } from './archive-file.ts'
@@ -40,12 +41,18 @@ export async function restoreStore(
   const shown = progress(environment)
   const said = report(environment.stdout, options)
   const files = new DocumentFiles({ environment, shown, signal })
-  await withStores([() => openStore(url)], async (to) => {
-    await warnIfIncomplete({ store: to! }, environment.stderr)
-    await files.openFor(to!, url, options)
+  let to: Store | undefined
+  const openTarget = async (): Promise<Store> => {
+    to = await openStore(url)
+    await warnIfIncomplete({ store: to }, environment.stderr)
+    await files.openFor(to, url, options)
+    return to
+  }
+  await files.checkTarget(url, options)
+  try {
     const restoring = restore({
       open,
-      to: to!,
+      to: openTarget,
       signal,
       onPiece: (piece) => files.write(piece),
       onHash: said.onHash,
@@ -63,7 +70,9 @@ export async function restoreStore(
     const hasLost = files.reportLost()
     await requireWhole(to!, environment)
     if (hasLost) throw lacksFiles()
-  }).finally(() => files.close())
+  } finally {
+    await (to?.close() ?? Promise.resolve()).finally(() => files.close())
+  }
 }
 
 /** Throws `DamagedDataError` if the backup was made of a damaged store. */
@@ -91,7 +100,13 @@ export async function importDocuments(options: ImportOptions, environment: Envir
   const said = report(environment.stdout, options)
   const isNew = isMissing(url)
   const files = new DocumentFiles({ environment, shown, signal })
-  await withStores([() => openStore(url)], async (to) => {
+  await files.checkTarget(url, options)
+  const openTarget = async (): Promise<Store> => {
+    const existing = await openIfPresent(url)
+    if (existing === undefined) await requireImportable(open, { scope, signal })
+    return existing ?? (await openStore(url))
+  }
+  await withStores([openTarget], async (to) => {
     await requireFinished(to!)
     await warnIfIncomplete({ store: to! }, environment.stderr)
     await files.openFor(to!, url, options)

@@ -67,9 +67,13 @@ const KINDS = {
     'it lacks acknowledged writes',
     'The store is an older copy, or the disk has lost its last writes. Devices bring back the changes they have. Repeat what else was done last, such as changes of rules, roles and keys, then accept the loss with --repair.',
   ],
+  counters: [
+    'positions or numbers of documents would be used twice',
+    'While a counter is too low, writes fail or are missing from the change feed. Raise it with --repair.',
+  ],
   store: [
     'other damage may be hidden',
-    'Servers refuse a store whose own files are damaged. Make a backup of what is readable, or take an earlier one, and restore it into a new store.',
+    'Do not serve a store whose own files are damaged. Make a backup of what is readable, or take an earlier one, and restore it into a new store.',
   ],
 } as const
 
@@ -141,10 +145,13 @@ export async function verify(flags: VerifyFlags, environment: Environment): Prom
     const opened = await reach(url, () => openDespiteDamage(url, storeDamaged))
     try {
       const verified = await verifyOpened({ url, opened, findings }, { ...flags, repair }, environment)
-      const { documents, receipts, values, files, missing } = verified
+      const { documents, receipts, values, files, missing, lowCounters, unchecked } = verified
+      if (lowCounters)
+        findings.add('counters', 'counters', { damaged: 'counters', ...lowCounters }, lowCounters.isRepaired)
+      if (unchecked !== undefined) environment.stderr.write(uncheckedWarning(unchecked))
       if (missing !== undefined) findings.addMissing(missing)
       const counts = `${documents} documents, ${receipts} receipts, ${values} values, ${files} files`
-      print(`${counts} are intact`, { documents, receipts, values, files })
+      print(`${counts} are intact`, { documents, receipts, values, files, unchecked })
     } finally {
       if ('store' in opened) await opened.store.close()
     }
@@ -153,6 +160,11 @@ export async function verify(flags: VerifyFlags, environment: Environment): Prom
     storeDamaged(error)
   }
   findings.requireNone()
+}
+
+function uncheckedWarning(count: number): string {
+  const records = count === 1 ? '1 record has' : `${count} records have`
+  return `Warning: ${records} no checksum, so damage there goes unnoticed. Either an earlier release wrote the data, or checksums were removed. joinery migrate makes a copy that has them.\n`
 }
 
 interface Subject {

@@ -6,6 +6,7 @@ import { compareUtf8 } from '@joinery/core'
 import type { StoreItem } from '@joinery/storage/archive'
 import type { DamagedRecord } from '@joinery/sync'
 import { documentsAmong, LOST_GRANTS, MARKED, markOf } from './lost-grants.ts'
+import { type Withdrawn, withdrawOutdatedSettings } from './outdated-settings.ts'
 
 /** The name of the value that holds a `LeftOut` as JSON. */
 export const leftOutValue = 'left-out-of-backup'
@@ -15,9 +16,11 @@ export interface Damage {
   readonly records: readonly DamagedRecord[]
   /** Describes damage to the store's own files, which may hide the loss of any record. */
   readonly store?: string | undefined
+  /** Despite that damage, it is proved that no older version of a record has come back. */
+  readonly isCurrent?: boolean
 }
 
-export interface LeftOut extends Damage {
+export interface LeftOut extends Damage, Withdrawn {
   /** Tenants that got an empty list of rules. */
   readonly closedTenants: readonly string[]
   /** No key is left, and a revoked one keeps keys required. */
@@ -49,7 +52,9 @@ export async function* withLeftOut(
     else yield item
   }
   if (damage.records.length > 0 || damage.store !== undefined) {
-    const leftOut: LeftOut = { ...damage, ...replaceLostSettings(values, { damage, tenants, nowMs }) }
+    for (const { tenant } of damage.records) if (tenant !== undefined) tenants.add(tenant)
+    const withdrawn = damage.store !== undefined && !damage.isCurrent && withdrawOutdatedSettings(values, nowMs)
+    const leftOut: LeftOut = { ...damage, ...withdrawn, ...replaceLostSettings(values, { damage, tenants, nowMs }) }
     values.set(leftOutValue, JSON.stringify(leftOut))
   }
   for (const [name, value] of [...values].sort(([a], [b]) => compareUtf8(a, b))) yield { type: 'value', name, value }
@@ -70,11 +75,18 @@ export function replaceLostSettings(
   const lost = damage.records.filter(({ type }) => type === 'value').map(({ id }) => id)
   const isPlausible = (name: string) =>
     name.startsWith(RULES) ? tenants.has(name.slice(RULES.length)) : PLAUSIBLE_NAME.test(name)
-  const isUncertain = damage.store !== undefined || !lost.every(isPlausible)
+  const unknown = lost.filter((name) => !isPlausible(name))
+  const isUncertain = damage.store !== undefined || unknown.length > 0
   const under = (prefix: string, names: Iterable<string>) => [...names].filter((name) => name.startsWith(prefix))
-  // A marker is written after each change, so it shows that there were such settings.
+  // A marker is written after each change. Its absence proves that there were no such settings, unless it may be lost too.
+  const isUnused = (prefix: string, marker: string) =>
+    damage.store === undefined &&
+    unknown.length === 1 &&
+    under(prefix, values.keys()).length === 0 &&
+    !values.has(marker) &&
+    !lost.includes(marker)
   const mayLack = (prefix: string, marker: string) =>
-    under(prefix, lost).length > 0 || (isUncertain && values.has(marker))
+    under(prefix, lost).length > 0 || (isUncertain && !isUnused(prefix, marker))
 
   const closed = new Set(under(RULES, lost).map((name) => name.slice(RULES.length)))
   if (isUncertain && mayLack(RULES, 'rules-changed')) {

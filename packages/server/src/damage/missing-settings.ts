@@ -1,10 +1,11 @@
 /**
- * Notices rules, keys and sign-outs whose whole row is gone from a shared store; an embedded store does that itself.
+ * Notices rules, keys and sign-outs whose whole row is gone.
  * Each has a witness, a value that is written after it and removed before it, and so proves that it must be there.
  *
  * Earlier releases know no witnesses. They never remove rules or keys, and remove a sign-out only when it has expired.
  * What they and the commands write gets its witness when a server reads it.
  */
+import { structureOf } from '@joinery/storage/internal'
 import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store } from '@joinery/sync'
 import { tokenLifeMsMax } from '../access/token-life.ts'
 import { GUARDED, type HostValue, SIGN_OUT } from './renamed-settings.ts'
@@ -13,6 +14,9 @@ import { overriding, unlessDamaged } from './watched-store.ts'
 const WITNESS = `${ownValuePrefix}witness/`
 /** The clocks of servers may differ by this much. */
 const SKEW_MS = 300_000
+
+/** A store in memory cannot. */
+const canLoseRows = (store: Store): boolean => store.watch !== undefined || structureOf(store) !== undefined
 
 const isGuarded = (name: string): boolean => GUARDED.some((prefix) => name.startsWith(prefix))
 
@@ -33,7 +37,7 @@ const missing = (id: string) => new DamagedRecordError({ type: 'value', id })
 
 /** A store in which a missing setting reads as a damaged one. Witnesses are read first, because they are written last. */
 export function withMissingSettings(store: Store, nowMs: () => number): Store {
-  if (store.watch === undefined) return store
+  if (!canLoseRows(store)) return store
   return overriding(store, {
     async value(name) {
       const witness = isGuarded(name) ? await unlessDamaged(store.value(WITNESS + name)) : undefined
@@ -73,7 +77,7 @@ export async function updateWitnesses(
   { prefix, settings }: { readonly prefix: string; readonly settings: readonly HostValue[] },
   nowMs: number,
 ): Promise<void> {
-  if (store.watch === undefined || !isGuarded(prefix)) return
+  if (!canLoseRows(store) || !isGuarded(prefix)) return
   const witnesses = await readWitnesses(store, prefix)
   const known = new Map(witnesses.map(({ name, value }) => [name, value]))
   const expired = witnesses.filter((each) => !mustExist(each, nowMs))

@@ -1,6 +1,7 @@
 /** Reads everything in a store, and describes what is damaged. */
 import { setTimeout as delay } from 'node:timers/promises'
 import { readStore, type Scope } from '@joinery/storage/archive'
+import { structureOf } from '@joinery/storage/internal'
 import {
   type DamagedRecord,
   type DamagedRecordError,
@@ -40,6 +41,10 @@ export interface Verified {
   readonly values: number
   /** Acknowledged transactions that the store lacks. A repair of the whole store accepts their loss. */
   readonly missing?: { readonly steps: number; readonly isAccepted: boolean }
+  /** Present if counters of the store would hand out numbers again. A repair of the whole store raises them. */
+  readonly lowCounters?: { readonly isRepaired: boolean }
+  /** The number of records that have no checksum, if there are any. */
+  readonly unchecked?: number
 }
 
 export interface VerifyOptions {
@@ -68,13 +73,27 @@ export async function verifyStore(stored: Store, options: VerifyOptions): Promis
     counts[type] += 1
     if (type === 'document') onProgress?.(counts.document)
   }
+  // Repairs of documents need the counters.
+  const structure = await verifyStructure(store, options)
   await reportFindings(store, damaged, options)
-  const intact = { documents: counts.document, receipts: counts.receipt, values: counts.value }
+  const intact = { documents: counts.document, receipts: counts.receipt, values: counts.value, ...structure }
   const steps = await missingWrites(store)
   if (steps === undefined) return intact
   const isAccepted = options.repair !== undefined && scope.tenant === undefined
   if (isAccepted) await store.setValue(missingStepsValue, undefined)
   return { ...intact, missing: { steps, isAccepted } }
+}
+
+async function verifyStructure(
+  store: Store,
+  { scope, repair }: VerifyOptions,
+): Promise<Pick<Verified, 'lowCounters' | 'unchecked'>> {
+  const structure = scope.tenant === undefined ? structureOf(store) : undefined
+  if (structure === undefined) return {}
+  const isLow = await structure.hasLowCounters()
+  if (isLow && repair !== undefined) await structure.raiseCounters()
+  const unchecked = await structure.countUnchecked()
+  return { ...(isLow && { lowCounters: { isRepaired: repair !== undefined } }), ...(unchecked > 0 && { unchecked }) }
 }
 
 async function reportFindings(store: Store, damaged: readonly DamagedRecord[], options: VerifyOptions): Promise<void> {

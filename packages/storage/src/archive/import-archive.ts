@@ -71,7 +71,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
       if (present.deleted || present.incarnation !== incarnation) options.onUnrelated?.(key)
     },
   })
-  if (found === 0) throw new DataError('DATA_NOT_FOUND', 'the archive has no such document')
+  if (found === 0) throw notFound()
   if (existing === 'refuse' && there.length > 0) throw exists(there)
   const flow = new Flow({ ...archiveLimits, ...limits })
   const counts = { imported: 0, skipped: 0 }
@@ -97,6 +97,22 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
   })
   return { ...counts, totals }
 }
+
+/** Throws what an import into an empty store would throw about the archive, before that store is created. */
+export async function requireImportable(
+  open: OpenBytes,
+  { scope = {}, signal }: Pick<ImportArchiveOptions, 'scope' | 'signal'>,
+): Promise<void> {
+  let isFound = false
+  const onItem = async (item: StoreItem): Promise<void> => {
+    const document = documentIn(item, scope)
+    isFound ||= document !== undefined && !isCompanion(document)
+  }
+  await checkArchive(open, { signal, onItem })
+  if (!isFound) throw notFound()
+}
+
+const notFound = () => new DataError('DATA_NOT_FOUND', 'the archive has no such document')
 
 const isCompanion = ({ head }: StoredDocument): boolean => isCompanionTenant(head.key.tenant)
 
