@@ -45,7 +45,7 @@ const kinds = {
     return { url: `${postgres.url}?schema=${schema}`, harm }
   },
   leveldb() {
-    const path = temporaryDirectory()
+    const path = join(temporaryDirectory(), 'data')
     const harm = async (what: Harm) => {
       const database = await openDatabase({ path: join(path, 'joinery-leveldb-1'), limits: defaultLevelLimits })
       const mark = decodeStore(database.getSync(markKey)!)
