@@ -39,7 +39,7 @@ async function faultyGroup(place: string) {
     group: groupOver({
       database: faulty,
       established,
-      lastPosition: 0,
+      counters: { lastPosition: 0 },
       driveCache: drive,
       lose: ({ code }) => void state.lost.push(code),
     }),
