@@ -10,6 +10,7 @@ import { earlierTabs, formatOf } from './earlier-tabs.ts'
 import { localWriteAhead } from './local-write-ahead.ts'
 import { pageLocks, whenPutAside } from './page-locks.ts'
 import { orNothing, sharedStorage } from './shared-storage.ts'
+import type { SharedStore } from './tab-store.ts'
 
 export type { TabsPlatform }
 
@@ -80,10 +81,11 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
 
 /** Only the tab that has the storage open needs this code. A page that cannot load it works in memory, and tries again. */
 async function openIndexedDb(options: IndexedDbStoreOptions): Promise<Store> {
-  const { openIndexedDbStore } = await import('@joinery/storage/indexeddb').catch((cause: unknown) => {
+  const { openBasicStore } = await import('@joinery/storage/internal/basic-indexeddb').catch((cause: unknown) => {
     throw new StoreError('STORE_IO', 'a part of the application could not be loaded', { cause })
   })
-  return openIndexedDbStore(options)
+  const store: SharedStore = await openBasicStore(options)
+  return store as Store
 }
 
 /** Texts of one tab, which survive a reload. */

@@ -20,6 +20,9 @@ const repeatable: ReadonlySet<string> = new Set(methods.filter((name) => name !=
 
 type Method = (typeof methods)[number]
 
+/** All that a client needs of a store. */
+export type SharedStore = Pick<Store, Method | 'identity' | 'lost' | 'close'>
+
 interface Failure {
   readonly code: StoreErrorCode
   readonly message: string

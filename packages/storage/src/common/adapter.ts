@@ -41,14 +41,20 @@ export interface DocumentRange extends Range {
   readonly deleted: boolean
 }
 
-/** The reads, each on the data as it is at one moment. `Source` is what they read from. */
-export interface Reads<Source> {
+/** The reads of a `BasicStore`, each on the data as it is at one moment. `Source` is what they read from. */
+export interface BasicReads<Source> {
   head(source: Source, key: DocumentKey): Answer<Unchecked<DocumentHead> | undefined>
   log(source: Source, key: DocumentKey, options: LogOptions): Answer<readonly Unchecked<LogEntry>[]>
-  tenantLog(source: Source, tenant: string, options: LogOptions): Answer<readonly Unchecked<LogEntry>[]>
   snapshot(source: Source, key: DocumentKey): Answer<Unchecked<StoredSnapshot> | undefined>
-  tombstone(source: Source, key: DocumentKey): Answer<Unchecked<LogEntry> | undefined>
   documents(source: Source, tenant: string, range: DocumentRange): Answer<readonly Unchecked<DocumentHead>[]>
+  value(source: Source, name: string): Answer<Unchecked<HostValue> | undefined>
+  values(source: Source, prefix: string): Answer<readonly Unchecked<HostValue>[]>
+}
+
+/** The reads of a whole `Store`. */
+export interface Reads<Source> extends BasicReads<Source> {
+  tenantLog(source: Source, tenant: string, options: LogOptions): Answer<readonly Unchecked<LogEntry>[]>
+  tombstone(source: Source, key: DocumentKey): Answer<Unchecked<LogEntry> | undefined>
   tenants(source: Source, range: Range): Answer<readonly string[]>
   receipt(source: Source, key: ReceiptKey): Answer<Unchecked<Receipt> | undefined>
   receipts(
@@ -56,8 +62,6 @@ export interface Reads<Source> {
     tenant: string,
     range: Range<Omit<ReceiptKey, 'tenant'>>,
   ): Answer<readonly Unchecked<Receipt>[]>
-  value(source: Source, name: string): Answer<Unchecked<HostValue> | undefined>
-  values(source: Source, prefix: string): Answer<readonly Unchecked<HostValue>[]>
 }
 
 /**
@@ -99,19 +103,23 @@ export interface Write<T extends Transaction = Transaction> {
   run(transaction: T): unknown
 }
 
-export interface Adapter<Source, T extends Transaction>
-  extends Pick<Store, 'watch' | 'turn' | 'usage' | 'scrub' | 'lost' | 'full'> {
+export interface BasicAdapter<Source, T extends Transaction, Queries = BasicReads<Source>> {
   readonly identity: StoreIdentity
-  readonly reads: Reads<Source>
+  readonly reads: Queries
   readonly source: Source
   /** Runs each read, where there is more to it than the read itself. */
   readonly guard?: <R>(read: () => Answer<R>) => Answer<R>
   /** Stores writes in one transaction and answers when it is durable. Must neither throw nor reject. */
   flush(writes: readonly Write<T>[]): Answer<readonly Outcome[]>
-  /** Deletes at most `limit` expired receipts; answers how many. What it writes may go through the queue. */
-  purge(nowMs: number, limit: number, submit: (write: Write<T>) => Promise<number>): Promise<number>
   /** The refusal that a failure amounts to. */
   failure(error: unknown, doing: string): StoreError
   /** Lets go of everything. Nothing is under way any more. */
   release(): Answer<void>
+}
+
+export interface Adapter<Source, T extends Transaction>
+  extends BasicAdapter<Source, T, Reads<Source>>,
+    Pick<Store, 'watch' | 'turn' | 'usage' | 'scrub' | 'lost' | 'full'> {
+  /** Deletes at most `limit` expired receipts; answers how many. What it writes may go through the queue. */
+  purge(nowMs: number, limit: number, submit: (write: Write<T>) => Promise<number>): Promise<number>
 }

@@ -1,0 +1,94 @@
+/** The part of a store that clients use: documents and values. `adapter-store.ts` adds the rest, which pages therefore do not load. */
+import type {
+  Commit,
+  DocumentHead,
+  DocumentKey,
+  ListOptions,
+  LogEntry,
+  LogOptions,
+  OnDamaged,
+  Page,
+  StoredSnapshot,
+  StoreIdentity,
+} from '@joinery/sync'
+import { cursorAfter, idOfCursor } from '@joinery/sync/internal/store'
+import type { BasicReads, HostValue, Transaction } from './adapter.ts'
+import { checkCommitArguments, checkCompactionArguments, checkLogArguments } from './arguments.ts'
+import { readEntries, readHead, readSnapshot } from './checked-reads.ts'
+import { checkedHead, checkedValue } from './checked-records.ts'
+import type { StoreCalls } from './store-calls.ts'
+import { commitWrite, compactionWrite, valueWrite } from './writes.ts'
+
+export class BasicStore<Source, T extends Transaction, Queries extends BasicReads<Source>> {
+  readonly identity: StoreIdentity
+  readonly #calls: StoreCalls<Source, T, Queries>
+
+  constructor(identity: StoreIdentity, calls: StoreCalls<Source, T, Queries>) {
+    this.identity = identity
+    this.#calls = calls
+  }
+
+  async commit(commit: Commit): Promise<readonly LogEntry[]> {
+    this.#calls.requireOpen()
+    checkCommitArguments(commit)
+    return this.#calls.queue.submit(commitBytes(commit), commitWrite(commit))
+  }
+
+  async head(key: DocumentKey): Promise<DocumentHead | undefined> {
+    return this.#calls.read((ask) => readHead(ask, key))
+  }
+
+  async log(key: DocumentKey, options: LogOptions): Promise<readonly LogEntry[]> {
+    this.#calls.requireOpen()
+    checkLogArguments(options)
+    return this.#calls.read((ask) => readEntries(ask, key, options))
+  }
+
+  async snapshot(key: DocumentKey): Promise<StoredSnapshot | undefined> {
+    return this.#calls.read((ask) => readSnapshot(ask, key))
+  }
+
+  async compact(key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number): Promise<void> {
+    this.#calls.requireOpen()
+    checkCompactionArguments(snapshot, keepAfter)
+    const bytes = snapshot.bytes.byteLength + snapshot.attributes.length
+    return this.#calls.queue.submit(bytes, compactionWrite(key, snapshot, keepAfter))
+  }
+
+  async documents(tenant: string, options: ListOptions): Promise<Page<DocumentHead>> {
+    const { prefix = '', deleted = false } = options
+    return this.#calls.page(options, {
+      placeOf: idOfCursor,
+      cursorOf: ({ key }) => cursorAfter(key.id),
+      read: (reads, source, range) => reads.documents(source, tenant, { ...range, prefix, deleted }),
+      check: checkedHead,
+    })
+  }
+
+  async value(name: string): Promise<string | undefined> {
+    const found = await this.#calls.read(async (ask) => ask((reads, source) => reads.value(source, name)))
+    return found && checkedValue(found).value
+  }
+
+  async values(prefix: string, onDamaged?: OnDamaged): Promise<readonly HostValue[]> {
+    const all = { limit: Number.POSITIVE_INFINITY, onDamaged }
+    return this.#calls.list((reads, source) => reads.values(source, prefix), checkedValue, all)
+  }
+
+  async setValue(name: string, value: string | undefined): Promise<void> {
+    this.#calls.requireOpen()
+    const bytes = name.length + (value?.length ?? 0)
+    return this.#calls.queue.submit(bytes, valueWrite(name, value))
+  }
+
+  close(): Promise<void> {
+    return this.#calls.close()
+  }
+}
+
+/** Memory that a waiting commit holds, near enough: characters count as bytes. */
+function commitBytes({ entries, attributes = '', receipt }: Commit): number {
+  let bytes = attributes.length + (receipt?.answer.length ?? 0)
+  for (const entry of entries) bytes += entry.change.byteLength + entry.attributes.length
+  return bytes
+}

@@ -1,0 +1,113 @@
+/** The way of all calls from a store to its adapter: writes go through the queue, failures become refusals, and closing waits for calls under way. */
+import type { Page, PageOptions } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/store'
+import type { Answer, BasicAdapter, Range, Transaction, Write } from './adapter.ts'
+import { checkLimit } from './arguments.ts'
+import { type Ask, readIntact } from './checked-reads.ts'
+import type { Unchecked } from './checksums.ts'
+import type { QueueLimits } from './limits.ts'
+import { type WriteQueue, writeQueue } from './write-queue.ts'
+
+export interface AdapterStoreOptions {
+  readonly limits: QueueLimits
+  /** Puts off a flush until the input of this turn was handled. */
+  readonly schedule: (run: () => void) => void
+}
+
+interface Listing<Source, Queries, T, Place> {
+  readonly placeOf: (cursor: string) => Place
+  readonly cursorOf: (last: T) => string
+  readonly read: (reads: Queries, source: Source, range: Range<Place>) => Answer<readonly Unchecked<T>[]>
+  readonly check: (found: Unchecked<T>) => T
+}
+
+export class StoreCalls<Source, Writing extends Transaction, Queries> {
+  readonly queue: WriteQueue<Write<Writing>>
+  readonly #adapter: BasicAdapter<Source, Writing, Queries>
+  /** Calls that the queue does not know of. */
+  readonly #underWay = new Set<Promise<unknown>>()
+  #closing: Promise<void> | undefined
+
+  constructor(adapter: BasicAdapter<Source, Writing, Queries>, { limits, schedule }: AdapterStoreOptions) {
+    const after = (ms: number, run: () => void): void => void setTimeout(run, ms)
+    this.queue = writeQueue({ flush: (writes) => adapter.flush(writes), schedule, after, limits })
+    this.#adapter = adapter
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close()
+    return this.#closing
+  }
+
+  async #close(): Promise<void> {
+    // biome-ignore lint/plugin: each caller gets the result of its own call.
+    await Promise.allSettled(this.#underWay)
+    await this.queue.drained()
+    try {
+      await this.#adapter.release()
+    } catch (error) {
+      throw this.#adapter.failure(error, 'the store did not close cleanly')
+    }
+  }
+
+  async page<T, Place>(
+    { cursor, limit, onDamaged }: PageOptions,
+    { placeOf, cursorOf, read, check }: Listing<Source, Queries, T, Place>,
+  ): Promise<Page<T>> {
+    this.requireOpen()
+    checkLimit(limit)
+    const after = cursor === undefined ? undefined : placeOf(cursor)
+    // One more than asked for tells whether there is a next page.
+    const found = await this.list((reads, source, count) => read(reads, source, { after, limit: count }), check, {
+      limit: limit + 1,
+      onDamaged,
+    })
+    const items = found.slice(0, limit)
+    return found.length > limit ? { items, cursor: cursorOf(items.at(-1)!) } : { items }
+  }
+
+  list<T>(
+    read: (reads: Queries, source: Source, limit: number) => Answer<readonly Unchecked<T>[]>,
+    check: (found: Unchecked<T>) => T,
+    options: Pick<PageOptions, 'limit' | 'onDamaged'>,
+  ): Promise<readonly T[]> {
+    return this.read((ask) => readIntact((limit) => ask((reads, source) => read(reads, source, limit)), check, options))
+  }
+
+  /** Runs a read that may ask the adapter several times. */
+  read<R>(read: (ask: Ask<Source, Queries>) => Promise<R>): Promise<R> {
+    this.requireOpen()
+    return this.tracked(read(this.#ask))
+  }
+
+  readonly #ask: Ask<Source, Queries> = (read) => {
+    const { reads, source, guard } = this.#adapter
+    const run = () => read(reads, source)
+    return this.attempt(guard ? () => guard(run) : run)
+  }
+
+  attempt<T>(read: () => Answer<T>): Answer<T> {
+    const refuse = (error: unknown): never => {
+      throw this.#adapter.failure(error, 'the store could not be asked')
+    }
+    try {
+      const answer = read()
+      return answer instanceof Promise ? answer.catch(refuse) : answer
+    } catch (error) {
+      return refuse(error)
+    }
+  }
+
+  async tracked<T>(call: Promise<T>): Promise<T> {
+    this.#underWay.add(call)
+    try {
+      return await call
+    } finally {
+      this.#underWay.delete(call)
+    }
+  }
+
+  requireOpen(): void {
+    if (this.#closing) throw new StoreError('STORE_CLOSED', 'the store was closed')
+  }
+}

@@ -1,0 +1,10 @@
+/** What `browserStorage` loads: the same database as `openIndexedDbStore` opens, with only the methods that clients call. */
+import { BasicStore } from '../common/basic-store.ts'
+import { StoreCalls } from '../common/store-calls.ts'
+import { type IndexedDbStore, type IndexedDbStoreOptions, openWith } from './open.ts'
+
+type Basic = Pick<IndexedDbStore, keyof BasicStore<never, never, never> | 'persisted' | 'lost'>
+
+export function openBasicStore(options: IndexedDbStoreOptions): Promise<Basic> {
+  return openWith(options, (adapter, queue) => new BasicStore(adapter.identity, new StoreCalls(adapter, queue)))
+}
