@@ -1,6 +1,6 @@
 /** Holds edits in `localStorage` on their way into the storage: they survive even if the page ends in the same moment. */
 import { type ActorId, openChange } from '@joinery/core'
-import { toBase64 } from '@joinery/core/base64'
+import { fromBase64, toBase64 } from '@joinery/core/base64'
 import { nameOf } from '../local/pending-changes.ts'
 import type { WriteAhead } from '../storage-provider.ts'
 
@@ -60,7 +60,7 @@ function localTexts(): Storage | undefined {
 /** Ignores what is not a change: any script of the origin may write here. */
 function changeOf(text: string | null) {
   try {
-    const bytes = Uint8Array.from(atob(text ?? ''), (unit) => unit.charCodeAt(0))
+    const bytes = fromBase64(text ?? '')
     return [{ ...openChange(bytes).header, bytes }]
   } catch {
     // Not a change, so nothing of ours is lost.

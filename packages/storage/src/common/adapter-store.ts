@@ -9,7 +9,6 @@ import type {
   Receipt,
   Store,
   StoredDocument,
-  StoredUse,
 } from '@joinery/sync'
 import { cursorAfter, idOfCursor } from '@joinery/sync/internal/store'
 import type { Adapter, Reads, Transaction, Write } from './adapter.ts'
@@ -53,27 +52,12 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
     this.#purgeReceiptsMax = options.limits.purgeReceiptsMax
     if (adapter.lost) this.lost = adapter.lost
     if (adapter.full) this.full = adapter.full
-    if (adapter.turn) {
-      this.turn = async (key, isUnheard) => {
-        this.#calls.requireOpen()
-        return this.#calls.tracked(adapter.turn!(key, isUnheard))
-      }
-    }
-    if (adapter.usage) {
-      this.usage = async (tenant) => {
-        this.#calls.requireOpen()
-        return this.#calls.tracked(this.#calls.attempt(() => adapter.usage!(tenant)) as Promise<StoredUse>)
-      }
-    }
-    if (adapter.scrub) {
-      this.scrub = async () => {
-        this.#calls.requireOpen()
-        return this.#calls.tracked(Promise.resolve(this.#calls.attempt(() => adapter.scrub!())))
-      }
-    }
+    if (adapter.turn) this.turn = async (key, isUnheard) => calls.run(() => adapter.turn!(key, isUnheard))
+    if (adapter.usage) this.usage = async (tenant) => calls.run(() => calls.attempt(() => adapter.usage!(tenant)))
+    if (adapter.scrub) this.scrub = async () => calls.run(() => calls.attempt(() => adapter.scrub!()))
     if (adapter.watch) {
       this.watch = (listener) => {
-        this.#calls.requireOpen()
+        calls.requireOpen()
         return adapter.watch!(listener)
       }
     }
@@ -91,7 +75,7 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
   }
 
   async tombstone(key: DocumentKey): Promise<LogEntry | undefined> {
-    return this.#calls.read((ask) => readTombstone(ask, key))
+    return this.#calls.run((ask) => readTombstone(ask, key))
   }
 
   async tenants(options: PageOptions): Promise<Page<string>> {
@@ -113,7 +97,7 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
   }
 
   async receipt(tenant: string, scope: string, key: string): Promise<Receipt | undefined> {
-    const found = await this.#calls.read(async (ask) =>
+    const found = await this.#calls.run(async (ask) =>
       ask((reads, source) => reads.receipt(source, { tenant, scope, key })),
     )
     return found && checkedReceipt(found)
@@ -122,7 +106,7 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
   async importDocument(document: StoredDocument, options: ImportOptions): Promise<void> {
     this.#calls.requireOpen()
     checkStoredDocument(document)
-    return this.#calls.queue.submit(documentBytes(document), importWrite(document, options))
+    return this.#calls.submit(documentBytes(document), importWrite(document, options))
   }
 
   async importReceipts(receipts: readonly Receipt[]): Promise<void> {
@@ -130,19 +114,19 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
     receipts.forEach(checkReceiptArguments)
     if (receipts.length === 0) return
     const bytes = receipts.reduce((sum, { answer }) => sum + answer.length, 0)
-    return this.#calls.queue.submit(bytes, receiptsWrite(receipts))
+    return this.#calls.submit(bytes, receiptsWrite(receipts))
   }
 
   async purgeReceipts(nowMs: number): Promise<number> {
     this.#calls.requireOpen()
     checkPurgeArguments(nowMs)
-    return this.#calls.tracked(this.#purgeAll(nowMs))
+    return this.#calls.run(() => this.#purgeAll(nowMs))
   }
 
   async #purgeAll(nowMs: number): Promise<number> {
     let total = 0
     for (;;) {
-      const submit = (write: Write<T>) => this.#calls.queue.submit<number>(0, write)
+      const submit = (write: Write<T>) => this.#calls.submit<number>(0, write)
       const purged = await this.#calls.attempt(() => this.#adapter.purge(nowMs, this.#purgeReceiptsMax, submit))
       total += purged
       if (purged < this.#purgeReceiptsMax) return total

@@ -31,28 +31,28 @@ export class BasicStore<Source, T extends Transaction, Queries extends BasicRead
   async commit(commit: Commit): Promise<readonly LogEntry[]> {
     this.#calls.requireOpen()
     checkCommitArguments(commit)
-    return this.#calls.queue.submit(commitBytes(commit), commitWrite(commit))
+    return this.#calls.submit(commitBytes(commit), commitWrite(commit))
   }
 
   async head(key: DocumentKey): Promise<DocumentHead | undefined> {
-    return this.#calls.read((ask) => readHead(ask, key))
+    return this.#calls.run((ask) => readHead(ask, key))
   }
 
   async log(key: DocumentKey, options: LogOptions): Promise<readonly LogEntry[]> {
     this.#calls.requireOpen()
     checkLogArguments(options)
-    return this.#calls.read((ask) => readEntries(ask, key, options))
+    return this.#calls.run((ask) => readEntries(ask, key, options))
   }
 
   async snapshot(key: DocumentKey): Promise<StoredSnapshot | undefined> {
-    return this.#calls.read((ask) => readSnapshot(ask, key))
+    return this.#calls.run((ask) => readSnapshot(ask, key))
   }
 
   async compact(key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number): Promise<void> {
     this.#calls.requireOpen()
     checkCompactionArguments(snapshot, keepAfter)
     const bytes = snapshot.bytes.byteLength + snapshot.attributes.length
-    return this.#calls.queue.submit(bytes, compactionWrite(key, snapshot, keepAfter))
+    return this.#calls.submit(bytes, compactionWrite(key, snapshot, keepAfter))
   }
 
   async documents(tenant: string, options: ListOptions): Promise<Page<DocumentHead>> {
@@ -66,7 +66,7 @@ export class BasicStore<Source, T extends Transaction, Queries extends BasicRead
   }
 
   async value(name: string): Promise<string | undefined> {
-    const found = await this.#calls.read(async (ask) => ask((reads, source) => reads.value(source, name)))
+    const found = await this.#calls.run(async (ask) => ask((reads, source) => reads.value(source, name)))
     return found && checkedValue(found).value
   }
 
@@ -78,7 +78,7 @@ export class BasicStore<Source, T extends Transaction, Queries extends BasicRead
   async setValue(name: string, value: string | undefined): Promise<void> {
     this.#calls.requireOpen()
     const bytes = name.length + (value?.length ?? 0)
-    return this.#calls.queue.submit(bytes, valueWrite(name, value))
+    return this.#calls.submit(bytes, valueWrite(name, value))
   }
 
   close(): Promise<void> {

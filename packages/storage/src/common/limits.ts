@@ -30,7 +30,7 @@ export const defaultQueueLimits = {
 export type QueueLimits = { readonly [Name in keyof typeof defaultQueueLimits]: number }
 
 /** Bounds of stores that keep files of their own. */
-const ownFileLimits = {
+export const ownFileLimits = {
   /**
    * Bytes that stay free on the disk, or an eighth of a disk that is smaller: below it writes are refused with `STORE_FULL`, before a flush
    * finds no room and leaves it unknown what is stored. Default 32 MiB, twice what LevelDB writes at a time.
@@ -44,5 +44,3 @@ const ownFileLimits = {
 } as const
 
 export type FileLimits = QueueLimits & { readonly [Name in keyof typeof ownFileLimits]: number }
-
-export const defaultFileLimits: FileLimits = { ...defaultQueueLimits, ...ownFileLimits }

@@ -22,15 +22,17 @@ interface Listing<Source, Queries, T, Place> {
 }
 
 export class StoreCalls<Source, Writing extends Transaction, Queries> {
-  readonly queue: WriteQueue<Write<Writing>>
+  readonly submit: WriteQueue<Write<Writing>>['submit']
+  readonly #queue: WriteQueue<Write<Writing>>
   readonly #adapter: BasicAdapter<Source, Writing, Queries>
   /** Calls that the queue does not know of. */
-  readonly #underWay = new Set<Promise<unknown>>()
+  readonly #underWay = new Set<unknown>()
   #closing: Promise<void> | undefined
 
   constructor(adapter: BasicAdapter<Source, Writing, Queries>, { limits, schedule }: AdapterStoreOptions) {
     const after = (ms: number, run: () => void): void => void setTimeout(run, ms)
-    this.queue = writeQueue({ flush: (writes) => adapter.flush(writes), schedule, after, limits })
+    this.#queue = writeQueue({ flush: (writes) => adapter.flush(writes), schedule, after, limits })
+    this.submit = this.#queue.submit
     this.#adapter = adapter
   }
 
@@ -42,7 +44,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries> {
   async #close(): Promise<void> {
     // biome-ignore lint/plugin: each caller gets the result of its own call.
     await Promise.allSettled(this.#underWay)
-    await this.queue.drained()
+    await this.#queue.drained()
     try {
       await this.#adapter.release()
     } catch (error) {
@@ -71,13 +73,19 @@ export class StoreCalls<Source, Writing extends Transaction, Queries> {
     check: (found: Unchecked<T>) => T,
     options: Pick<PageOptions, 'limit' | 'onDamaged'>,
   ): Promise<readonly T[]> {
-    return this.read((ask) => readIntact((limit) => ask((reads, source) => read(reads, source, limit)), check, options))
+    return this.run((ask) => readIntact((limit) => ask((reads, source) => read(reads, source, limit)), check, options))
   }
 
-  /** Runs a read that may ask the adapter several times. */
-  read<R>(read: (ask: Ask<Source, Queries>) => Promise<R>): Promise<R> {
+  /** Runs a call that closing waits for. It may ask the adapter several times. */
+  async run<R>(call: (ask: Ask<Source, Queries>) => Answer<R>): Promise<R> {
     this.requireOpen()
-    return this.tracked(read(this.#ask))
+    const answer = call(this.#ask)
+    this.#underWay.add(answer)
+    try {
+      return await answer
+    } finally {
+      this.#underWay.delete(answer)
+    }
   }
 
   readonly #ask: Ask<Source, Queries> = (read) => {
@@ -95,15 +103,6 @@ export class StoreCalls<Source, Writing extends Transaction, Queries> {
       return answer instanceof Promise ? answer.catch(refuse) : answer
     } catch (error) {
       return refuse(error)
-    }
-  }
-
-  async tracked<T>(call: Promise<T>): Promise<T> {
-    this.#underWay.add(call)
-    try {
-      return await call
-    } finally {
-      this.#underWay.delete(call)
     }
   }
 

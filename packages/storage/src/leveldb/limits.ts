@@ -1,4 +1,4 @@
-import { defaultFileLimits, type FileLimits } from '../common/limits.ts'
+import { defaultQueueLimits, type FileLimits, ownFileLimits } from '../common/limits.ts'
 
 /** Bounds of a LevelDB store: those of its queue, and what LevelDB itself may use. */
 const ownLevelLimits = {
@@ -19,4 +19,4 @@ const ownLevelLimits = {
 
 export type LevelLimits = FileLimits & { readonly [Name in keyof typeof ownLevelLimits]: number }
 
-export const defaultLevelLimits: LevelLimits = { ...defaultFileLimits, ...ownLevelLimits }
+export const defaultLevelLimits: LevelLimits = { ...defaultQueueLimits, ...ownFileLimits, ...ownLevelLimits }

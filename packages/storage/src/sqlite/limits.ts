@@ -1,4 +1,4 @@
-import { defaultFileLimits, type FileLimits } from '../common/limits.ts'
+import { defaultQueueLimits, type FileLimits, ownFileLimits } from '../common/limits.ts'
 
 /** Bounds of a SQLite store: those of its queue, and what SQLite itself may use. */
 const ownSqliteLimits = {
@@ -29,4 +29,4 @@ const ownSqliteLimits = {
 
 export type SqliteLimits = FileLimits & { readonly [Name in keyof typeof ownSqliteLimits]: number }
 
-export const defaultSqliteLimits: SqliteLimits = { ...defaultFileLimits, ...ownSqliteLimits }
+export const defaultSqliteLimits: SqliteLimits = { ...defaultQueueLimits, ...ownFileLimits, ...ownSqliteLimits }
