@@ -12,7 +12,7 @@ declare const crypto: { getRandomValues(bytes: Uint8Array): Uint8Array }
 export type RandomBytes = (count: number) => Uint8Array
 
 /** `then` on this runs at the end of the turn. In Node that costs a tenth of `queueMicrotask`, which records its caller. */
-const NOW = Promise.resolve()
+const NOW = /* @__PURE__ */ Promise.resolve()
 /** Number of uses after which the clock is read again within a turn. */
 const USES_PER_READING = 32
 

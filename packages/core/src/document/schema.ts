@@ -12,9 +12,10 @@ import { enableAssignments } from '../kernel/assign.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
-import { type HandleOf, requireResettable, type Spec } from '../kernel/spec.ts'
+import { type HandleOf, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import type { Unless } from '../mistakes.ts'
 import { recordSpecs } from '../reads/record-specs.ts'
+import { plainNodes } from '../tree/plain-nodes.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
 import { DisableWinsFlag } from '../types/disable-wins-flag.ts'
 import { EnableWinsFlag } from '../types/enable-wins-flag.ts'
@@ -208,14 +209,16 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
   for (const name of ['id', 'children']) {
     if (Object.hasOwn(nodes.fields, name)) refuse('CORE_SCHEMA_INVALID', `"${name}" is a name that every node has`)
   }
-  return {
+  const spec: TreeSpec<Tree<StructFields<S>>> = {
     tag: tags.tree,
+    nodes: plainNodes,
     resettable: true,
     inner: [nodes],
     create: (place) => new Tree<StructFields<S>>(place),
     handle: (container) => (container as Tree<StructFields<S>>)[$.bind](nodes, fill),
     json: (container) => (container as Tree<StructFields<S>>)[$.bind](nodes).toJSON(),
   }
+  return spec
 }
 
 export interface StructOptions<S extends FieldSpecs> {
