@@ -12,6 +12,7 @@ import { type IndexedDbStore, type IndexedDbStoreOptions, openWith } from './ind
 import type { IndexedDbPlatform } from './indexeddb/platform.ts'
 import { indexedDbReads } from './indexeddb/reads.ts'
 import { afterRunning, withTimeout } from './indexeddb/timeout.ts'
+import { purgeReceipts } from './indexeddb/transaction.ts'
 
 export type { IndexedDbLimits, IndexedDbPlatform, IndexedDbStore, IndexedDbStoreOptions, RandomBytes }
 export { afterRunning, defaultIndexedDbLimits, withTimeout }
@@ -26,7 +27,7 @@ export function openIndexedDbStore(options: IndexedDbStoreOptions): Promise<Inde
       {
         ...adapter,
         reads: indexedDbReads,
-        purge: (nowMs, limit, submit) => submit({ run: (transaction) => transaction.purgeReceipts(nowMs, limit) }),
+        purge: (nowMs, limit, submit) => submit({ run: (transaction) => purgeReceipts(transaction, nowMs, limit) }),
       },
       queue,
     ),

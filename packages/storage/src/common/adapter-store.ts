@@ -11,7 +11,7 @@ import type {
   StoredDocument,
 } from '@joinery/sync'
 import { cursorAfter, idOfCursor } from '@joinery/sync/internal/store'
-import type { Adapter, Reads, Transaction, Write } from './adapter.ts'
+import type { Adapter, Reads, Transaction } from './adapter.ts'
 import {
   checkLogArguments,
   checkPurgeArguments,
@@ -34,12 +34,12 @@ export function adapterStore<Source, T extends Transaction>(
 }
 
 class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, Reads<Source>> implements Store {
-  readonly watch?: NonNullable<Store['watch']>
-  readonly turn?: NonNullable<Store['turn']>
-  readonly usage?: NonNullable<Store['usage']>
-  readonly scrub?: NonNullable<Store['scrub']>
-  readonly lost?: NonNullable<Store['lost']>
-  readonly full?: NonNullable<Store['full']>
+  declare readonly watch?: NonNullable<Store['watch']>
+  declare readonly turn?: NonNullable<Store['turn']>
+  declare readonly usage?: NonNullable<Store['usage']>
+  declare readonly scrub?: NonNullable<Store['scrub']>
+  declare readonly lost?: NonNullable<Store['lost']>
+  declare readonly full?: NonNullable<Store['full']>
   readonly #adapter: Adapter<Source, T>
   readonly #calls: StoreCalls<Source, T, Reads<Source>>
   readonly #purgeReceiptsMax: number
@@ -52,9 +52,9 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
     this.#purgeReceiptsMax = options.limits.purgeReceiptsMax
     if (adapter.lost) this.lost = adapter.lost
     if (adapter.full) this.full = adapter.full
-    if (adapter.turn) this.turn = async (key, isUnheard) => calls.run(() => adapter.turn!(key, isUnheard))
-    if (adapter.usage) this.usage = async (tenant) => calls.run(() => calls.attempt(() => adapter.usage!(tenant)))
-    if (adapter.scrub) this.scrub = async () => calls.run(() => calls.attempt(() => adapter.scrub!()))
+    if (adapter.turn) this.turn = (key, isUnheard) => calls.run(() => adapter.turn!(key, isUnheard))
+    if (adapter.usage) this.usage = (tenant) => calls.run(() => calls.attempt(() => adapter.usage!(tenant)))
+    if (adapter.scrub) this.scrub = () => calls.run(() => calls.attempt(() => adapter.scrub!()))
     if (adapter.watch) {
       this.watch = (listener) => {
         calls.requireOpen()
@@ -66,19 +66,14 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
   async tenantLog(tenant: string, options: LogOptions): Promise<readonly LogEntry[]> {
     this.#calls.requireOpen()
     checkLogArguments(options)
-    const { after } = options
-    return this.#calls.list(
-      (reads, source, limit) => reads.tenantLog(source, tenant, { after, limit }),
-      checkedEntry,
-      options,
-    )
+    return this.#calls.list((reads, source, range) => reads.tenantLog(source, tenant, range), checkedEntry, options)
   }
 
-  async tombstone(key: DocumentKey): Promise<LogEntry | undefined> {
+  tombstone(key: DocumentKey): Promise<LogEntry | undefined> {
     return this.#calls.run((ask) => readTombstone(ask, key))
   }
 
-  async tenants(options: PageOptions): Promise<Page<string>> {
+  tenants(options: PageOptions): Promise<Page<string>> {
     return this.#calls.page(options, {
       placeOf: idOfCursor,
       cursorOf: cursorAfter,
@@ -87,7 +82,7 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
     })
   }
 
-  async receipts(tenant: string, options: PageOptions): Promise<Page<Receipt>> {
+  receipts(tenant: string, options: PageOptions): Promise<Page<Receipt>> {
     return this.#calls.page(options, {
       placeOf: placeOfCursor,
       cursorOf: cursorAfterReceipt,
@@ -97,9 +92,7 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
   }
 
   async receipt(tenant: string, scope: string, key: string): Promise<Receipt | undefined> {
-    const found = await this.#calls.run(async (ask) =>
-      ask((reads, source) => reads.receipt(source, { tenant, scope, key })),
-    )
+    const found = await this.#calls.run((ask) => ask((reads, source) => reads.receipt(source, { tenant, scope, key })))
     return found && checkedReceipt(found)
   }
 
@@ -120,16 +113,14 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
   async purgeReceipts(nowMs: number): Promise<number> {
     this.#calls.requireOpen()
     checkPurgeArguments(nowMs)
-    return this.#calls.run(() => this.#purgeAll(nowMs))
-  }
-
-  async #purgeAll(nowMs: number): Promise<number> {
-    let total = 0
-    for (;;) {
-      const submit = (write: Write<T>) => this.#calls.submit<number>(0, write)
-      const purged = await this.#calls.attempt(() => this.#adapter.purge(nowMs, this.#purgeReceiptsMax, submit))
-      total += purged
-      if (purged < this.#purgeReceiptsMax) return total
-    }
+    const limit = this.#purgeReceiptsMax
+    const purge = () => this.#adapter.purge(nowMs, limit, (write) => this.#calls.submit(0, write))
+    return this.#calls.run(async () => {
+      for (let total = 0; ; ) {
+        const purged = await this.#calls.attempt(purge)
+        total += purged
+        if (purged < limit) return total
+      }
+    })
   }
 }

@@ -34,7 +34,7 @@ export class BasicStore<Source, T extends Transaction, Queries extends BasicRead
     return this.#calls.submit(commitBytes(commit), commitWrite(commit))
   }
 
-  async head(key: DocumentKey): Promise<DocumentHead | undefined> {
+  head(key: DocumentKey): Promise<DocumentHead | undefined> {
     return this.#calls.run((ask) => readHead(ask, key))
   }
 
@@ -44,7 +44,7 @@ export class BasicStore<Source, T extends Transaction, Queries extends BasicRead
     return this.#calls.run((ask) => readEntries(ask, key, options))
   }
 
-  async snapshot(key: DocumentKey): Promise<StoredSnapshot | undefined> {
+  snapshot(key: DocumentKey): Promise<StoredSnapshot | undefined> {
     return this.#calls.run((ask) => readSnapshot(ask, key))
   }
 
@@ -66,12 +66,12 @@ export class BasicStore<Source, T extends Transaction, Queries extends BasicRead
   }
 
   async value(name: string): Promise<string | undefined> {
-    const found = await this.#calls.run(async (ask) => ask((reads, source) => reads.value(source, name)))
+    const found = await this.#calls.run((ask) => ask((reads, source) => reads.value(source, name)))
     return found && checkedValue(found).value
   }
 
-  async values(prefix: string, onDamaged?: OnDamaged): Promise<readonly HostValue[]> {
-    const all = { limit: Number.POSITIVE_INFINITY, onDamaged }
+  values(prefix: string, onDamaged?: OnDamaged): Promise<readonly HostValue[]> {
+    const all = { after: undefined, limit: Number.POSITIVE_INFINITY, onDamaged }
     return this.#calls.list((reads, source) => reads.values(source, prefix), checkedValue, all)
   }
 

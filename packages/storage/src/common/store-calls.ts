@@ -30,7 +30,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries> {
   #closing: Promise<void> | undefined
 
   constructor(adapter: BasicAdapter<Source, Writing, Queries>, { limits, schedule }: AdapterStoreOptions) {
-    const after = (ms: number, run: () => void): void => void setTimeout(run, ms)
+    const after = (ms: number, run: () => void): unknown => setTimeout(run, ms)
     this.#queue = writeQueue({ flush: (writes) => adapter.flush(writes), schedule, after, limits })
     this.submit = this.#queue.submit
     this.#adapter = adapter
@@ -60,20 +60,24 @@ export class StoreCalls<Source, Writing extends Transaction, Queries> {
     checkLimit(limit)
     const after = cursor === undefined ? undefined : placeOf(cursor)
     // One more than asked for tells whether there is a next page.
-    const found = await this.list((reads, source, count) => read(reads, source, { after, limit: count }), check, {
-      limit: limit + 1,
-      onDamaged,
-    })
+    const found = await this.list(read, check, { after, limit: limit + 1, onDamaged })
     const items = found.slice(0, limit)
     return found.length > limit ? { items, cursor: cursorOf(items.at(-1)!) } : { items }
   }
 
-  list<T>(
-    read: (reads: Queries, source: Source, limit: number) => Answer<readonly Unchecked<T>[]>,
+  list<T, Place>(
+    read: (
+      reads: Queries,
+      source: Source,
+      range: { readonly after: Place; readonly limit: number },
+    ) => Answer<readonly Unchecked<T>[]>,
     check: (found: Unchecked<T>) => T,
-    options: Pick<PageOptions, 'limit' | 'onDamaged'>,
+    options: Pick<PageOptions, 'limit' | 'onDamaged'> & { readonly after: Place },
   ): Promise<readonly T[]> {
-    return this.run((ask) => readIntact((limit) => ask((reads, source) => read(reads, source, limit)), check, options))
+    const { after } = options
+    return this.run((ask) =>
+      readIntact((limit) => ask((reads, source) => read(reads, source, { after, limit })), check, options),
+    )
   }
 
   /** Runs a call that closing waits for. It may ask the adapter several times. */

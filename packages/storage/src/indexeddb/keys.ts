@@ -28,8 +28,7 @@ export function toText(key: KeyText): string {
 }
 
 function isAscii(text: string): boolean {
-  for (let i = 0; i < text.length; i += 1) if (text.charCodeAt(i) > 0x7f) return false
-  return true
+  return !/\P{ASCII}/u.test(text)
 }
 
 /** The smallest key above all that begin with this one; no UTF-8 has a byte 0xff. */

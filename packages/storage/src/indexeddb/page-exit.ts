@@ -9,6 +9,6 @@ export function abortOnPageExit(running: () => Iterable<IDBTransaction>): () => 
     for (const transaction of running()) abort(transaction)
   }
   // Workers get no such event.
-  globalThis.addEventListener('pagehide', leave)
-  return () => globalThis.removeEventListener('pagehide', leave)
+  addEventListener('pagehide', leave)
+  return () => removeEventListener('pagehide', leave)
 }

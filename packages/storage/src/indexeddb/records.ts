@@ -44,8 +44,17 @@ export interface ReceiptRecord extends Omit<Unchecked<Receipt>, 'tenant' | 'scop
 
 export function headRecord(head: DocumentHead, tombstoneVersion: number): HeadRecord {
   const { version, incarnation, attributes, snapshotVersion, compactedVersion } = head
-  const rest = { version, incarnation, attributes, snapshotVersion, compactedVersion, tombstoneVersion }
-  return { ...namesOf(head.key), ...rest, checksum: headChecksum(head), ...(head.deleted ? {} : { living: 1 }) }
+  return {
+    ...namesOf(head.key),
+    version,
+    incarnation,
+    attributes,
+    snapshotVersion,
+    compactedVersion,
+    tombstoneVersion,
+    checksum: headChecksum(head),
+    ...(!head.deleted && { living: 1 }),
+  }
 }
 
 export function headOf({ tenant, id, living, tombstoneVersion: _, ...rest }: HeadRecord): Unchecked<DocumentHead> {
@@ -89,13 +98,14 @@ export function snapshotOf({ tenant: _, id: __, ...snapshot }: SnapshotRecord): 
 
 export function receiptRecord(receipt: Receipt): ReceiptRecord {
   const { tenant, scope, key, requestHash, answer, expiresAtMs } = receipt
-  const names = { tenant: toKey(tenant), scope: toKey(scope), key: toKey(key) }
   return {
-    ...names,
+    tenant: toKey(tenant),
+    scope: toKey(scope),
+    key: toKey(key),
     requestHash,
     answer,
     checksum: receiptChecksum(receipt),
-    ...(expiresAtMs === undefined ? {} : { expiresAtMs }),
+    ...(expiresAtMs !== undefined && { expiresAtMs }),
   }
 }
 

@@ -86,19 +86,19 @@ export class IndexedDbTransaction implements Transaction {
     this.store('receipts').put(receiptRecord(receipt))
   }
 
-  /** Forgets at most `limit` receipts that are due; answers how many. */
-  async purgeReceipts(nowMs: number, limit: number): Promise<number> {
-    const receipts = this.store('receipts')
-    const due = await answered(receipts.index('expiry').getAllKeys(IDBKeyRange.upperBound(nowMs), limit))
-    for (const key of due) receipts.delete(key)
-    return due.length
-  }
-
   setValue(name: string, value: string | undefined): void {
     const values = this.store('values')
     if (value === undefined) values.delete(toKey(name))
     else values.put(value, toKey(name))
   }
+}
+
+/** Forgets at most `limit` receipts that are due; answers how many. */
+export async function purgeReceipts(transaction: IndexedDbTransaction, nowMs: number, limit: number): Promise<number> {
+  const receipts = transaction.store('receipts')
+  const due = await answered(receipts.index('expiry').getAllKeys(IDBKeyRange.upperBound(nowMs), limit))
+  for (const key of due) receipts.delete(key)
+  return due.length
 }
 
 function nameOf({ tenant, id }: DocumentKey): string {
