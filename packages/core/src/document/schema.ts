@@ -13,13 +13,13 @@ import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import { type HandleOf, requireResettable, type Spec, type TreeSpec } from '../kernel/spec.ts'
+import { rewriteNodes } from '../map/rewrite.ts'
 import type { Unless } from '../mistakes.ts'
 import { recordSpecs } from '../reads/record-specs.ts'
-import { plainNodes } from '../tree/plain-nodes.ts'
 import { BoundedCounter } from '../types/bounded-counter.ts'
 import { DisableWinsFlag } from '../types/disable-wins-flag.ts'
 import { EnableWinsFlag } from '../types/enable-wins-flag.ts'
-import { fill } from '../types/fill.ts'
+import { fill, fillNodes } from '../types/fill.ts'
 import { GCounter } from '../types/g-counter.ts'
 import { GSet } from '../types/g-set.ts'
 import type { MemberJson, PlainJson, ValueJson } from '../types/json-of.ts'
@@ -211,7 +211,8 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
   }
   const spec: TreeSpec<Tree<StructFields<S>>> = {
     tag: tags.tree,
-    nodes: plainNodes,
+    fillNodes,
+    rewriteNodes,
     resettable: true,
     inner: [nodes],
     create: (place) => new Tree<StructFields<S>>(place),

@@ -33,12 +33,10 @@ export interface RequiringSpec extends Spec {
 /** Writes the difference between the `present` data of a container and a value. */
 export type Rewrite = (container: Container, spec: Spec, present: JsonValue | undefined, value: JsonValue) => void
 
-/** A specification of trees, with the functions that write plain data into a new tree and into one with nodes. Apart for the same reason. */
+/** A specification of trees. It brings the functions that write nodes from plain data, so that bundles without trees do not hold them. */
 export interface TreeSpec<H = unknown> extends Spec<H> {
-  readonly nodes: {
-    fill(tree: Container, type: Spec, nodes: JsonValue): void
-    rewrite(tree: Container, type: Spec, nodes: JsonValue, rewrite: Rewrite): void
-  }
+  fillNodes(tree: unknown, type: Spec, nodes: unknown): void
+  rewriteNodes(tree: unknown, type: Spec, nodes: unknown, rewrite: Rewrite): void
 }
 
 /** A specification of values that name units of a text. Apart for the same reason. @internal */

@@ -9,9 +9,9 @@ import { valueKey } from '../codec/value-key.ts'
 import type { ArrayMethods } from '../kernel/array-methods.ts'
 import { assignElement } from '../kernel/assign.ts'
 import type { Container } from '../kernel/container.ts'
-import { haveOtherIds } from '../kernel/match-elements.ts'
+import { haveOtherIds, unmoved } from '../kernel/match-elements.ts'
 import * as $ from '../kernel/members.ts'
-import type { Spec, TreeSpec } from '../kernel/spec.ts'
+import { jsonBy, type Rewrite, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import { writeElements } from '../kernel/write-elements.ts'
 import { count, fill } from '../types/fill.ts'
 import * as tags from '../types/tag-numbers.ts'
@@ -26,8 +26,18 @@ interface Target extends Container {
   field(name: string, spec: Spec): Container
 }
 
+/** The same of a tree. */
+interface Nodes extends Container, Iterable<{ readonly id: string }> {
+  has(id: string): boolean
+  children(id: string | undefined): { readonly id: string }[]
+  create(values: Members, place: object): { readonly id: string }
+  move(id: string, place: object): void
+  delete(id: string): void
+}
+
 type List = ArrayMethods<unknown, JsonValue, JsonValue>
 type Members = Readonly<Record<string, JsonValue | undefined>>
+type NodeValue = Members & { readonly id?: string; readonly children?: readonly NodeValue[] }
 
 const memberOf = (members: Members, name: string): JsonValue | undefined =>
   Object.hasOwn(members, name) ? members[name] : undefined
@@ -63,7 +73,7 @@ export function rewrite(container: Container, spec: Spec, present: JsonValue | u
   else if (tag === tags.struct) rewriteFields(to, spec, present as Members, value as Members)
   else if (tag === tags.ormap) rewriteKeys(to, present as Members, value as Members)
   else if (tag === tags.rga) rewriteList(container as List, inner, value as JsonArray)
-  else if (tag === tags.tree) (spec as TreeSpec).nodes.rewrite(container, inner as Spec, value, rewrite)
+  else if (tag === tags.tree) (spec as TreeSpec).rewriteNodes(container, inner as Spec, value, rewrite)
   else if (tag === tags.mvreg) rewriteValues(to, spec, value as JsonArray)
   else rewriteSet(to, present as JsonArray, value as JsonArray)
 }
@@ -143,4 +153,37 @@ function needsReset(spec: Spec, present: JsonValue | undefined, value: JsonValue
   }
   if (spec.tag === tags.gcounter) return (value as number) < (present as number)
   return !spec.resettable && !isSameJson(present, value)
+}
+
+/**
+ * Nodes are recognised by their ids.
+ * @param rewriteRecord is `rewrite`. A bundle with trees but without maps does not hold that.
+ */
+export function rewriteNodes(tree: Nodes, type: Spec, top: readonly NodeValue[], rewriteRecord: Rewrite): void {
+  const unlisted = new Set(Array.from(tree, ({ id }) => id))
+  // Parents get their places first, so that no move closes a circle.
+  const families: [parent: string | undefined, children: readonly NodeValue[]][] = [[undefined, top]]
+  for (const [parent, nodes] of families) {
+    const staying = inPlace(tree.children(parent), nodes)
+    let before: string | undefined
+    for (const [index, { id, children = [], ...values }] of [...nodes.entries()].reverse()) {
+      const place = { parent, before }
+      if (id === undefined || !tree.has(id)) before = tree.create(values, { id, ...place }).id
+      else {
+        const record = tree[$.find]?.(id) as Container
+        if (!staying.has(index)) tree.move(id, place)
+        rewriteRecord(record, type, jsonBy(type, record), values as JsonValue)
+        unlisted.delete(id)
+        before = id
+      }
+      families.push([before, children])
+    }
+  }
+  for (const id of unlisted) tree.delete(id)
+}
+
+/** The indices of the nodes that need not move. */
+function inPlace(present: readonly { readonly id: string }[], nodes: readonly NodeValue[]): Set<number> {
+  const origins = new Map(present.map(({ id }, from) => [id as string | undefined, { from }]))
+  return new Set(unmoved(nodes.map(({ id }) => origins.get(id))))
 }

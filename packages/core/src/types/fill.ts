@@ -19,6 +19,15 @@ interface Target extends Container {
   open(key: string, spec: Spec<Container>): Container
 }
 
+/** The same of a tree. */
+interface Nodes {
+  [$.find](id: string): Container | undefined
+  create(
+    values: undefined,
+    place: { readonly id: string | undefined; readonly parent: string | undefined },
+  ): { readonly id: string }
+}
+
 type Members = Readonly<Record<string, JsonValue | undefined>>
 
 /** The same type, with the container itself as its handle. */
@@ -43,7 +52,7 @@ export function fill(container: Container, spec: Spec, value: JsonValue, name = 
   else if (tag === tags.struct) fillFields(to, spec, value as Members)
   else if (tag === tags.ormap) fillKeys(to, inner[0], value as Members)
   else if (tag === tags.rga) fillList(to, inner[0], value as readonly JsonValue[], name)
-  else if (tag === tags.tree) (spec as TreeSpec).nodes.fill(to, inner[0] as Spec, value)
+  else if (tag === tags.tree) (spec as TreeSpec).fillNodes(to, inner[0] as Spec, value)
   else if (tag === tags.mvreg) to[$.paste](normalizeJson(value))
   else for (const elem of value as readonly JsonValue[]) to.add(elem)
 }
@@ -65,6 +74,14 @@ function fillFields(to: Target, { fields = {} }: Spec, values: Members): void {
 function fillList(to: Target, type: Spec | undefined, values: readonly JsonValue[], name: string): void {
   if (type === undefined) to.insertAll(0, values)
   else for (const value of values) fill(to.create(undefined, bare(type)), type, value, name)
+}
+
+export function fillNodes(to: Nodes, type: Spec, nodes: readonly Members[], parent?: string): void {
+  for (const { id, children, ...values } of nodes) {
+    const made = to.create(undefined, { id: id as string | undefined, parent }).id
+    fill(to[$.find](made) as Container, type, values as JsonValue, 'node')
+    fillNodes(to, type, (children ?? []) as readonly Members[], made)
+  }
 }
 
 function fillKeys(to: Target, type: Spec | undefined, values: Members): void {
