@@ -95,7 +95,7 @@ class LiveClient implements Client {
       ...options,
       host: this.#host,
       limits: this.#limits,
-      openSocket: this.#openSocket(),
+      ...this.#sockets(),
       onTime: (micros) => clock.observe(micros),
       subject,
       onSubject: (named) => user.is(named),
@@ -163,12 +163,13 @@ class LiveClient implements Client {
   }
 
   /** Tabs share each connection of a tenant and `user`; a fragment of the address tells which. */
-  #openSocket(): ConnectionsOptions['openSocket'] {
+  #sockets(): Pick<ConnectionsOptions, 'openSocket' | 'tabs'> {
     const { openSocket, tenant, user } = this.#options
     const name = encodeURI(user === undefined ? tenant : `${tenant}\n${user}`)
-    const shared = this.#storage.tabs?.shareSocket(openSocket ?? openPlatformSocket, () => this.#host.nowMs())
-    if (shared !== undefined) return (url, connection) => shared(`${url}#${connection}/${name}`)
-    return openSocket && ((url) => openSocket(url))
+    const { tabs } = this.#storage
+    const shared = tabs?.shareSocket(openSocket ?? openPlatformSocket, () => this.#host.nowMs())
+    if (shared === undefined) return { tabs, openSocket: openSocket && ((url) => openSocket(url)) }
+    return { tabs, openSocket: (url, connection, isGuest) => shared(`${url}#${connection}/${name}`, isGuest) }
   }
 
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions = {}): OpenDoc<S> {

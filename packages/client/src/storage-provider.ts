@@ -1,7 +1,7 @@
 /** What a platform offers to keep documents: a store, and in pages what its tabs share. */
 import type { ChangeNote, FieldSpecs, JsonValue, SchemaDoc, Seed } from '@joinery/core'
 import type { AccessState, Outgoing, SessionRefusal, Store } from '@joinery/sync'
-import type { OpenWebSocket } from '@joinery/transport/websocket'
+import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import type { ParkedEdit } from './local/records.ts'
 import type { ReplicaState } from './local/replica-state.ts'
 
@@ -54,10 +54,17 @@ export interface WriteAhead {
   forget(tenant: string, id: string): void
 }
 
+/** A guest has no credential: its socket closes unless the server has accepted that of another tab. */
+export type OpenSharedSocket = (url: string, isGuest?: boolean) => WebSocketLike
+
 /** What the tabs of an origin share. */
 export interface Tabs {
   /** Opens sockets that share one connection of all tabs. */
-  shareSocket(open: OpenWebSocket, nowMs: () => number): OpenWebSocket
+  shareSocket(open: OpenWebSocket, nowMs: () => number): OpenSharedSocket
+  /** Tells the other tabs that this one has connected. */
+  tellOnline?(): void
+  /** Calls back when another tab has connected. */
+  onOnline?(listener: () => void): void
   /** Keeps a document from being opened in any tab until the function is called that this answers; `taken` where a tab has it open. */
   alone(tenant: string, id: string): Promise<(() => void) | 'taken'>
   /** Waits for a lock that all tabs share. Returns a function that releases it. */

@@ -26,6 +26,8 @@ export class SharedSocket {
   readonly #ports = new Set<Port>()
   #socket: WebSocketLike | undefined
   #hello: Uint8Array | undefined
+  /** The session whose credential the server got last. */
+  #sponsor: Port | undefined
   /** The newest version of the protocol that all tabs there were speak: they may be of different releases. */
   #newest = 0x7f
   #welcome: { readonly frame: Uint8Array; readonly atMs: number } | undefined
@@ -53,7 +55,12 @@ export class SharedSocket {
     return this.#socket?.bufferedAmount ?? 0
   }
 
-  attach(port: Port, url: string): void {
+  /** @param isGuest the session has no credential, so it may only use a connection that the server has accepted. */
+  attach(port: Port, url: string, isGuest?: boolean): void {
+    if (isGuest && this.#welcome === undefined) {
+      queueMicrotask(() => port.closed())
+      return
+    }
     this.#ports.add(port)
     if (this.#socket === undefined) this.#connect(url)
     else if (this.#socket.readyState === OPEN) queueMicrotask(() => this.#ports.has(port) && port.opened())
@@ -119,7 +126,9 @@ export class SharedSocket {
         this.#greet(port, bytes)
         break
       case kinds.auth:
-        if (!this.#greeted.delete(port)) this.#send(bytes)
+        if (this.#greeted.delete(port)) break
+        this.#sponsor = port
+        this.#send(bytes)
         break
       case kinds.subscribe:
         this.#lastRequest += 1
@@ -159,6 +168,7 @@ export class SharedSocket {
     const isLess = newest < this.#newest
     if (isLess) this.#newest = newest
     if (this.#hello === undefined) {
+      this.#sponsor = port
       this.#hello = hello.slice()
       this.#hello[NEWEST_AT] = this.#newest
       this.#send(this.#hello)
@@ -183,7 +193,8 @@ export class SharedSocket {
         break
       case kinds.goodbye:
       case kinds.pong:
-        for (const port of this.#ports) port.frame(bytes)
+        // The other sessions only see the connection end, and try their own credentials.
+        for (const port of this.#ports) if (port === this.#sponsor || !refusesCredential(bytes)) port.frame(bytes)
         break
       case kinds.listed:
         for (const port of this.#listing) port.frame(bytes)
@@ -302,6 +313,11 @@ function later(welcome: Uint8Array, sinceMs: number): Uint8Array {
   const frame = decodeServerFrame(welcome)
   if (frame.kind !== 'welcome') return welcome
   return encodeFrame({ ...frame, serverMicros: frame.serverMicros + Math.max(0, Math.round(sinceMs * 1000)) })
+}
+
+function refusesCredential(bytes: Uint8Array): boolean {
+  const frame = decodeServerFrame(bytes)
+  return frame.kind === 'goodbye' && (frame.code === 'unauthenticated' || frame.code === 'permission_denied')
 }
 
 /** Such a frame has handle, batch, flags, total and offset, then the part. */

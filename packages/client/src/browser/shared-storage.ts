@@ -26,6 +26,8 @@ export function sharedStorage(
     close: () => store.close(),
     tabs: {
       shareSocket: (open, nowMs) => sockets.share(open, nowMs),
+      tellOnline: () => bus.post('online', undefined),
+      onOnline: (listener) => bus.on('online', listener),
       alone: async (tenant, id) => (await bus.hold(`seat/${topicOf(tenant, id)}`, { ifAvailable: true })) ?? 'taken',
       lock: (name) => bus.holdWhileOpen(name),
       replica: <S extends FieldSpecs>(options: unknown) => new TabReplica(bus, options as ReplicaOptions<S>),

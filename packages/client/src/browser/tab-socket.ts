@@ -1,10 +1,11 @@
 /** Sockets that lead to the connection that all tabs share: in the tab that has it open, or here. */
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
+import type { OpenSharedSocket } from '../storage-provider.ts'
 import type { Bus } from './bus.ts'
 import { type Port, SharedSocket } from './shared-socket.ts'
 
 type Said =
-  | { readonly socket: number; readonly op: 'open'; readonly url: string }
+  | { readonly socket: number; readonly op: 'open' | 'join'; readonly url: string }
   | { readonly socket: number; readonly op: 'frame'; readonly bytes: Uint8Array }
   | { readonly socket: number; readonly op: 'opened' | 'close' }
 
@@ -30,13 +31,13 @@ export class TabSockets {
   }
 
   /** Opens sockets that share a connection. `open` makes that where this tab is the storage tab. */
-  share(open: OpenWebSocket, nowMs: () => number): OpenWebSocket {
+  share(open: OpenWebSocket, nowMs: () => number): OpenSharedSocket {
     this.#shared.clear()
     // The fragment only tells one from another.
     this.#open = () => new SharedSocket((url) => open(url.replace(/#.*/, '')), nowMs)
-    return (url) => {
+    return (url, isGuest) => {
       this.#opened += 1
-      const socket = new TabSocket(this.#opened, url, (one) => this.#sockets.delete(one))
+      const socket = new TabSocket(this.#opened, url, isGuest, (one) => this.#sockets.delete(one))
       this.#sockets.set(socket.number, socket)
       this.#connect(socket)
       return socket
@@ -64,7 +65,7 @@ export class TabSockets {
 
   #connect(socket: TabSocket): void {
     if (this.#leader === undefined) return
-    const { number, url } = socket
+    const { number, url, isGuest } = socket
     const shared = this.#leader === '' ? this.#at(url) : undefined
     if (shared !== undefined) {
       socket.use({
@@ -72,7 +73,7 @@ export class TabSockets {
         close: () => shared.detach(socket),
         waitingBytes: () => shared.waitingBytes,
       })
-      shared.attach(socket, url)
+      shared.attach(socket, url, isGuest)
       return
     }
     const leader = this.#leader
@@ -82,7 +83,8 @@ export class TabSockets {
       close: () => post({ socket: number, op: 'close' }),
       waitingBytes: () => 0,
     })
-    post({ socket: number, op: 'open', url })
+    // A storage tab of an earlier release ignores `join`.
+    post({ socket: number, op: isGuest ? 'join' : 'open', url })
   }
 
   #take(said: Said, from: string): void {
@@ -93,7 +95,7 @@ export class TabSockets {
   #serve(said: Said, from: string): void {
     const name = `${from}/${said.socket}`
     const served = this.#ports.get(name)
-    if (said.op === 'open') {
+    if ('url' in said) {
       const reply = (back: Said): void => this.#bus.post(TOPIC, back, from)
       const { socket, url } = said
       const shared = this.#at(url)
@@ -108,7 +110,7 @@ export class TabSockets {
       }
       this.#ports.set(name, { port, shared })
       this.#watch(from)
-      shared.attach(port, url)
+      shared.attach(port, url, said.op === 'join')
     } else if (served === undefined) return
     else if (said.op === 'frame') served.shared.send(served.port, said.bytes)
     else this.#detach(name)
@@ -140,15 +142,17 @@ interface Route {
 class TabSocket implements WebSocketLike, Port {
   readonly number: number
   readonly url: string
+  readonly isGuest: boolean | undefined
   binaryType = 'arraybuffer'
   readyState: number = CONNECTING
   readonly #forget: (number: number) => void
   readonly #listeners: { readonly type: string; readonly run: (event: { readonly data: unknown }) => void }[] = []
   #route: Route | undefined
 
-  constructor(number: number, url: string, forget: (number: number) => void) {
+  constructor(number: number, url: string, isGuest: boolean | undefined, forget: (number: number) => void) {
     this.number = number
     this.url = url
+    this.isGuest = isGuest
     this.#forget = forget
   }
 

@@ -14,6 +14,8 @@ export interface ConnectionOptions {
   readonly session: SyncSession
   readonly scheduler: Scheduler
   readonly openSocket: OpenWebSocket | undefined
+  /** Present where tabs share the connection. Opens a socket that works only while another tab is connected. */
+  readonly openAsGuest: OpenWebSocket | undefined
   readonly auth: string | AskKey | undefined
   readonly host: Host
   readonly limits: LiveLimits
@@ -26,6 +28,8 @@ export interface ConnectionOptions {
 export class Connection {
   readonly #options: ConnectionOptions
   #socket: WebSocketConnection | undefined
+  /** Takes the place of the socket while `auth` gives no key. */
+  #guest: WebSocketConnection | undefined
   #cancelRetry: (() => void) | undefined
   #failed = false
   #attempts = 0
@@ -52,6 +56,12 @@ export class Connection {
 
   /** The session was connected or disconnected. */
   changed(): void {
+    // A guest keeps its error, and `auth` is asked again as before.
+    if (this.#guest === undefined) this.#react()
+    this.#options.onChange()
+  }
+
+  #react(): void {
     const { session, auth } = this.#options
     if (session.online) {
       this.#attempts = 0
@@ -63,7 +73,6 @@ export class Connection {
       this.#error = this.#failure()
       if (this.#error.code === 'CLIENT_UNAUTHENTICATED' && typeof auth === 'function') this.#askLater()
     }
-    this.#options.onChange()
   }
 
   /** Replaces the token before it ends. Where that code cannot be loaded, the next connection gets the next token. */
@@ -121,8 +130,17 @@ export class Connection {
   /** Tries now instead of waiting, and checks whether an open connection still works. */
   now(): void {
     if (this.#closed) return
+    if (this.#guest !== undefined) this.joinAsGuest()
     if (this.#socket === undefined || this.#cancelRetry !== undefined || this.#isFinal) this.again()
     else this.#socket.retryNow()
+  }
+
+  /** Uses the connection of another tab while there is no key, since other tabs may wait for documents that this one leads. */
+  joinAsGuest(): void {
+    const { openAsGuest: open, session } = this.#options
+    if (open === undefined || this.#socket !== undefined || this.#closed || session.online) return
+    this.#guest?.close()
+    this.#guest = connectWebSocket({ ...this.#options, open })
   }
 
   get #isFinal(): boolean {
@@ -134,6 +152,7 @@ export class Connection {
     this.#renewal?.stop()
     this.#cancelRetry?.()
     this.#socket?.close()
+    this.#guest?.close()
   }
 
   /** Ends the present connection, and makes another. */
@@ -166,12 +185,15 @@ export class Connection {
       if (bytesOf(key) > limit) throw new RangeError(`it has ${bytesOf(key)} bytes, and the limit is ${limit}`)
       onKey(key)
       if (this.#closed) return
+      this.#guest?.close()
+      this.#guest = undefined
       const onError = (cause: unknown): void => this.failed(cause)
       this.#socket = connectWebSocket({ url, session, scheduler, onError, ...(openSocket && { open: openSocket }) })
     } catch (cause) {
       this.#failed = true
       this.#error = new ClientError('CLIENT_UNAUTHENTICATED', `no usable key or token${reasonOf(cause)}`, { cause })
       this.#askLater()
+      this.joinAsGuest()
       this.#options.onChange()
     } finally {
       this.#asking = false

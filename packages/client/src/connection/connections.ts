@@ -4,6 +4,7 @@ import { type Listed, type Scheduler, SyncSession } from '@joinery/sync'
 import type { WebSocketLike } from '@joinery/transport/websocket'
 import type { ClientOptions } from '../client-types.ts'
 import type { LiveLimits } from '../limits.ts'
+import type { Tabs } from '../storage-provider.ts'
 import { Connection } from './connection.ts'
 import { Credentials } from './credentials.ts'
 
@@ -11,7 +12,8 @@ export interface ConnectionsOptions extends Pick<ClientOptions, 'url' | 'tenant'
   readonly host: Host
   readonly limits: LiveLimits
   /** The platform's by default. */
-  readonly openSocket: ((url: string, connection: number) => WebSocketLike) | undefined
+  readonly openSocket: ((url: string, connection: number, isGuest?: boolean) => WebSocketLike) | undefined
+  readonly tabs: Tabs | undefined
   /** The only person whom the client is for, if it has one. */
   readonly subject: string | undefined
   /** The server sent its time, microseconds since 1970. */
@@ -58,9 +60,18 @@ export class Connections {
     this.#scheduler = schedulerOf(options.host)
     const { auth } = options
     this.subject = options.subject
-    this.credentials = new Credentials(this.#options)
+    this.credentials = new Credentials({
+      ...this.#options,
+      onOverdue: () => {
+        for (const { connection } of this.#lines) connection.joinAsGuest()
+      },
+    })
     this.auth = typeof auth === 'function' ? () => this.credentials.ask(auth) : auth
     this.first = this.#open()
+    // This tab may lead documents that the other one waits for.
+    options.tabs?.onOnline?.(() => {
+      for (const { session, connection } of this.#lines) if (!session.online) connection.now()
+    })
   }
 
   /** The session to use where this one is full; undefined when there are as many connections as allowed. */
@@ -93,7 +104,8 @@ export class Connections {
   }
 
   #open(): Line {
-    const { url, tenant, nodeId, compression, host, limits, openSocket, onTime, onChange, onListed } = this.#options
+    const { url, tenant, nodeId, compression, host, limits, openSocket, tabs, onTime, onChange, onListed } =
+      this.#options
     const scheduler = this.#scheduler
     const number = this.#lines.length
     const session: SyncSession = new SyncSession({
@@ -110,6 +122,7 @@ export class Connections {
         const { serverMicros } = session.welcome ?? {}
         if (serverMicros !== undefined) onTime(serverMicros)
         connection.changed()
+        if (session.online) tabs?.tellOnline?.()
       },
       onListed,
       onFault: (error) => connection.failed(error),
@@ -119,6 +132,7 @@ export class Connections {
       session,
       scheduler,
       openSocket: openSocket && ((at) => openSocket(at, number)),
+      openAsGuest: tabs && openSocket && ((at) => openSocket(at, number, true)),
       auth: this.auth,
       host,
       limits,

@@ -11,6 +11,7 @@ const WAIT_FACTOR_MAX = 8
 
 interface CredentialsOptions extends Pick<ClientContext, 'host' | 'limits'> {
   readonly onChange: () => void
+  readonly onOverdue: () => void
 }
 
 export class Credentials {
@@ -28,7 +29,7 @@ export class Credentials {
 
   /** Resolves with the first key that any call returns, or rejects if the first call does. Callers share one answer. */
   ask(auth: AskKey): Promise<string> {
-    const { host, limits, onChange } = this.#options
+    const { host, limits, onChange, onOverdue } = this.#options
     const call = async (): Promise<string> => auth()
     this.#answer ??= new Promise<string>((resolve, reject) => {
       const again = (): void => {
@@ -42,6 +43,7 @@ export class Credentials {
           this.again = again
           wait(Math.min(2 * factor, WAIT_FACTOR_MAX))
           again()
+          onOverdue()
           onChange()
         })
       }

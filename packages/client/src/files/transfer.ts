@@ -51,6 +51,15 @@ export class Transfer {
     if (!this.isOnline) throw new ClientError('CLIENT_OFFLINE', 'there is no connection')
   }
 
+  /** Calls back while the client has no credential, also at once. Returns a function that stops watching. */
+  whileSignedOut(listener: () => void): () => void {
+    const check = (): void => {
+      if (this.#client.status.lastError?.code === 'CLIENT_UNAUTHENTICATED') listener()
+    }
+    check()
+    return this.#client.onStatus(check)
+  }
+
   /** Sends one request. Adapts the size of later parts to the time that it takes. @param bytes of the part that travels. */
   async request<A>(
     bytes: number,

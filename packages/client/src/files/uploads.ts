@@ -7,7 +7,7 @@ import type { Document } from '../documents.ts'
 import { Watched } from '../listeners.ts'
 import { storageError } from '../local/storage-error.ts'
 import type { ClientParts } from '../parts.ts'
-import { Attempt, type Pending } from './attempt.ts'
+import { Attempt, type Pending, type Wait } from './attempt.ts'
 import { Holds } from './holds.ts'
 import type { FileLedger } from './ledger.ts'
 import { openDocument } from './origin.ts'
@@ -156,6 +156,13 @@ export class UploadQueue implements Uploads {
     })
   }
 
+  /** Queues up behind the other tabs, whose connections or credentials may be better. */
+  #passTurn(): void {
+    if (this.#options.tabs === undefined) return
+    this.#turn?.release()
+    this.#turn = undefined
+  }
+
   async retry(hash?: string, document?: DocumentOfFile): Promise<void> {
     for (const each of entriesOf(this.#pending, hash, document).filter(isRefused)) {
       const isMoved = OF_ORIGIN.has(refusedError(each.upload).problem?.code)
@@ -200,7 +207,7 @@ export class UploadQueue implements Uploads {
   #waitsForOthers(file: Pending): boolean {
     if (!file.upload.isAgain) return false
     // Only the tab that sends knows why the file waits.
-    if (this.#turn?.isMine === false) return true
+    if (this.#turn?.isMine === false) return !this.#errors.has(nameOfKey(file))
     const hold = this.#holds.of(file)
     if (hold?.reason === undefined || hold.isDue) return false
     const open = openDocument(this.#options.parts, file.document)
@@ -219,6 +226,7 @@ export class UploadQueue implements Uploads {
       return
     }
     this.#sent.set(note.key, note.bytes)
+    this.#errors.delete(note.key)
     this.#show()
   }
 
@@ -241,10 +249,10 @@ export class UploadQueue implements Uploads {
 
   async #send(): Promise<void> {
     const { transfer } = this.#options
-    if (this.#isSending || this.#turn?.isMine !== true) return
+    if (this.#isSending) return
     this.#isSending = true
     try {
-      for (let failures = 0; !transfer.isClosed; ) {
+      for (let failures = 0; !transfer.isClosed && this.#turn?.isMine; ) {
         const next = this.#holds.next(this.#pending.filter((each) => !isRefused(each)))
         if (next === undefined) return
         failures = (await this.#try(next)) ? 0 : failures + 1
@@ -260,8 +268,7 @@ export class UploadQueue implements Uploads {
     const { ledger, transfer, keptBytesMax } = this.#options
     const { releases } = this.#holds
     try {
-      const onProgress = (bytes: number): void => this.#progress(next, bytes)
-      const wait = await new Attempt(next, { ...this.#options, onProgress }).run(this.#holds.of(next)?.reason)
+      const wait = await this.#attempt(next)
       if (wait === undefined) this.#holds.delete(next)
       else this.#holds.set(next, wait, releases)
       await trimFiles(ledger, keptBytesMax)
@@ -270,6 +277,7 @@ export class UploadQueue implements Uploads {
       const { isOnline } = transfer
       this.#errors.set(nameOfKey(next), failure)
       if (isOnline) this.#holds.set(next, undefined, releases)
+      this.#passTurn()
       // Another person has files of their own.
       await this.changed()
       return isOnline && !OF_SERVER.has(failure.problem?.code)
@@ -278,6 +286,22 @@ export class UploadQueue implements Uploads {
     this.#sent.delete(nameOfKey(next))
     await this.changed()
     return true
+  }
+
+  /** A request may wait for `auth` for good, so a tab without a credential does not keep the turn meanwhile. */
+  async #attempt(next: Pending): Promise<Wait | undefined> {
+    const onProgress = (bytes: number): void => this.#progress(next, bytes)
+    let isReleased = false
+    const unwatch = this.#options.transfer.whileSignedOut(() => {
+      isReleased = true
+      this.#turn?.release()
+    })
+    try {
+      return await new Attempt(next, { ...this.#options, onProgress }).run(this.#holds.of(next)?.reason)
+    } finally {
+      unwatch()
+      if (isReleased) this.#passTurn()
+    }
   }
 
   #progress(next: Pending, bytes: number): void {
