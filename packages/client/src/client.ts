@@ -23,7 +23,7 @@ import { type ClientContext, type DocumentRequests, ofPresentPerson } from './co
 import type { OpenDoc, OpenOptions } from './document-types.ts'
 import { Documents } from './documents.ts'
 import { drawActor, onNetwork } from './host.ts'
-import { defaultLiveLimits, type LiveLimits } from './limits.ts'
+import { defaultLiveLimits } from './limits.ts'
 import { Listeners, Watched } from './listeners.ts'
 import { loadLater } from './load-later.ts'
 import { forgetDocument, forgetIdle, forgetIdleOfOthers } from './local/forget.ts'
@@ -56,8 +56,6 @@ const MEMBERS = ['open', 'delete', 'forget', 'unsent', 'status', 'onStatus', 'co
 class LiveClient implements Client {
   readonly facade: Client = facadeOf(this as LiveClient, MEMBERS)
   readonly #options: ClientOptions
-  readonly #host: Host
-  readonly #limits: LiveLimits
   readonly #connections: Connections
   readonly #context: ClientContext
   readonly #user: DeviceUser
@@ -71,19 +69,17 @@ class LiveClient implements Client {
   constructor(options: ClientOptions) {
     this.#options = options
     const { tenant, nodeId, storage, randomBytes } = options
-    this.#host = options.host ?? systemHost
-    this.#limits = { ...defaultLiveLimits, ...options.limits }
-    const clock = new ServerClock(this.#host, this.#limits)
+    const host = options.host ?? systemHost
+    const limits = { ...defaultLiveLimits, ...options.limits }
+    const clock = new ServerClock(host, limits)
     const subject = options.user === undefined ? undefined : `user:${options.user}`
     const user = this.#deviceUser(subject)
     this.#user = user
     this.#storage = new StorageManager({
+      ...options,
       storage,
-      tenant,
-      nodeId,
-      randomBytes,
-      host: this.#host,
-      limits: this.#limits,
+      host,
+      limits,
       onOpen: async (store) => {
         await user.resume(store)
         await clock.resume(store)
@@ -91,11 +87,13 @@ class LiveClient implements Client {
       onMoved: (opened) => this.#documents.move(opened),
       onStatus: () => this.#touch(false),
     })
+    const { tabs } = this.#storage
     this.#connections = new Connections({
       ...options,
-      host: this.#host,
-      limits: this.#limits,
-      ...this.#sockets(),
+      host,
+      limits,
+      tabs,
+      openSocket: this.#openSocket(host),
       onTime: (micros) => clock.observe(micros),
       subject,
       onSubject: (named) => user.is(named),
@@ -117,8 +115,8 @@ class LiveClient implements Client {
       nodeId,
       session: this.#connections.first.session,
       sessionAfter: (full) => this.#connections.after(full),
-      host: this.#host,
-      limits: this.#limits,
+      host,
+      limits,
       clock,
       readHistory: (id, query) => this.#request(({ readHistory }, options) => readHistory(id, query, options)),
       migrate: (id, change) => this.#request(({ migrateDocument }, options) => migrateDocument(id, change, options)),
@@ -127,7 +125,7 @@ class LiveClient implements Client {
       undoGrouping: options.undoGrouping,
       drawActorId: () => drawActor(nodeId, clock.nowMs, randomBytes).id,
       storage: () => this.#storage.storage,
-      tabs: this.#storage.tabs,
+      tabs,
       writeAhead: this.#storage.writeAhead,
       shelf: () => this.#storage.shelf(),
       onStorageError: (error) => this.#storageFailed(error),
@@ -163,13 +161,12 @@ class LiveClient implements Client {
   }
 
   /** Tabs share each connection of a tenant and `user`; a fragment of the address tells which. */
-  #sockets(): Pick<ConnectionsOptions, 'openSocket' | 'tabs'> {
+  #openSocket(host: Host): ConnectionsOptions['openSocket'] {
     const { openSocket, tenant, user } = this.#options
     const name = encodeURI(user === undefined ? tenant : `${tenant}\n${user}`)
-    const { tabs } = this.#storage
-    const shared = tabs?.shareSocket(openSocket ?? openPlatformSocket, () => this.#host.nowMs())
-    if (shared === undefined) return { tabs, openSocket: openSocket && ((url) => openSocket(url)) }
-    return { tabs, openSocket: (url, connection, isGuest) => shared(`${url}#${connection}/${name}`, isGuest) }
+    const shared = this.#storage.tabs?.shareSocket(openSocket ?? openPlatformSocket, () => host.nowMs())
+    if (shared === undefined) return openSocket && ((url) => openSocket(url))
+    return (url, connection, isGuest) => shared(`${url}#${connection}/${name}`, isGuest)
   }
 
   open<S extends FieldSpecs>(id: string, schema: Schema<S>, options: OpenOptions = {}): OpenDoc<S> {
@@ -188,6 +185,7 @@ class LiveClient implements Client {
   /** Sends a request beside the sessions. Every HTTP request of the client and its features goes through here. */
   async #request<A>(send: (requests: DocumentRequests, options: DocumentRequestOptions) => Promise<A>): Promise<A> {
     const { url, tenant, nodeId, fetch = systemFetch } = this.#options
+    const { host, limits } = this.#context
     const { auth, subject } = this.#connections
     const requests = await loadLater(() => import('@joinery/http-client/document-requests'))
     const attempt = (): Promise<A> =>
@@ -197,8 +195,8 @@ class LiveClient implements Client {
         nodeId,
         apiKey: this.#connections.key === '' ? undefined : this.#connections.key,
         fetch: subject ? onlyAs(subject, fetch) : fetch,
-        host: this.#host,
-        requestTimeoutMs: this.#limits.deleteTimeoutMs,
+        host,
+        requestTimeoutMs: limits.deleteTimeoutMs,
       })
     try {
       return await attempt()

@@ -61,10 +61,8 @@ export type OpenSharedSocket = (url: string, isGuest?: boolean) => WebSocketLike
 export interface Tabs {
   /** Opens sockets that share one connection of all tabs. */
   shareSocket(open: OpenWebSocket, nowMs: () => number): OpenSharedSocket
-  /** Tells the other tabs that this one has connected. */
-  tellOnline?(): void
-  /** Calls back when another tab has connected. */
-  onOnline?(listener: () => void): void
+  /** Calls back when another tab has connected. Returns a function that tells the others that this one has. */
+  onOnline?(listener: () => void): () => void
   /** Keeps a document from being opened in any tab until the function is called that this answers; `taken` where a tab has it open. */
   alone(tenant: string, id: string): Promise<(() => void) | 'taken'>
   /** Waits for a lock that all tabs share. Returns a function that releases it. */

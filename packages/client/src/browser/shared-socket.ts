@@ -80,10 +80,6 @@ export class SharedSocket {
     if (this.#silent && this.#socket !== undefined) this.#closed(this.#socket)
   }
 
-  close(): void {
-    for (const port of this.#ports) this.detach(port)
-  }
-
   #connect(url: string): void {
     const socket = this.#open(url)
     this.#socket = socket
@@ -339,8 +335,7 @@ const FEATURES_AT = 7
 
 /** Whether two greetings name the same tenant and node. */
 function isSameReplica(a: Uint8Array, b: Uint8Array): boolean {
-  const [one, other] = [replicaIn(a), replicaIn(b)]
-  return one.length === other.length && one.every((byte, i) => byte === other[i])
+  return replicaIn(a).join() === replicaIn(b).join()
 }
 
 /** Tenant and node as a greeting has them, behind versions and features. */

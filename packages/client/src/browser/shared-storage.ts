@@ -26,8 +26,10 @@ export function sharedStorage(
     close: () => store.close(),
     tabs: {
       shareSocket: (open, nowMs) => sockets.share(open, nowMs),
-      tellOnline: () => bus.post('online', undefined),
-      onOnline: (listener) => bus.on('online', listener),
+      onOnline(listener) {
+        bus.on('online', listener)
+        return () => bus.post('online', {})
+      },
       alone: async (tenant, id) => (await bus.hold(`seat/${topicOf(tenant, id)}`, { ifAvailable: true })) ?? 'taken',
       lock: (name) => bus.holdWhileOpen(name),
       replica: <S extends FieldSpecs>(options: unknown) => new TabReplica(bus, options as ReplicaOptions<S>),

@@ -3,19 +3,19 @@ import { encodeUtf8 } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import { ClientError } from '@joinery/http-client/common'
 import { credentialBytesMax, protocolVersions, type Scheduler, type SyncSession, textBytesMax } from '@joinery/sync'
-import { connectWebSocket, type OpenWebSocket, type WebSocketConnection } from '@joinery/transport/websocket'
+import { connectWebSocket, type WebSocketConnection } from '@joinery/transport/websocket'
 import type { AskKey } from '../client-types.ts'
 import type { LiveLimits } from '../limits.ts'
 import { connectWaitMs } from '../local/retry.ts'
+import type { OpenSharedSocket, Tabs } from '../storage-provider.ts'
 import type { Renewal } from './renewal.ts'
 
 export interface ConnectionOptions {
   readonly url: string
   readonly session: SyncSession
   readonly scheduler: Scheduler
-  readonly openSocket: OpenWebSocket | undefined
-  /** Present where tabs share the connection. Opens a socket that works only while another tab is connected. */
-  readonly openAsGuest: OpenWebSocket | undefined
+  readonly openSocket: OpenSharedSocket | undefined
+  readonly tabs: Tabs | undefined
   readonly auth: string | AskKey | undefined
   readonly host: Host
   readonly limits: LiveLimits
@@ -35,10 +35,11 @@ export class Connection {
   #attempts = 0
   #asking = false
   #closed = false
-  #error: ClientError | undefined
   /** Why the present connection fails, where the platform said so. */
   #cause: unknown
   #renewal: Renewal | undefined
+  /** Why this client has no connection of its own. */
+  error: ClientError | undefined
 
   constructor(options: ConnectionOptions) {
     this.#options = options
@@ -50,14 +51,10 @@ export class Connection {
     return this.#failed ? 'offline' : 'connecting'
   }
 
-  get error(): ClientError | undefined {
-    return this.#error
-  }
-
   /** The session was connected or disconnected. */
   changed(): void {
     // A guest keeps its error, and `auth` is asked again as before.
-    if (this.#guest === undefined) this.#react()
+    if (!this.#guest) this.#react()
     this.#options.onChange()
   }
 
@@ -65,13 +62,13 @@ export class Connection {
     const { session, auth } = this.#options
     if (session.online) {
       this.#attempts = 0
-      this.#error = undefined
+      this.error = undefined
       if (typeof auth === 'function') void this.#renew(auth)
     } else {
       this.#failed = true
       this.#renewal?.stop()
-      this.#error = this.#failure()
-      if (this.#error.code === 'CLIENT_UNAUTHENTICATED' && typeof auth === 'function') this.#askLater()
+      this.error = this.#failure()
+      if (this.error.code === 'CLIENT_UNAUTHENTICATED' && typeof auth === 'function') this.#askLater()
     }
   }
 
@@ -84,8 +81,12 @@ export class Connection {
       return undefined
     })
     if (code === undefined || this.#closed || !session.online) return
-    const waitMs = (attempts: number): number => connectWaitMs(this.#options, attempts)
-    this.#renewal ??= new code.Renewal({ ...this.#options, auth, waitMs, onToken: (next) => this.#replace(next) })
+    this.#renewal ??= new code.Renewal({
+      ...this.#options,
+      auth,
+      waitMs: (attempts) => connectWaitMs(this.#options, attempts),
+      onToken: (next) => this.#replace(next),
+    })
     this.#renewal.begin(key())
   }
 
@@ -130,21 +131,28 @@ export class Connection {
   /** Tries now instead of waiting, and checks whether an open connection still works. */
   now(): void {
     if (this.#closed) return
-    if (this.#guest !== undefined) this.joinAsGuest()
-    if (this.#socket === undefined || this.#cancelRetry !== undefined || this.#isFinal) this.again()
+    if (this.#guest) this.joinAsGuest()
+    const { session } = this.#options
+    const isFinal = session.goodbye && session.retryInMs === undefined
+    if (!this.#socket || this.#cancelRetry || isFinal) this.again()
     else this.#socket.retryNow()
   }
 
   /** Uses the connection of another tab while there is no key, since other tabs may wait for documents that this one leads. */
   joinAsGuest(): void {
-    const { openAsGuest: open, session } = this.#options
-    if (open === undefined || this.#socket !== undefined || this.#closed || session.online) return
-    this.#guest?.close()
-    this.#guest = connectWebSocket({ ...this.#options, open })
+    const { tabs, session } = this.#options
+    if (tabs && !this.#socket && !this.#closed && !session.online) this.#guest = this.#open(true)
   }
 
-  get #isFinal(): boolean {
-    return this.#options.session.goodbye !== undefined && this.#options.session.retryInMs === undefined
+  #open(isGuest?: true): WebSocketConnection {
+    const { openSocket } = this.#options
+    this.#guest?.close()
+    this.#guest = undefined
+    return connectWebSocket({
+      ...this.#options,
+      onError: (cause) => this.failed(cause),
+      ...(openSocket && { open: (url) => openSocket(url, isGuest) }),
+    })
   }
 
   close(): void {
@@ -166,15 +174,14 @@ export class Connection {
 
   /** Waits between attempts with a server that accepts no key. */
   #askLater(): void {
-    const { host } = this.#options
     const waitMs = this.#attempts === 0 ? 0 : connectWaitMs(this.#options, this.#attempts)
     this.#attempts += 1
     this.#cancelRetry?.()
-    this.#cancelRetry = host.setTimer(waitMs, () => this.again())
+    this.#cancelRetry = this.#options.host.setTimer(waitMs, () => this.again())
   }
 
   async #connect(): Promise<void> {
-    const { auth, url, session, scheduler, openSocket, onKey } = this.#options
+    const { auth, session, onKey } = this.#options
     if (this.#asking || this.#closed) return
     this.#asking = true
     try {
@@ -184,14 +191,10 @@ export class Connection {
       const limit = session.credentialBytesMax
       if (bytesOf(key) > limit) throw new RangeError(`it has ${bytesOf(key)} bytes, and the limit is ${limit}`)
       onKey(key)
-      if (this.#closed) return
-      this.#guest?.close()
-      this.#guest = undefined
-      const onError = (cause: unknown): void => this.failed(cause)
-      this.#socket = connectWebSocket({ url, session, scheduler, onError, ...(openSocket && { open: openSocket }) })
+      if (!this.#closed) this.#socket = this.#open()
     } catch (cause) {
       this.#failed = true
-      this.#error = new ClientError('CLIENT_UNAUTHENTICATED', `no usable key or token${reasonOf(cause)}`, { cause })
+      this.error = new ClientError('CLIENT_UNAUTHENTICATED', `no usable key or token${reasonOf(cause)}`, { cause })
       this.#askLater()
       this.joinAsGuest()
       this.#options.onChange()

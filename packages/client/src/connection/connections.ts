@@ -35,8 +35,8 @@ interface Line {
 
 export class Connections {
   readonly #options: ConnectionsOptions
-  readonly #scheduler: Scheduler
   readonly #lines: Line[] = []
+  readonly #tellOnline: (() => void) | undefined
   #attempted: (() => void) | undefined
   readonly first: Line
   readonly credentials: Credentials
@@ -57,19 +57,15 @@ export class Connections {
       options.onChange()
     }
     this.#options = { ...options, onChange }
-    this.#scheduler = schedulerOf(options.host)
     const { auth } = options
     this.subject = options.subject
-    this.credentials = new Credentials({
-      ...this.#options,
-      onOverdue: () => {
-        for (const { connection } of this.#lines) connection.joinAsGuest()
-      },
+    this.credentials = new Credentials(this.#options, () => {
+      for (const { connection } of this.#lines) connection.joinAsGuest()
     })
     this.auth = typeof auth === 'function' ? () => this.credentials.ask(auth) : auth
     this.first = this.#open()
     // This tab may lead documents that the other one waits for.
-    options.tabs?.onOnline?.(() => {
+    this.#tellOnline = options.tabs?.onOnline?.(() => {
       for (const { session, connection } of this.#lines) if (!session.online) connection.now()
     })
   }
@@ -104,13 +100,13 @@ export class Connections {
   }
 
   #open(): Line {
-    const { url, tenant, nodeId, compression, host, limits, openSocket, tabs, onTime, onChange, onListed } =
-      this.#options
-    const scheduler = this.#scheduler
+    const options = this.#options
+    const { compression, host, limits, openSocket } = options
+    const scheduler = schedulerOf(host)
     const number = this.#lines.length
     const session: SyncSession = new SyncSession({
-      tenant,
-      node: nodeId,
+      ...options,
+      node: options.nodeId,
       subject: (named) => this.#subjectFor(number, named),
       credential: () => this.key,
       agent: 'joinery-client/0.1.0',
@@ -119,28 +115,25 @@ export class Connections {
       ...(compression && { packer: compression }),
       retry: { minMs: limits.connectRetryMsMin, maxMs: limits.connectRetryMsMax },
       onStatus: () => {
-        const { serverMicros } = session.welcome ?? {}
-        if (serverMicros !== undefined) onTime(serverMicros)
+        if (session.welcome) {
+          options.onTime(session.welcome.serverMicros)
+          this.#tellOnline?.()
+        }
         connection.changed()
-        if (session.online) tabs?.tellOnline?.()
       },
-      onListed,
       onFault: (error) => connection.failed(error),
     })
     const connection: Connection = new Connection({
-      url: `${url.replace(/\/+$/, '').replace(/^http/, 'ws')}/v1/sync`,
+      ...options,
+      url: `${options.url.replace(/\/+$/, '').replace(/^http/, 'ws')}/v1/sync`,
       session,
       scheduler,
-      openSocket: openSocket && ((at) => openSocket(at, number)),
-      openAsGuest: tabs && openSocket && ((at) => openSocket(at, number, true)),
+      openSocket: openSocket && ((at, isGuest) => openSocket(at, number, isGuest)),
       auth: this.auth,
-      host,
-      limits,
       key: () => this.key,
       onKey: (key) => {
         this.key = key
       },
-      onChange,
     })
     const line = { session, connection }
     this.#lines.push(line)

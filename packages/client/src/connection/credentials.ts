@@ -11,11 +11,11 @@ const WAIT_FACTOR_MAX = 8
 
 interface CredentialsOptions extends Pick<ClientContext, 'host' | 'limits'> {
   readonly onChange: () => void
-  readonly onOverdue: () => void
 }
 
 export class Credentials {
   readonly #options: CredentialsOptions
+  readonly #onOverdue: () => void
   #answer: Promise<string> | undefined
   #cancel: (() => void) | undefined
   /** Calls `auth` again; present while an answer is overdue. */
@@ -23,13 +23,14 @@ export class Credentials {
   /** Present while an answer is overdue. */
   error: ClientError | undefined
 
-  constructor(options: CredentialsOptions) {
+  constructor(options: CredentialsOptions, onOverdue: () => void) {
     this.#options = options
+    this.#onOverdue = onOverdue
   }
 
   /** Resolves with the first key that any call returns, or rejects if the first call does. Callers share one answer. */
   ask(auth: AskKey): Promise<string> {
-    const { host, limits, onChange, onOverdue } = this.#options
+    const { host, limits, onChange } = this.#options
     const call = async (): Promise<string> => auth()
     this.#answer ??= new Promise<string>((resolve, reject) => {
       const again = (): void => {
@@ -43,7 +44,7 @@ export class Credentials {
           this.again = again
           wait(Math.min(2 * factor, WAIT_FACTOR_MAX))
           again()
-          onOverdue()
+          this.#onOverdue()
           onChange()
         })
       }

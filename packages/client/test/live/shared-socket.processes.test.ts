@@ -42,7 +42,6 @@ it('tells a tab that comes later what time it is at the server now, not when the
   const first = await greeted()
   now += 35 * 60_000
   expect((await greeted()) - first).toBe(35 * 60_000_000)
-  shared.close()
 })
 
 it('over which nothing comes any more ends for all tabs when one has found that out', async () => {
@@ -68,7 +67,6 @@ it('over which nothing comes any more ends for all tabs when one has found that 
   shared.detach(one)
   expect(ended).toEqual(['two', 'three'])
   expect(await greeted('one again')).toBeDefined()
-  shared.close()
 })
 
 it('that never answered a greeting ends for all tabs, too', () => {
@@ -138,7 +136,6 @@ it('does not wait for the rest of a batch whose document its tab has left', asyn
   shared.send(two.port, part(two.handle, 10))
   shared.send(one.port, encodeFrame({ kind: 'unsubscribe', handle: one.handle }))
   expect(await two.decided).toBe('malformed')
-  shared.close()
 })
 
 it('does not wait for the rest of a batch that is void since one before it was refused', () => {
