@@ -46,12 +46,12 @@ export interface JoineryServer {
   close(): Promise<boolean>
 }
 
-async function accessOf({ keys, tokens, logger, service }: ServerOptions): Promise<Access> {
+async function accessOf({ keys, tokens, logger, service }: ServerOptions): Promise<Access & { close?(): void }> {
   const byKey = accessByKey(keys)
   if (tokens === undefined) return byKey
   const { live, signOuts } = service
   const loaded = await loadTokens(tokens, { logger, nowMs: () => live.scheduler.nowMs() })
-  return accessByToken(byKey, loaded, { ...tokens, signOuts })
+  return { ...accessByToken(byKey, loaded, { ...tokens, signOuts }), close: () => loaded.close() }
 }
 
 /** Starts listening. Throws `StartError`, and `ServerStartError` for `tokens`. */
@@ -98,6 +98,7 @@ export async function createServer(options: ServerOptions): Promise<JoineryServe
   let closing: Promise<boolean> | undefined
   const close = async (): Promise<boolean> => {
     const clean = await host.close()
+    access.close?.()
     await app.close(clean)
     stopRecording?.()
     return clean

@@ -78,6 +78,19 @@ test.each([
   expect(requests).toHaveLength(operations.length)
 })
 
+test.each([
+  ['is silent', () => {}],
+  ['asks for a pause', failure(503, 'SlowDown', { 'Retry-After': '50' })],
+] as [string, Reply][])('closing ends a request to a bucket that %s', { timeout: 20_000 }, async (_, reply) => {
+  const { files, requests } = await bucket(reply)
+  const failed = expect(files.read('a')).rejects.toThrow('was closed')
+  await expect.poll(() => requests).toHaveLength(1)
+  await files.close()
+  await failed
+  await expect(files.read('a')).rejects.toMatchObject({ code: 'STORE_IO' })
+  expect(requests).toHaveLength(1)
+})
+
 test('only NoSuchKey means that an object is absent', async () => {
   const { files } = await bucket(failure(404, 'NoSuchKey'))
   expect(await files.read('a')).toBeUndefined()

@@ -51,15 +51,15 @@ export function isUrl(place: string): boolean {
 }
 
 /** Throws `WrongKeySet` or `KeySetUnavailable`, whose messages are safe to log. */
-export async function readKeys(place: string): Promise<PublishedKeys> {
-  const { text, dateMs } = isUrl(place) ? await fetchText(place) : await fileText(place)
+export async function readKeys(place: string, closed?: AbortSignal): Promise<PublishedKeys> {
+  const { text, dateMs } = isUrl(place) ? await fetchText(place, closed) : await fileText(place)
   const document = parseObject(text, place)
   const { jwks_uri: keysUrl, issuer } = document
   if (typeof keysUrl !== 'string' || 'keys' in document) return { keys: keysOf(document, place), dateMs }
   // A discovery document must not be able to name a file, or to switch TLS off.
   const scheme = /^https:/i.test(place) ? /^https:\/\//i : /^https?:\/\//i
   if (!scheme.test(keysUrl)) throw wrong(place, 'has a "jwks_uri" that is not an https URL')
-  const found = await fetchText(keysUrl)
+  const found = await fetchText(keysUrl, closed)
   const keys = keysOf(parseObject(found.text, keysUrl), keysUrl)
   return { keys, dateMs: found.dateMs, issuer: typeof issuer === 'string' ? issuer : undefined }
 }
@@ -75,12 +75,17 @@ async function fileText(path: string): Promise<Fetched> {
   }
 }
 
-async function fetchText(url: string): Promise<Fetched> {
+async function fetchText(url: string, closed: AbortSignal | undefined): Promise<Fetched> {
   if (!URL.canParse(url)) throw new WrongKeySet('the address of the key set is not a valid URL')
   const { username, password } = new URL(url)
   if (username !== '' || password !== '') throw wrong(url, 'must be given without a user name and password')
+  closed?.throwIfAborted()
+  const [request, timeout] = [new AbortController(), AbortSignal.timeout(FETCH_MS_MAX)]
+  // Not `AbortSignal.any`, which in Node 20 can lose a timeout.
+  const abort = (): void => request.abort(timeout.reason)
+  for (const signal of [timeout, closed]) signal?.addEventListener('abort', abort)
   try {
-    const response = await fetch(url, { redirect: 'manual', signal: AbortSignal.timeout(FETCH_MS_MAX) })
+    const response = await fetch(url, { redirect: 'manual', signal: request.signal })
     if (response.status !== 200) {
       await response.body?.cancel()
       throw statusError(url, response)
@@ -92,6 +97,8 @@ async function fetchText(url: string): Promise<Fetched> {
     // `fetch` says only "fetch failed". Its cause names the refused connection, unknown host or bad certificate.
     const { message, code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException
     throw new KeySetUnavailable(url, message || `${code}`)
+  } finally {
+    for (const signal of [timeout, closed]) signal?.removeEventListener('abort', abort)
   }
 }
 

@@ -27,6 +27,8 @@ const TOLERANCE_MS = clockToleranceSeconds * 1000
 export interface Tokens {
   /** The person that a token names. Throws `UNAUTHENTICATED`, or `POLICY_UNAVAILABLE` while there are no keys. */
   admit(token: string): Promise<Person>
+  /** Aborts a request for the keys, and makes no more. */
+  close(): void
 }
 
 export interface TokensContext extends TokenLog {
@@ -48,11 +50,19 @@ class VerifiedTokens implements Tokens {
   readonly #options: TokenOptions
   readonly #context: TokensContext
   readonly #keys: KeySet | Uint8Array
+  readonly #closing = new AbortController()
 
   constructor(options: TokenOptions, context: TokensContext) {
     this.#options = options
     this.#context = context
-    this.#keys = secretOf(options) ?? new KeySet({ ...context, load: () => this.#load() })
+    const onFailure: TokenLog['onFailure'] = (error, hasKeys) => {
+      if (!this.#closing.signal.aborted) context.onFailure(error, hasKeys)
+    }
+    this.#keys = secretOf(options) ?? new KeySet({ ...context, onFailure, load: () => this.#load() })
+  }
+
+  close(): void {
+    this.#closing.abort()
   }
 
   async start(): Promise<void> {
@@ -108,7 +118,7 @@ class VerifiedTokens implements Tokens {
   async #load(): Promise<PublishedKeys> {
     const { jwks, issuer: expected } = this.#options
     const { nowMs, onWarning } = this.#context
-    const published = await readKeys(`${jwks}`)
+    const published = await readKeys(`${jwks}`, this.#closing.signal)
     const { issuer: found = expected, dateMs = nowMs() } = published
     // Not an error: a service that is reached under an internal name may use that name in the document.
     if (!isIssuer(expected, found)) {

@@ -4,6 +4,7 @@
  */
 
 import { type Actor, type ActorId, Doc } from '@joinery/core'
+import { within } from '@joinery/http'
 import { Budget, type Scheduler, type SessionLimits, type Store, type StoreError, sessionLimits } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { nodeScheduler } from '@joinery/transport/scheduler'
@@ -104,6 +105,9 @@ export interface DocumentServiceOptions {
 
 /** Idle documents are looked for several times in `residentIdleMsMax`. */
 const SWEEPS = 3
+
+/** How long a server that stops waits for background work on files. The next search finds what is left. */
+const LAST_FILES_MS = 5_000
 
 type Writes = Pick<Writer, 'put' | 'ops' | 'remove'>
 
@@ -405,7 +409,7 @@ export function createDocumentService(
       await compactor.finish()
       await keptVersions?.close()
       await parts.damage.sweep()
-      await files?.close()
+      await within(LAST_FILES_MS, async () => files?.close())
       await Promise.all([options.quotas?.close(), options.webhooks?.close(), options.tracer?.close()])
     },
   }

@@ -52,6 +52,7 @@ export async function createSyncServer(options: SyncServerOptions = {}): Promise
   const open = [release]
   /** Closes what is open, the last first. */
   const end = async (): Promise<void> => {
+    tokens?.close()
     for (const close of open.splice(0).reverse()) await close()
   }
   try {

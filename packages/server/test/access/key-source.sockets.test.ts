@@ -1,6 +1,9 @@
 /** The places that keys come from, and what the operator learns at the start if one has none. */
 import { createPrivateKey } from 'node:crypto'
+import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { selfSigned } from '@joinery/test-servers'
@@ -28,6 +31,26 @@ test('a discovery document is followed, and another issuer in it is reported', a
   expect(await right.tokens.admit(await login.sign('anna'))).toMatchObject({ subject: 'user:anna' })
   expect(right.logged).toEqual([])
   expect(other.logged).toMatchObject([{ level: WARN, expected: issuer, found: `${issuer}/other` }])
+})
+
+test('closing aborts a request for the keys, and reports no failure', async () => {
+  const login = await startIssuer()
+  let requests = 0
+  const service = createServer((_, response) => {
+    requests += 1
+    if (requests === 1) response.end(JSON.stringify({ keys: login.keys }))
+  }).listen(0, '127.0.0.1')
+  await once(service, 'listening')
+  onTestFinished(() => void service.close().closeAllConnections())
+  const { tokens, clock, logged } = await started(`http://127.0.0.1:${(service.address() as AddressInfo).port}`)
+  clock.aheadMs = 2 * 86_400_000
+  const refused = expect(tokens.admit(await login.sign('anna'))).rejects.toMatchObject({ code: 'POLICY_UNAVAILABLE' })
+  await expect.poll(() => requests).toBe(2)
+  const closedMs = performance.now()
+  tokens.close()
+  await refused
+  expect(performance.now() - closedMs).toBeLessThan(4_000)
+  expect(logged).toEqual([])
 })
 
 function saved(content: Buffer | string): string {

@@ -1,5 +1,6 @@
 /** Signed requests to a bucket. Failures that S3 documents as temporary are retried with exponential backoff. */
 import { createHash, randomInt } from 'node:crypto'
+import { setMaxListeners } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { StoreError } from '@joinery/sync'
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
@@ -49,7 +50,10 @@ export class BucketError extends StoreError {
   }
 }
 
-export function bucketRequests({ endpoint, bucket, ...access }: BucketAccess): BucketRequest {
+/** @param closed ends the requests in progress, and the pauses between their attempts. */
+export function bucketRequests({ endpoint, bucket, ...access }: BucketAccess, closed: AbortSignal): BucketRequest {
+  // Each request in progress listens.
+  setMaxListeners(0, closed)
   const client = new AwsClient({ ...access, service: 's3', retries: 0 })
   const root = `${endpoint.replace(/\/+$/, '')}/${bucket}`
   return async (method, target, body) => {
@@ -57,13 +61,12 @@ export function bucketRequests({ endpoint, bucket, ...access }: BucketAccess): B
       body: new Uint8Array(body),
       headers: { 'Content-MD5': createHash('md5').update(body).digest('base64') },
     }
-    const attempt = async (): Promise<Reply> => {
-      const signal = AbortSignal.timeout(ATTEMPT_MS_MAX)
+    const attempt = async (signal: AbortSignal): Promise<Reply> => {
       // The signature is valid for one host, so a redirect cannot be followed.
       const response = await client.fetch(root + target, { method, signal, redirect: 'manual', ...content })
       return { status: response.status, headers: response.headers, body: Buffer.from(await response.arrayBuffer()) }
     }
-    const reply = await retried(attempt).catch((cause: unknown) => {
+    const reply = await retried(() => limited(attempt, closed), closed).catch((cause: unknown) => {
       throw new BucketError(bucket, `cannot be reached: ${reasonOf(cause as Error)}`, { cause })
     })
     if (reply.status < 300) return reply.body
@@ -73,8 +76,25 @@ export function bucketRequests({ endpoint, bucket, ...access }: BucketAccess): B
   }
 }
 
+type Attempt = (signal: AbortSignal) => Promise<Reply>
+
+/** Not with `AbortSignal.any`, which in Node 20 leaks with a long-lived signal and can lose a timeout. */
+async function limited(attempt: Attempt, closed: AbortSignal): Promise<Reply> {
+  closed.throwIfAborted()
+  const request = new AbortController()
+  const close = (): void => request.abort(closed.reason)
+  const timer = setTimeout(() => request.abort(new Error(`no response within ${ATTEMPT_MS_MAX} ms`)), ATTEMPT_MS_MAX)
+  closed.addEventListener('abort', close)
+  try {
+    return await attempt(request.signal)
+  } finally {
+    clearTimeout(timer)
+    closed.removeEventListener('abort', close)
+  }
+}
+
 /** Returns the first reply that is not a temporary failure, or the outcome of the last attempt. */
-async function retried(attempt: () => Promise<Reply>): Promise<Reply> {
+async function retried(attempt: () => Promise<Reply>, closed: AbortSignal): Promise<Reply> {
   const deadlineMs = performance.now() + RETRY_MS_MAX
   for (let failures = 0; ; failures += 1) {
     const isLast = (): boolean => failures + 1 === ATTEMPTS_MAX || performance.now() > deadlineMs
@@ -85,9 +105,9 @@ async function retried(attempt: () => Promise<Reply>): Promise<Reply> {
       askedMs = parseRetryAfter(reply.headers.get('retry-after'), Date.now()) ?? 0
       if (performance.now() + askedMs > deadlineMs) return reply
     } catch (error) {
-      if (isLast()) throw error
+      if (isLast() || closed.aborted) throw error
     }
-    await sleep(Math.max(askedMs, equalJitter(backoffMs(failures, BACKOFF), randomInt)))
+    await sleep(Math.max(askedMs, equalJitter(backoffMs(failures, BACKOFF), randomInt)), undefined, { signal: closed })
   }
 }
 

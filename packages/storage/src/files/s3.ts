@@ -13,7 +13,8 @@ const REMOVALS = 16
 const PROBE = 'joinery-stores/probe'
 
 export function s3Files({ prefix, ...access }: S3FilesOptions): FileStore {
-  const send = bucketRequests(access)
+  const closing = new AbortController()
+  const send = bucketRequests(access, closing.signal)
   const at = (name: string): string => `/${prefix}${name}`
   const page = async (folder: string, token: string | undefined): Promise<Listing> => {
     const query = new URLSearchParams({ 'list-type': '2', prefix: prefix + folder })
@@ -55,6 +56,6 @@ export function s3Files({ prefix, ...access }: S3FilesOptions): FileStore {
         token = next
       } while (token !== undefined)
     },
-    async close() {},
+    close: async () => closing.abort(new Error('the connection to it was closed')),
   }
 }
