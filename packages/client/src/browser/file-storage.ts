@@ -1,4 +1,5 @@
 /** Files of a client in IndexedDB, in a database of its own that all tabs share. */
+import { isFull } from '../files/room.ts'
 import {
   type FileStorage,
   type FileTabs,
@@ -8,6 +9,7 @@ import {
   type TabNote,
 } from '../files/storage.ts'
 import { pageLocks, whenPutAside } from './page-locks.ts'
+import { ReadBlobs } from './read-blobs.ts'
 
 const RECORDS = 'records'
 const CONTENTS = 'contents'
@@ -71,6 +73,7 @@ function openDatabase(name: string, onClose: () => void): Promise<IDBDatabase> {
 }
 
 function storageIn(database: IDBDatabase): FileStorage {
+  const blobs = new ReadBlobs()
   const read = <A>(store: string, ask: (store: IDBObjectStore) => IDBRequest<A>): Promise<A> =>
     new Promise((resolve, reject) => {
       const request = ask(database.transaction(store).objectStore(store))
@@ -86,11 +89,15 @@ function storageIn(database: IDBDatabase): FileStorage {
     })
   return {
     list: () => read<KeptFile[]>(RECORDS, (store) => store.getAll()),
-    content: (key) => read<Blob | undefined>(CONTENTS, (store) => store.get(nameOfKey(key))),
+    content: async (key) => blobs.note(await read<Blob | undefined>(CONTENTS, (store) => store.get(nameOfKey(key)))),
     put: (file, content) =>
       write((records, contents) => {
         records.put(file, nameOfKey(file))
         if (content !== undefined) contents.put(content, nameOfKey(file))
+      }).catch(async (error: unknown) => {
+        // The caller is about to remove files.
+        if (isFull(error)) await blobs.release()
+        throw error
       }),
     remove: (key) =>
       write((records, contents) => {

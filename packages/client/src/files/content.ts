@@ -8,8 +8,8 @@ interface Platform {
 }
 
 /** SHA-256, hexadecimal. Pages that are not secure have no `crypto.subtle`. */
-export async function hashOf(content: Blob): Promise<string> {
-  const bytes = new Uint8Array(await content.arrayBuffer())
+export async function hashOf(content: Blob | ArrayBuffer): Promise<string> {
+  const bytes = new Uint8Array('arrayBuffer' in content ? await content.arrayBuffer() : content)
   const { subtle } = (globalThis as Platform).crypto ?? {}
   const digest = subtle === undefined ? sha256(bytes) : new Uint8Array(await subtle.digest('SHA-256', bytes))
   return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('')

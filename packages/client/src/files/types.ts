@@ -45,7 +45,7 @@ export interface ReadOptions {
 export interface Files {
   /**
    * Adds a file to a document. Resolves when it is safe on this device, also offline, with the value to store in the document. It is sent in the background.
-   * Rejects with `CLIENT_ARGUMENT` for other content or a file that is too large, and with `CLIENT_STORAGE…`.
+   * Rejects with `CLIENT_ARGUMENT` for other content or a file that is too large, and with `CLIENT_STORAGE…`: `CLIENT_STORAGE_FULL` if removing sent files makes no room.
    */
   add(document: DocumentOfFile, content: FileContent, details?: FileDetails): Promise<FileValue>
   /**
@@ -53,7 +53,7 @@ export interface Files {
    * where the document may not be read. Its type is `application/octet-stream` for everything that could run as a page, such as HTML and SVG.
    */
   read(document: DocumentOfFile, file: FileValue, options?: ReadOptions): Promise<Blob>
-  /** The same as an address for `<img src>` and links. It works until `close`, or the end of the page. */
+  /** The same as an address for `<img src>` and links. It holds a copy of the content, and works until `close` or the end of the page. */
   url(document: DocumentOfFile, file: FileValue, options?: ReadOptions): Promise<string>
   readonly uploads: Uploads
   /** Resolves when all files added until now are at the server. Rejects with `CLIENT_REFUSED` if it refuses one, and with `CLIENT_CLOSED`. */

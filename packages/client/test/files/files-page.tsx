@@ -14,6 +14,8 @@ export interface FilesPage {
   attach(document: string, bytes: number): Promise<FileValue>
   /** Shows a picture, and answers how wide it is. */
   show(document: string, file: FileValue): Promise<number>
+  /** The number of bytes at the address of a file. */
+  load(document: string, file: FileValue): Promise<number>
   /** Shows a picture with React, and what is still to be sent. */
   render(document: string, file: FileValue): void
   uploads(): readonly Pick<Upload, 'state' | 'sent'>[]
@@ -55,6 +57,7 @@ const page: FilesPage = {
     await image.decode()
     return image.naturalWidth
   },
+  load: async (document, file) => (await (await fetch(await files.url(document, file))).arrayBuffer()).byteLength,
   render(document, file) {
     const root = window.document.createElement('main')
     window.document.body.append(root)

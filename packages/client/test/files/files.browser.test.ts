@@ -1,7 +1,7 @@
 // Release test: opens many pages.
 /** Files in real Chromium: pasted offline, kept over a reload, sent by one tab, shown in others. */
 import type { BrowserContext, Page } from 'playwright-core'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../../scripts/browser/chromium.ts'
 import { type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
@@ -101,6 +101,31 @@ test('after the browser has cleared IndexedDB, the files of the tab that does no
   await session.send('Storage.clearDataForOrigin', { origin: new URL(pages.url).origin, storageTypes: 'indexeddb' })
   await second.call('attach', 'notes', 20)
   await expect.poll(() => second.call('uploads'), { timeout: 15_000 }).toEqual([])
+})
+
+test('an address works after the browser has cleared IndexedDB', async () => {
+  const { page, call } = await open('reader')
+  const file = await call('attach', 'notes', 600_000)
+  await call('saved')
+  expect(await call('load', 'notes', file)).toBe(file.size)
+  const session = await browser.context.newCDPSession(page)
+  await session.send('Storage.clearDataForOrigin', { origin: new URL(pages.url).origin, storageTypes: 'indexeddb' })
+  expect(await call('load', 'notes', file)).toBe(file.size)
+})
+
+test('sent files make room when the quota is used up', async () => {
+  const own = await startBrowser()
+  onTestFinished(() => own.remove())
+  const session = await own.context.newCDPSession(await own.context.newPage())
+  await session.send('Storage.overrideQuotaForOrigin', { origin: new URL(pages.url).origin, quotaSize: 12e6 })
+  const { call } = await open('small', own.context)
+  await create('album', {})
+  for (let i = 0; i < 14; i += 1) {
+    const file = await call('attach', 'album', 2e6)
+    await call('saved')
+    expect(await call('load', 'album', file)).toBe(file.size)
+  }
+  await expect(call('attach', 'album', 13e6)).rejects.toThrow('no room')
 })
 
 test('React shows a picture once it has arrived', async () => {
