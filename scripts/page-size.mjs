@@ -11,15 +11,15 @@ const sdk = `
   console.log(createClient, defineSchema, text)
 `
 const pages = [
-  { name: 'client SDK and a document of one text', limitBytes: 75_800, contents: sdk },
+  { name: 'client SDK and a document of one text', limitBytes: 75_450, contents: sdk },
   {
     name: 'client SDK in a page with IndexedDB and tabs, and a document of one text',
-    limitBytes: 86_600,
+    limitBytes: 86_300,
     contents: `${sdk} import { browserStorage } from './packages/client/dist/browser.js'; console.log(browserStorage)`,
   },
 ]
 
-const TYPICAL_LIMIT_BYTES = 131_200
+const TYPICAL_LIMIT_BYTES = 130_900
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from '../packages/core/dist/index.js'
   export { createClient } from '../packages/client/dist/index.js'

@@ -127,7 +127,6 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       doc,
       shelf,
       isByTime: context.undoGrouping === 'time',
-      convert: (effects, authors) => this.#migrator?.convert?.(effects, authors),
     })
     this.#endHide = onHide(() => void this.#undoHistory.flush())
     this.ready = replicas.loaded().then(() => this.#undoHistory.resume())

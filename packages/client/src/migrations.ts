@@ -14,7 +14,7 @@ const SUFFIXES_MAX = 6
 const tools: MigratorTools = { connectWaitMs, mayWrite, planOf, showsOnlySeed }
 
 export type MigrationState = Pick<Migrator<FieldSpecs>, 'isBehind' | 'isWaiting' | 'touch' | 'close'> &
-  Partial<Pick<Migrator<FieldSpecs>, 'error' | 'convert'>> & { failure?: ClientError | undefined }
+  Partial<Pick<Migrator<FieldSpecs>, 'error'>> & { failure?: ClientError | undefined }
 
 /** Returns the state until the migrator is loaded, and then passes that to `onLoad`. */
 export function loadMigrator<S extends FieldSpecs>(

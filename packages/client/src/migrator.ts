@@ -3,7 +3,7 @@
  * on demand, so it is passed the functions that it shares with them.
  */
 import type { FieldSpecs, Migration } from '@joinery/core'
-import type { Convert, planOf } from '@joinery/core/internal'
+import type { planOf } from '@joinery/core/internal'
 import { ClientError } from '@joinery/http-client/common'
 import type { mayWrite } from './access.ts'
 import type { ClientContext } from './context.ts'
@@ -57,17 +57,6 @@ export class Migrator<S extends FieldSpecs> {
   /** What has gone wrong without stopping the document from being used. */
   get failure(): ClientError | undefined {
     return this.#failure ?? this.#unconverted
-  }
-
-  /** Converts the records that undo has brought back from before migrations. */
-  readonly convert: Convert = (effects, authors) => {
-    const { migrations, replica } = this.#options
-    const plan = migrations.map(this.#tools.planOf).find(Boolean)
-    try {
-      plan?.convertRestored(replica.doc, migrations, effects, authors)
-    } catch (cause) {
-      this.#warn('what undo has restored could not be migrated', cause)
-    }
   }
 
   #warn(problem: string, cause: unknown): void {

@@ -3,7 +3,7 @@
  * saved with a delay: after a crash the youngest may be missing, and what they did stays done.
  */
 import { type ActorId, type JsonValue, type SchemaDoc, typedIn, type UndoManner } from '@joinery/core'
-import type { Convert, GestureUndoManager } from '@joinery/core/internal'
+import type { GestureUndoManager } from '@joinery/core/internal'
 import type { Host } from '@joinery/http-client/common'
 import type { LiveLimits } from './limits.ts'
 import type { LocalChange } from './local/pending-changes.ts'
@@ -25,7 +25,6 @@ export interface UndoHistoryOptions {
   readonly doc: () => Undoable
   /** Whether changes are grouped by time alone, whatever they edit. */
   readonly isByTime?: boolean
-  readonly convert?: Convert
   /** Undefined where nothing can be saved. */
   readonly shelf: () => Promise<Shelf | undefined>
 }
@@ -131,13 +130,11 @@ export class UndoHistory {
   #open(doc: Undoable, steps: JsonValue | undefined): GestureUndoManager {
     const manner = () => (this.#options.isByTime && this.#manner === typedIn ? undefined : this.#manner)
     try {
-      if (steps !== undefined) doc.undoManager({ manner, steps })
+      return doc.undoManager(steps === undefined ? { manner } : { manner, steps }) as GestureUndoManager
     } catch {
       // The saved steps are damaged, or belong to another state of the document.
+      return doc.undoManager({ manner }) as GestureUndoManager
     }
-    const manager = doc.undoManager({ manner }) as GestureUndoManager
-    manager.convert = this.#options.convert
-    return manager
   }
 
   /** Rejects where it cannot be read. */
@@ -194,13 +191,14 @@ function goesOn(before: Undoable, next: Undoable, gone: readonly LocalChange[]):
   return done.every(isThere) && (there.get(before.actor.id) > 0 || before.incarnation === next.incarnation)
 }
 
-type KeptStep = readonly [timeMicros: number, effects: JsonValue, dots?: readonly [ActorId, number, number] | null]
+type KeptStep = readonly [timeMicros: number, effects: JsonValue, dots?: readonly [ActorId, number, number]]
 
 /** Leaves out the steps of changes that are gone: taking them back would change something else. */
 function without(steps: JsonValue | undefined, gone: readonly LocalChange[]): JsonValue | undefined {
   if (steps === undefined) return undefined
   const { done, undone, ...rest } = steps as unknown as { done: readonly KeptStep[]; undone: readonly KeptStep[] }
   const isLeft = ([, , dots]: KeptStep): boolean =>
-    !!dots && !gone.some(({ actor, first, last }) => actor === dots[0] && first <= dots[2] && last >= dots[1])
+    dots !== undefined &&
+    !gone.some(({ actor, first, last }) => actor === dots[0] && first <= dots[2] && last >= dots[1])
   return { ...rest, done: done.filter(isLeft), undone: undone.filter(isLeft) } as unknown as JsonValue
 }

@@ -10,7 +10,7 @@ export { storedMigration } from './document/migration.ts'
 export { planOf } from './document/migration-plan.ts'
 export { separatorOf } from './document/seed.ts'
 export { standAloneField } from './document/stand-alone.ts'
-export type { Convert, GestureUndoManager } from './document/undo-manager.ts'
+export type { GestureUndoManager } from './document/undo-manager.ts'
 export {
   childOf,
   containersIn,

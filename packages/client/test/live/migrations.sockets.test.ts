@@ -127,43 +127,6 @@ it('a step that throws for deleted nodes is reported, and the document is migrat
   expect(warned).toHaveLength(1)
 })
 
-async function deletedBefore(migration: Migration): Promise<New> {
-  await begin()
-  const medium = memoryMedium()
-  const phone = client(line.url, 'phone', { storage: memoryStore({ medium }) })
-  const old = phone.open('board', first)
-  await old.loaded
-  old.undo.group(() => old.change(({ cards }) => cards.delete(0)))
-  await old.saved()
-  await phone.close()
-  const doc = open('phone', medium, [migration])
-  await doc.loaded
-  return doc
-}
-
-it('undo converts a record that was deleted before the update', async () => {
-  const doc = await deletedBefore(toTexts)
-  const other = open('b')
-  doc.undo.undo()
-  expect(doc.root.cards.at(0)?.title.toString()).toBe('Soup')
-  await until(() => other.root.cards.at(0)?.votes.value === 2, 'the record on the other device')
-  expect(other.toJSON()).toEqual(migrated)
-  doc.undo.redo()
-  expect([doc.root.cards.length, doc.undo.canRedo]).toEqual([0, false])
-})
-
-it('undo restores a record that it cannot convert, and reports that', async () => {
-  const warned = warnings()
-  const doc = await deletedBefore(
-    defineMigration({ name: 'none', from: first, to: second }, (_, { cards }) => {
-      if (cards.length > 0) throw new TypeError('a card')
-    }),
-  )
-  expect(doc.undo.undo()).toBe(true)
-  expect([doc.root.cards.length, doc.undo.canUndo, warned.length]).toEqual([1, false, 1])
-  expect(doc.status.lastError?.message).toContain('could not be migrated: TypeError: a card')
-})
-
 it('migrations to another schema are refused', () => {
   const other = defineSchema({ notes: text() })
   expect(() =>

@@ -18,7 +18,6 @@ import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent } from './cont
 import { beganWith, emptyMigration, hasAuthor, incarnationSuffix, type Versioned } from './migration-marks.ts'
 import { type MigrationPlan, PLAN } from './migration-plan.ts'
 import { absentRecords, loadCopy, migrateDeletedNodes, SCRATCH } from './migration-trees.ts'
-import { convertRestored } from './migration-undo.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
 import { hideRetiredFields, retirementAuthors } from './retired-fields.ts'
 import { type FieldSpecs, type Fields, type RootFields, type Schema, typesIn } from './schema.ts'
@@ -100,7 +99,6 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
   const plan: MigrationPlan = {
     suffix: incarnationSuffix(replica),
     skip: ({ incarnation }) => emptyMigration(replica, incarnation),
-    convertRestored,
     retirements: (position) =>
       retirementAuthors(from, to, position).map((author) => ({
         isDone: (doc) => hasAuthor(doc, author),

@@ -5,13 +5,11 @@
  *
  * Cost: nothing without a manager; with one an entry per mutation, which for a deletion holds the deleted content.
  */
-import type { ActorId } from '../causality/actor.ts'
-import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
-import type { Container, ContainerSite, Effect } from '../kernel/container.ts'
+import type { Container, Effect } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { type Address, SharedEdits } from '../kernel/shared-edits.ts'
-import { SELF } from '../kernel/site.ts'
+import { SELF, type Site } from '../kernel/site.ts'
 import { anchoringIn, type Spec } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import { type AddressedEffect, addressed, renewed, revert, sparedBy } from './address.ts'
@@ -38,18 +36,11 @@ type Change = (mutate: () => void) => Uint8Array | undefined
 
 const isWithin = (address: Address, outer: Address): boolean => outer.every((step, i) => address[i] === step)
 
-/**
- * Called after the undo or redo of a step from before migrations. Its changes become a part of that. It must not throw.
- * @param authors of these migrations.
- */
-export type Convert = (effects: readonly Effect[], authors: readonly ActorId[]) => void
-
 /** Every undo manager is one. The SDK uses these members, which the declaration of the class leaves out. */
 export interface GestureUndoManager extends UndoManager {
   beginStep(): void
   endStep(): void
   readonly isStepOpen: boolean
-  convert?: Convert | undefined
 }
 
 export class UndoManager {
@@ -57,7 +48,7 @@ export class UndoManager {
   readonly #root: Container
   readonly #schema: Spec | undefined
   readonly #sharedEdits: SharedEdits
-  readonly #site: ContainerSite
+  readonly #site: Site
   readonly #groupMicros: number
   readonly #manner: UndoOptions['manner']
   #done: Step[] = []
@@ -70,11 +61,6 @@ export class UndoManager {
   #edited: string | undefined
   /** The step that `beginStep` has opened. */
   #gesture: Gesture | undefined
-  #migrations: ActorId[] = []
-  /** How many actors the document had when `#migrations` was brought up to date. */
-  #actorCount = 0
-  /** @internal */
-  declare convert?: Convert | undefined
 
   /**
    * @internal Made by `doc.undoManager()`.
@@ -99,8 +85,7 @@ export class UndoManager {
     this.#manner = manner
     beforeReload.push(() => this.#renew())
     if (steps === undefined) return
-    const { done, undone, migrations } = readSteps(steps, site)
-    this.#migrations = migrations
+    const { done, undone } = readSteps(steps, site)
     this.#done = done
     this.#undone = undone
   }
@@ -166,35 +151,15 @@ export class UndoManager {
    */
   steps(most: number = limits.undoStepsMax): JsonValue {
     this.#renew()
-    const youngest = (steps: readonly Step[]): Step[] => steps.slice(Math.max(0, steps.length - most))
-    const migrations = this.#knownMigrations()
-    return writeSteps({ done: youngest(this.#done), undone: youngest(this.#undone), migrations }, this.#site)
+    const youngest = (steps: readonly Step[]): readonly Step[] => steps.slice(Math.max(0, steps.length - most))
+    return writeSteps({ done: youngest(this.#done), undone: youngest(this.#undone) }, this.#site)
   }
 
   /** Adds to the saved content of deletions what others have written in it since, before the document forgets that. */
   #renew(): void {
-    for (const step of [...this.#done, ...this.#undone]) {
-      this.#watchRenewals(step)
-      for (const [i, effect] of step.effects.entries()) step.effects[i] = renewed(this.#root, effect)
+    for (const { effects } of [...this.#done, ...this.#undone]) {
+      for (const [i, effect] of effects.entries()) effects[i] = renewed(this.#root, effect)
     }
-  }
-
-  #knownMigrations(): ActorId[] {
-    const { ids } = this.#site.actors
-    if (ids.length !== this.#actorCount) {
-      this.#migrations = [...new Set([...this.#migrations, ...ids.slice(this.#actorCount).filter(isMigrationActor)])]
-      this.#actorCount = ids.length
-    }
-    return this.#migrations
-  }
-
-  /** A migration that was concurrent with the deletion of a list element has converted it, and must not do so twice. */
-  #watchRenewals(step: Step): void {
-    const migrations = this.#knownMigrations()
-    this.#site.onRenew = (element) =>
-      element[$.visitAuthors]((actor) => {
-        step.migrations = Math.max(step.migrations, migrations.indexOf(this.#site.actors.id(actor)) + 1)
-      })
   }
 
   #run(from: Step[], mode: 'undo' | 'redo'): Uint8Array | undefined {
@@ -204,20 +169,14 @@ export class UndoManager {
     this.#mode = mode
     this.#sharedEdits.isRedoing = mode === 'redo'
     this.#closed = true
-    this.#watchRenewals(step)
     try {
-      let effects: readonly Effect[] = []
-      const bytes = this.#change(() => {
-        effects = this.#site.inverses as Effect[]
+      return this.#change(() => {
         // What is kept because others have edited it is kept whole.
         const spared = step.effects.flatMap((effect) => sparedBy(this.#root, effect, this.#schema))
         for (const effect of step.effects.toReversed()) {
           if (!spared.some((address) => isWithin(effect.address, address))) revert(this.#root, effect)
         }
       })
-      const missed = this.#migrations.slice(step.migrations)
-      if (missed.length > 0) this.convert?.(effects, missed)
-      return bytes
     } catch (error) {
       from.push(step)
       throw error
@@ -255,13 +214,12 @@ export class UndoManager {
     let step = steps.at(-1)
     // Changes that a listener makes in response to an undo belong to that undo, however late they are.
     if (!this.#belongs(step, timeMicros, effects, manner) || this.#closed || step === undefined) {
-      step = { effects: [], timeMicros, dots: [actor, from, to], migrations: 0 }
+      step = { effects: [], timeMicros, dots: [actor, from, to] }
       steps.push(step)
     }
     if (this.#gesture !== undefined) this.#gesture.add(step.effects, effects, timeMicros)
     else for (const effect of effects) step.effects.push(effect)
     step.timeMicros = timeMicros
-    step.migrations = this.#knownMigrations().length
     step.dots = step.dots?.[0] === actor ? [actor, step.dots[1], to] : undefined
     this.#closed = false
     if (this.#done.length > limits.undoStepsMax) this.#done.shift()

@@ -1,6 +1,5 @@
 /** The steps of an undo manager as JSON, to be stored. */
 import type { ActorId } from '../causality/actor.ts'
-import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Inverse } from '../kernel/container.ts'
@@ -17,18 +16,14 @@ export interface Step {
   timeMicros: number
   /** Dots of the changes with these effects; undefined in steps that an earlier version has stored. */
   dots?: OwnDots | undefined
-  /** How many of `Steps.migrations` its saved content has been through. */
-  migrations: number
 }
 
 /** A range of dots of one actor. */
 export type OwnDots = readonly [actor: ActorId, first: number, last: number]
 
 export interface Steps {
-  readonly done: Step[]
-  readonly undone: Step[]
-  /** The authors of the document's migrations, in the order in which they became known. */
-  readonly migrations: ActorId[]
+  readonly done: readonly Step[]
+  readonly undone: readonly Step[]
 }
 
 /** Version of this format. Format 2 differs only in having fewer kinds of inverses, and is read, too. */
@@ -39,8 +34,7 @@ type WrittenCopies = readonly [element: string, copy: string, size: number]
 type WrittenStep = readonly [
   timeMicros: number,
   effects: readonly (readonly [Address, Inverse])[],
-  dots?: OwnDots | null,
-  migrations?: number,
+  dots?: OwnDots | undefined,
 ]
 
 interface Written {
@@ -52,28 +46,17 @@ interface Written {
   readonly joint: readonly Address[]
   /** The actors that made the steps. */
   readonly actors: readonly ActorId[]
-  /** Without them, the steps count as younger than all migrations that the document has when they are read. */
-  readonly migrations?: readonly ActorId[]
 }
 
-export function writeSteps({ done, undone, migrations }: Steps, site: Site): JsonValue {
-  const write = ({ timeMicros, effects, dots, migrations }: Step): WrittenStep => {
+export function writeSteps({ done, undone }: Steps, site: Site): JsonValue {
+  const write = ({ timeMicros, effects, dots }: Step): WrittenStep => {
     const written = effects.map(({ address, inverse }) => [address, inverse] as const)
-    if (migrations > 0) return [timeMicros, written, dots ?? null, migrations]
     return dots === undefined ? [timeMicros, written] : [timeMicros, written, dots]
   }
   const actors = [...site.selves].map((actor) => site.actors.id(actor))
   const copies = writeCopies(site)
   const joint = [...(site.joint?.addresses() ?? [])].slice(0, limits.undoCopiesMax)
-  const written: Written = {
-    format: FORMAT,
-    done: done.map(write),
-    undone: undone.map(write),
-    copies,
-    joint,
-    actors,
-    migrations: [...migrations],
-  }
+  const written: Written = { format: FORMAT, done: done.map(write), undone: undone.map(write), copies, joint, actors }
   return written as unknown as JsonValue
 }
 
@@ -86,16 +69,14 @@ function writeCopies(site: Site): WrittenCopies[] {
 }
 
 /** Reads stored steps into a document. Throws `CORE_VALUE_INVALID` for malformed ones, with nothing changed. */
-export function readSteps(steps: JsonValue, site: Site): Steps {
-  const { done, undone, copies, joint, actors, migrations } = checked(steps)
-  const authors = [...(migrations ?? site.actors.ids.filter(isMigrationActor))]
-  const read = ([timeMicros, effects, dots, count = migrations ? 0 : authors.length]: WrittenStep): Step => ({
+export function readSteps(steps: JsonValue, site: Site): { done: Step[]; undone: Step[] } {
+  const { done, undone, copies, joint, actors } = checked(steps)
+  const read = ([timeMicros, effects, dots]: WrittenStep): Step => ({
     timeMicros,
-    dots: dots ?? undefined,
-    migrations: count,
+    dots,
     effects: effects.map(([address, inverse]) => ({ address, inverse })),
   })
-  const found = { done: done.map(read), undone: undone.map(read), migrations: authors }
+  const found = { done: done.map(read), undone: undone.map(read) }
   for (const id of actors) {
     const actor = site.actors.find(id)
     if (actor !== undefined) site.selves.add(actor)
@@ -112,15 +93,7 @@ export function readSteps(steps: JsonValue, site: Site): Steps {
 }
 
 function checked(steps: JsonValue): Written {
-  const {
-    format,
-    done,
-    undone,
-    copies,
-    joint,
-    actors,
-    migrations = [],
-  } = (steps ?? {}) as Partial<Record<keyof Written, JsonValue>>
+  const { format, done, undone, copies, joint, actors } = (steps ?? {}) as Partial<Record<keyof Written, JsonValue>>
   const isWell =
     (format === FORMAT || format === 2) &&
     Array.isArray(done) &&
@@ -132,7 +105,8 @@ function checked(steps: JsonValue): Written {
     Array.isArray(joint) &&
     joint.length <= limits.undoCopiesMax &&
     joint.every(isAddress) &&
-    [actors, migrations].every((ids) => Array.isArray(ids) && ids.every((id) => typeof id === 'string'))
+    Array.isArray(actors) &&
+    actors.every((id) => typeof id === 'string')
   return isWell ? (steps as unknown as Written) : refuse('CORE_VALUE_INVALID', 'not the steps of an undo manager')
 }
 

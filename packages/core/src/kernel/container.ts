@@ -101,8 +101,6 @@ export class ContainerSite extends Site {
   declare migration: { readonly deleted: Set<Container> } | undefined
   /** How to undo the effects of the change in progress, where there is an undo manager. */
   inverses: Effect[] | undefined
-  /** Told when undo takes the content of a deleted list element in place of the saved one. @internal */
-  declare onRenew: ((element: Container) => void) | undefined
   /** Set by the undo manager if the schema has a rich text. @internal */
   anchoring: Anchoring | undefined
 }

@@ -204,9 +204,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
   protected override [$.latest](first: number, copied: JsonValue): JsonValue {
     return (copied as CopiedItem[]).map((item, i) => {
       const child = this.#children.find(first + i)
-      if (child === undefined || item.length === 1 || child[$.tag] !== item[0]) return item
-      this[$.place].site.onRenew?.(child)
-      return copyOf(child)
+      return child === undefined || item.length === 1 || child[$.tag] !== item[0] ? item : copyOf(child)
     })
   }
 

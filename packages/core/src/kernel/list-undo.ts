@@ -35,7 +35,7 @@ function isReplacedByOthers(list: List, element: number): boolean {
 }
 
 /** The elements that an inverse would delete from a list of containers, with their present indices. */
-export function insertedBy(list: List, [does, id, count]: Inverse): (readonly [element: number, index: number])[] {
+function insertedBy(list: List, [does, id, count]: Inverse): (readonly [element: number, index: number])[] {
   if ((does !== 'delete' && does !== 'assign') || !list[$.holdsContainers]) return []
   const first = findElementId(list[$.place].site, id as string)
   if (first === undefined) return []

@@ -109,11 +109,15 @@ describe.each(cases)('a migration to $name in a $where', ({ where, kind }) => {
     expect(Object.fromEntries(written)).toEqual({ name: 'a', x: 9 })
   })
 
-  it('does not bring back records that were deleted before it', () => {
+  it(`${where === 'tree' ? 'converts' : 'does not see'} records that were deleted before it`, () => {
     const doc = openBoard('ann', undefined, start())
+    const undo = doc.undoManager({ groupMs: 0 })
     doc.change((root) => remove(root, where, 'a'))
     doc.apply(migration.change(doc.snapshot(), allTypes))
     expect(Object.keys(shapesIn(doc.root, where))).toEqual(['b', 'c', 'd'])
+    undo.undo()
+    const { a } = shapesIn(openBoard('reader', kind, doc.snapshot()).root, where)
+    expect(a).toEqual(where === 'tree' ? converted('a') : original('a'))
   })
 })
 
