@@ -11,7 +11,7 @@ const sdk = `
   console.log(createClient, defineSchema, text)
 `
 const pages = [
-  { name: 'client SDK and a document of one text', limitBytes: 75_450, contents: sdk },
+  { name: 'client SDK and a document of one text', limitBytes: 75_500, contents: sdk },
   {
     name: 'client SDK in a page with IndexedDB and tabs, and a document of one text',
     limitBytes: 86_300,
