@@ -6,6 +6,7 @@ import type { DamagedCopy } from './common/damaged-copy.ts'
 import type { StoreUrl } from './url.ts'
 
 export { requireImportable } from './archive/import-archive.ts'
+export { readDocument } from './archive/read-document.ts'
 export { structureOf } from './common/structure.ts'
 
 type EmbeddedUrl = Extract<StoreUrl, { readonly path: string }>

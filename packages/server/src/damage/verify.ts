@@ -1,7 +1,7 @@
 /** Reads everything in a store, and describes what is damaged. */
 import { setTimeout as delay } from 'node:timers/promises'
-import { readStore, type Scope } from '@joinery/storage/archive'
-import { structureOf } from '@joinery/storage/internal'
+import { archiveLimits, readStore, type Scope } from '@joinery/storage/archive'
+import { readDocument, structureOf } from '@joinery/storage/internal'
 import {
   type DamagedRecord,
   type DamagedRecordError,
@@ -61,6 +61,8 @@ export interface VerifyOptions {
 /** Servers on a shared store get this long for each repair from memory, before the loss is accepted. */
 const SERVERS_WAIT_MS = 5_000
 const POLL_MS = 100
+/** A repair may uncover more damage, such as an entry that passes for a tombstone once the log before it is cut. */
+const REPAIRS_MAX = 3
 
 /** Throws errors of the store and of `readStore`, except those about a damaged record. */
 export async function verifyStore(stored: Store, options: VerifyOptions): Promise<Verified> {
@@ -92,8 +94,9 @@ async function verifyStructure(
   if (structure === undefined) return {}
   const isLow = await structure.hasLowCounters()
   if (isLow && repair !== undefined) await structure.raiseCounters()
+  const isRepaired = isLow && repair !== undefined && !(await structure.hasLowCounters())
   const unchecked = await structure.countUnchecked()
-  return { ...(isLow && { lowCounters: { isRepaired: repair !== undefined } }), ...(unchecked > 0 && { unchecked }) }
+  return { ...(isLow && { lowCounters: { isRepaired } }), ...(unchecked > 0 && { unchecked }) }
 }
 
 async function reportFindings(store: Store, damaged: readonly DamagedRecord[], options: VerifyOptions): Promise<void> {
@@ -144,10 +147,27 @@ async function findingOf(store: Store, record: DamagedRecord, options: VerifyOpt
   }
   // A server has repaired it meanwhile, unless the name itself is what is damaged.
   if (remains === undefined) {
-    return (await store.head(key)) ? { record, lost: 'nothing', isRepaired: true } : { record, lost: 'everything' }
+    return (await isIntact(store, key)) ? { record, lost: 'nothing', isRepaired: true } : { record, lost: 'everything' }
   }
   const finding = describe(record, remains, options.extracts)
-  return options.repair === undefined ? finding : { ...finding, isRepaired: await options.repair(key) }
+  return options.repair === undefined ? finding : { ...finding, isRepaired: await repaired(store, key, options.repair) }
+}
+
+/** Whether a document is intact after its repair. */
+async function repaired(
+  store: Store,
+  key: DocumentKey,
+  repairOnce: NonNullable<VerifyOptions['repair']>,
+): Promise<boolean> {
+  for (let repairs = 0; repairs < REPAIRS_MAX && (await repairOnce(key)); repairs += 1) {
+    if (await isIntact(store, key)) return true
+  }
+  return false
+}
+
+/** Reads a document as the next `verify` will. */
+async function isIntact(store: Store, key: DocumentKey): Promise<boolean> {
+  return (await unlessDamaged(readDocument(store, key, archiveLimits))) !== undefined
 }
 
 function describe(record: DamagedRecord, remains: Remains, extracts: boolean): Finding {
