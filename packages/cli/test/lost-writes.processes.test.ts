@@ -1,7 +1,8 @@
 /** Stores that lack acknowledged writes, and a LevelDB log that is damaged in the middle. */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, test } from 'vitest'
+import { startPostgres } from '@joinery/test-servers'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { withStore } from './data-helpers.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
@@ -12,6 +13,13 @@ const NOTED = 'the store lacked acknowledged writes'
 async function put({ url }: Serving, id: string, value: string): Promise<void> {
   const body = JSON.stringify({ type: 'lww', value })
   expect((await fetch(`${url}/v1/docs/${id}`, { method: 'PUT', headers, body })).ok).toBe(true)
+}
+
+async function expectLossUntilAccepted(store: string): Promise<void> {
+  const verify = (...flags: string[]) => joineryHere(['verify', '--store', store, ...flags])
+  expect(await verify()).toMatchObject({ code: 3, stdout: expect.stringContaining(WARNING) })
+  expect((await verify('--repair')).code).toBe(0)
+  expect(await verify()).toMatchObject({ code: 0, stdout: expect.not.stringContaining(WARNING) })
 }
 
 describe.each([
@@ -39,11 +47,18 @@ describe.each([
     }
     const migrated = await joineryHere(['migrate', '--from', store, '--to', `sqlite:${join(directory, 'migrated')}`])
     expect(migrated).toMatchObject(warned)
+    await expectLossUntilAccepted(`sqlite:${join(directory, 'migrated')}`)
     const restored = await joineryHere(['restore', file, '--store', `sqlite:${join(directory, 'restored')}`])
     expect(restored).toMatchObject({ code: 3, stderr: expect.stringContaining(NOTED) })
-    expect(await run('verify')).toMatchObject({ code: 3, stdout: expect.stringContaining(WARNING) })
-    expect((await run('verify', '--repair')).code).toBe(0)
-    expect(await run('verify')).toMatchObject({ code: 0, stdout: expect.not.stringContaining(WARNING) })
+    await expectLossUntilAccepted(store)
+  })
+
+  test.runIf(kind === 'sqlite')('so does a PostgreSQL store that it is migrated to', async () => {
+    const { store } = await rolledBack()
+    const postgres = await startPostgres()
+    onTestFinished(() => postgres.remove())
+    expect((await joineryHere(['migrate', '--from', store, '--to', postgres.url])).code).toBe(0)
+    await expectLossUntilAccepted(postgres.url)
   })
 
   test('so does the next server, and commands that go through it', async () => {

@@ -1,8 +1,9 @@
 /** What the command needs of the server beyond its public API. It is not published. */
+export { ImportGuard } from './damage/import-guard.ts'
 export { type LeftOut, leftOutValue, withLeftOut } from './damage/left-out.ts'
 export { documentsAmong, markLostGrants } from './damage/lost-grants.ts'
 export { withMissingSettings } from './damage/missing-settings.ts'
-export { missingWritesNote } from './damage/missing-writes.ts'
+export { carryMissingWrites, missingWritesNote } from './damage/missing-writes.ts'
 export { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from './damage/verify.ts'
 export { restoredInvitations } from './documents/restored-invitations.ts'
 export { type DocumentDeletion, documentDeletions } from './files/deletions.ts'

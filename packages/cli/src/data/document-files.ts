@@ -15,6 +15,7 @@ import {
   type DocumentDeletion,
   endServicePeriod,
   filesOwner,
+  type ImportGuard,
   listLostFiles,
   listServedFiles,
   markFiles,
@@ -170,8 +171,8 @@ export class DocumentFiles {
     return name.startsWith(folderOfScope(scope)) && !this.#skipped.has(`${name.split('/', 2).join('/')}/`)
   }
 
-  /** Writes a piece of an archive. */
-  async write(piece: FilePiece, scope: FileScope = {}): Promise<void> {
+  /** Writes a piece of an archive. A file that the guard withholds gets no record, and so does not exist. */
+  async write(piece: FilePiece, scope: FileScope = {}, guard?: ImportGuard): Promise<void> {
     const isWanted = ({ tenant, document: id }: DamagedFile) => this.#isWanted(folderOfScope({ tenant, id }), scope)
     const [lost, listed] = [readNote(piece), readListPiece(piece)]
     if (lost && isWanted(lost)) this.#lost.push(lost)
@@ -179,6 +180,7 @@ export class DocumentFiles {
     if (lost || listed || !this.#isWanted(piece.name, scope)) return
     this.#proceed('writing files')
     const key = isEndOfFile(piece) && boundDocument(piece)
+    if (key && (await guard?.withholds(key))) return
     if (key) this.#documents.set(folderOfScope(key), key)
     if (!this.#store) {
       if (!isEndOfFile(piece)) return

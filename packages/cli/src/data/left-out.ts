@@ -1,5 +1,5 @@
 /** Tells whoever reads a backup of a damaged store what it lacks. */
-import { documentsAmong, type LeftOut } from '@joinery/server/internal'
+import { documentsAmong, type ImportGuard, type LeftOut } from '@joinery/server/internal'
 import type { Output } from '../output.ts'
 import { printable } from '../printable.ts'
 import { describeRecord } from './damage.ts'
@@ -7,6 +7,21 @@ import { describeRecord } from './damage.ts'
 export function printLeftOut(stderr: Output, { records, store }: Pick<LeftOut, 'records' | 'store'>): void {
   if (store !== undefined) stderr.write(`${printable(`Data may be missing, because ${store}.`)}\n`)
   for (const record of records) stderr.write(`${printable(`Left out the damaged ${describeRecord(record)}.`)}\n`)
+}
+
+/** Names the documents whose grants an import did not trust with later versions and files. */
+export function printGuarded(stderr: Output, { closed, withheld }: ImportGuard): void {
+  const print = (text: string) => stderr.write(`${printable(text)}\n`)
+  for (const key of closed) {
+    print(
+      `The ${describeRecord({ type: 'head', ...key })} is closed to everybody, because the store may have later versions or files of it. Name its owner with joinery access reopen.`,
+    )
+  }
+  for (const key of withheld) {
+    print(
+      `Warning: kept versions and files of the ${describeRecord({ type: 'head', ...key })} are left out, because they may be later than its grants in the store. To get them, restore the later backup, then import from the earlier one.`,
+    )
+  }
 }
 
 /** What to do about the settings that were replaced. */

@@ -1,5 +1,5 @@
 /** `joinery migrate`: copies one store into another. */
-import { withMissingSettings } from '@joinery/server/internal'
+import { carryMissingWrites, withMissingSettings } from '@joinery/server/internal'
 import { migrate } from '@joinery/storage/archive'
 import { openStore } from '@joinery/storage/url'
 import { requireFinished, type Store } from '@joinery/sync'
@@ -52,7 +52,10 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
       nowMs: nowMs(),
       signal,
       onHash: said.onHash,
-      onFilled: () => files.copyTo(copies),
+      async onFilled() {
+        await files.copyTo(copies)
+        await carryMissingWrites(source, target)
+      },
       onProgress: ({ phase, done, total }) => shown.update(phase, done, total),
     })
     const migrated = await migrating.finally(shown.end)

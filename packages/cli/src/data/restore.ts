@@ -1,6 +1,7 @@
 /** `joinery restore` and `joinery import`: write the content of an archive into a store. */
 import {
   documentsAmong,
+  ImportGuard,
   type LeftOut,
   leftOutValue,
   markLostGrants,
@@ -19,7 +20,7 @@ import { DamagedDataError } from './damage.ts'
 import { lacksFiles } from './damaged-files.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { interruption } from './interruption.ts'
-import { leftOutAdvice, printLeftOut } from './left-out.ts'
+import { leftOutAdvice, printGuarded, printLeftOut } from './left-out.ts'
 import { progress } from './progress.ts'
 import { type ReportFlags, report } from './report.ts'
 import { restoreWarning } from './restore-warning.ts'
@@ -112,11 +113,13 @@ export async function importDocuments(options: ImportOptions, environment: Envir
     await files.openFor(to!, url, options)
     if (isNew) environment.stderr.write(`Created the store ${formatStoreUrl(url)}.\n`)
     let leftOut: LeftOut | undefined
+    const guard = new ImportGuard(to!)
     const importing = importArchive({
       open,
       to: to!,
       scope,
       existing,
+      guard,
       signal,
       onValue(name, value) {
         if (name !== leftOutValue) return
@@ -125,11 +128,13 @@ export async function importDocuments(options: ImportOptions, environment: Envir
         printLeftOut(environment.stderr, leftOut)
       },
       onUnrelated: (key) => files.skip(key),
-      onPiece: (piece) => files.write(piece, scope),
+      onPiece: (piece) => files.write(piece, scope, guard),
       onHash: said.onHash,
       onProgress: ({ phase, done }) => shown.update(phase, done),
     })
-    const { imported, skipped } = await importing.finally(shown.end)
+    const { imported, skipped } = await importing
+      .finally(shown.end)
+      .finally(() => printGuarded(environment.stderr, guard))
     const isInScope = ({ tenant, id }: DocumentKey) => tenant === (scope.tenant ?? tenant) && id === (scope.id ?? id)
     await markLostGrants(to!, documentsAmong(leftOut?.records ?? []).filter(isInScope))
     await files.list(scope)

@@ -21,6 +21,11 @@ export async function missingWrites(store: Store): Promise<number | undefined> {
   return isAccepted ? undefined : missingSteps
 }
 
+/** A copy lacks the same writes, and says so from its next opening on, until the loss is accepted there. */
+export async function carryMissingWrites(source: Store, copy: Store): Promise<void> {
+  await copy.setValue(missingStepsValue, (await missingWrites(source))?.toString())
+}
+
 /** What a backup says about missing writes: like damage to the store's own files, they may hide the loss of anything. */
 export async function missingWritesNote(store: Store): Promise<string | undefined> {
   return (await missingWrites(store)) === undefined ? undefined : 'the store lacked acknowledged writes'

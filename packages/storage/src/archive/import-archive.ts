@@ -1,5 +1,5 @@
 /** Adds documents of an archive to a store that has others. */
-import { type DocumentKey, type Store, type StoredDocument, StoreError } from '@joinery/sync'
+import { type DocumentHead, type DocumentKey, type Store, type StoredDocument, StoreError } from '@joinery/sync'
 import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { documentBytes } from '../common/stored-document.ts'
 import type { PieceListener } from './archived-files.ts'
@@ -13,6 +13,16 @@ import { type ArchiveLimits, archiveLimits } from './limits.ts'
 import { checkArchive, type OpenBytes, stoppable } from './restore.ts'
 import { unpacked } from './unpack.ts'
 
+/** Decides what reaches the store, for a caller that knows the attributes of documents. */
+interface Guard {
+  /** Called for each document before anything is written, with the head that the store has under its key. */
+  examine(document: StoredDocument, present: DocumentHead | undefined): Promise<void>
+  /** The document as it is to be stored. */
+  prepare(document: StoredDocument): StoredDocument
+  /** Whether the companions of a document stay out. */
+  withholds(key: DocumentKey): Promise<boolean>
+}
+
 export interface ImportArchiveOptions {
   readonly open: OpenBytes
   readonly to: Store
@@ -23,6 +33,7 @@ export interface ImportArchiveOptions {
    * store as it is. Replacing it is impossible: clients may have seen its versions.
    */
   readonly existing: 'refuse' | 'skip'
+  readonly guard?: Guard
   readonly onProgress?: (progress: { readonly phase: 'reading' | 'importing'; readonly done: number }) => void
   /** Called for each imported document. */
   readonly onHash?: HashListener
@@ -52,7 +63,7 @@ const NAMED_MAX = 5
  * `DATA_INTERRUPTED` (with `skip` the same call goes on), `DATA_DAMAGED` and its like, and the errors of the store.
  */
 export async function importArchive(options: ImportArchiveOptions): Promise<Imported> {
-  const { open, to, scope = {}, existing, signal, limits, onHash, onPiece, onProgress = () => {} } = options
+  const { open, to, scope = {}, existing, guard, signal, limits, onHash, onPiece, onProgress = () => {} } = options
   const there: DocumentKey[] = []
   let found = 0
   const { totals } = await checkArchive(open, {
@@ -66,6 +77,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
       onProgress({ phase: 'reading', done: found })
       const { key, incarnation } = document.head
       const present = await to.head(key)
+      await guard?.examine(document, present)
       if (present === undefined) return
       there.push(key)
       if (present.deleted || present.incarnation !== incarnation) options.onUnrelated?.(key)
@@ -75,7 +87,8 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
   if (existing === 'refuse' && there.length > 0) throw exists(there)
   const flow = new Flow({ ...archiveLimits, ...limits })
   const counts = { imported: 0, skipped: 0 }
-  const one = async (document: StoredDocument): Promise<void> => {
+  const one = async (archived: StoredDocument): Promise<void> => {
+    const document = guard?.prepare(archived) ?? archived
     const isNew = await importNew(to, document)
     if (!isNew && existing === 'refuse') throw exists([document.head.key])
     counts[isNew ? 'imported' : 'skipped'] += 1
@@ -86,7 +99,8 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
   const skipped = new Set(there.map(({ tenant, id }) => JSON.stringify([tenant, id])))
   const companion = async (document: StoredDocument): Promise<void> => {
     const { tenant, id } = ownerOf(document.head.key)
-    if (!skipped.has(JSON.stringify([tenant, id]))) await importNew(to, document)
+    if (skipped.has(JSON.stringify([tenant, id])) || (await guard?.withholds({ tenant, id }))) return
+    await importNew(to, document)
   }
   const archive = await openArchive(unpacked(open()), limits, onPiece)
   await flow.each(stoppable(archive.items(), signal), (item) => {

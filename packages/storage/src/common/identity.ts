@@ -38,10 +38,12 @@ export function continueIdentity(options: IdentityOptions): Established | undefi
  * number is stored in the same transaction as the new mark.
  */
 export function missingSteps(options: IdentityOptions): number {
-  const { notedMissing } = options
-  // Even a damaged note shows that something is missing.
-  const noted = notedMissing === undefined ? 0 : Math.max(1, Number.parseInt(notedMissing, 10) || 0)
-  return noted + stepsAhead(options)
+  return notedSteps(options.notedMissing) + stepsAhead(options)
+}
+
+/** Reads the content of `missingStepsValue`. Even a damaged note shows that something is missing. */
+export function notedSteps(note: string | undefined): number {
+  return note === undefined ? 0 : Math.max(1, Number.parseInt(note, 10) || 0)
 }
 
 function stepsAhead({ mark, fencePath, outerFencePath }: IdentityOptions): number {

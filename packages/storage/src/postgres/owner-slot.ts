@@ -1,5 +1,7 @@
 import { StoreError, type StoreIdentity } from '@joinery/sync'
+import { missingStepsValue } from '@joinery/sync/internal'
 import type { Client } from 'pg'
+import { notedSteps } from '../common/identity.ts'
 import { newStoreId, type RandomBytes } from '../common/random.ts'
 import { placeOf } from './connect.ts'
 import { migrate } from './migrations.ts'
@@ -30,6 +32,14 @@ export async function tryLock(client: Client, schema: string, slot: number): Pro
   return rows[0]!.locked
 }
 
+/** The missing writes of the store that this one was migrated from, until their loss is accepted. */
+async function inheritedLoss(client: Client): Promise<number> {
+  const { rows } = await client.query<{ value: Buffer }>('SELECT value FROM host_values WHERE name = $1', [
+    Buffer.from(missingStepsValue),
+  ])
+  return notedSteps(rows[0]?.value.toString())
+}
+
 /** Makes the schema if it is missing, claims the first free slot, and finds out whether the data is what it was. */
 export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions): Promise<OwnerSlot> {
   await client.query('BEGIN')
@@ -46,10 +56,12 @@ export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions):
         ON CONFLICT (seat) DO UPDATE SET fence = seats.fence + 1, store_id = excluded.store_id RETURNING fence`,
       [number, storeId],
     )
+    const missingSteps = await inheritedLoss(client)
     await client.query('COMMIT')
     // A slot that was free while the store took another id continues nothing.
     const continuous = !isNew && before.rows[0]?.store_id === storeId
-    return { number, fence: taken.rows[0]!.fence, place, identity: { storeId, continuous, seat: `${number}` } }
+    const identity = { storeId, continuous, seat: `${number}`, ...(missingSteps > 0 && { missingSteps }) }
+    return { number, fence: taken.rows[0]!.fence, place, identity }
   } catch (error) {
     // The connection is given up by the caller, and the transaction with it.
     throw (error as { code?: unknown }).code === '42501'
