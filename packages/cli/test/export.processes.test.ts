@@ -1,5 +1,5 @@
 /** `joinery export` and `joinery import`: documents as readable lines, and back. */
-import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { startPostgres } from '@joinery/test-servers'
@@ -170,7 +170,7 @@ describe('joinery import', () => {
     const to = `leveldb:${join(directory, 'to')}`
     const refused = await joineryHere(['import', file, '--store', to])
     expect(refused).toMatchObject({ code: 3, stderr: expect.stringContaining(`line ${at + 1}: `) })
-    expect((await joineryHere(['export', '--store', to])).stdout).toContain('"documents":0')
+    expect(existsSync(join(directory, 'to'))).toBe(false)
   })
 
   test('reaches the running servers of a PostgreSQL store', async () => {
