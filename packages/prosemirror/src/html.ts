@@ -3,6 +3,7 @@ import type { RichDocument, RichNode } from '@joinery/core'
 import { parse } from 'parse5'
 import { readHtml } from './markdown/html.ts'
 import { toTiptap } from './markdown/names.ts'
+import { withTasks } from './markdown/tasks.ts'
 
 export interface FromHtmlOptions {
   /** How nodes and marks are called: as in `prosemirror-schema-basic`, the default, or as in TipTap. */
@@ -16,5 +17,5 @@ export interface FromHtmlOptions {
 export function fromHtml(html: string, { names = 'basic' }: FromHtmlOptions = {}): RichDocument {
   const read = readHtml(parse(html))
   const content: RichNode[] = read.length > 0 ? read : [{ type: 'paragraph' }]
-  return { type: 'doc', content: names === 'tiptap' ? toTiptap(content) : content }
+  return { type: 'doc', content: names === 'tiptap' ? toTiptap(withTasks(content)) : content }
 }

@@ -1,5 +1,7 @@
 /** Lists of tasks, which editors such as TipTap have: `- [x] done`. */
+import type { RichNode } from '@joinery/core'
 import type { Token } from 'markdown-it'
+import { node } from './nodes.ts'
 
 const BOX = /^\[([ xX])\](?: |$)/
 
@@ -37,4 +39,24 @@ function convert({ own, items, texts }: Open): void {
     const [first] = (text as Token).children ?? []
     if (first) first.content = first.content.replace(BOX, '')
   }
+}
+
+/** The same for nodes that were read from HTML, which has the boxes as text. */
+export function withTasks(nodes: readonly RichNode[]): RichNode[] {
+  return nodes.map((each) => {
+    if (each.content === undefined) return each
+    const content = withTasks(each.content)
+    const tasks = each.type === 'bullet_list' ? content.flatMap(taskOf) : []
+    return tasks.length === content.length ? node('task_list', {}, tasks) : { ...each, content }
+  })
+}
+
+/** None for an item that does not begin with a box. */
+function taskOf({ content: [paragraph, ...blocks] = [] }: RichNode): RichNode[] {
+  const [first, ...rest] = paragraph?.content ?? []
+  const box = BOX.exec(first?.text ?? '')
+  if (box === null || first === undefined || first.marks !== undefined) return []
+  const text = box.input.slice(box[0].length)
+  const line = node('paragraph', {}, text === '' ? rest : [{ ...first, text }, ...rest])
+  return [node('task_item', box[1] === ' ' ? {} : { checked: true }, [line, ...blocks])]
 }

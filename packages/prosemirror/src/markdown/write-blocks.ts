@@ -4,7 +4,8 @@ import { longestRun } from './escape.ts'
 import { textOf } from './pieces.ts'
 import { inlineMarkdown } from './write-inline.ts'
 
-const INLINE: ReadonlySet<string> = new Set(['text', 'hard_break', 'image', 'mention', 'emoji'])
+/** Without images, which can also be blocks. */
+const INLINE: ReadonlySet<string> = new Set(['text', 'hard_break', 'mention', 'emoji'])
 const LISTS: ReadonlySet<string> = new Set(['bullet_list', 'ordered_list', 'task_list'])
 
 /** Lists that follow each other need different markers, or they would be one. */
@@ -41,7 +42,9 @@ function block(node: RichNode): string {
     case 'image':
       return inlineMarkdown([node], true)
     default:
-      return isText(content) ? inlineMarkdown(content, true) : blocksMarkdown(content).join('\n\n')
+      return type === 'paragraph' || isText(content)
+        ? inlineMarkdown(content, true)
+        : blocksMarkdown(content).join('\n\n')
   }
 }
 
@@ -102,9 +105,17 @@ function table(rows: readonly RichNode[]): string {
 }
 
 function cell({ content = [] }: RichNode): string {
-  const inline = (nodes: readonly RichNode[]): RichNode[] =>
-    nodes.flatMap((node) => (INLINE.has(node.type) ? [node] : [...inline(node.content ?? []), SPACE]))
-  return inlineMarkdown(inline(content), false).replaceAll('|', '\\|')
+  return inlineMarkdown(lineOf(content), false).replaceAll('|', '\\|')
+}
+
+/** The content of blocks on one line, with a space between them. */
+function lineOf(blocks: readonly RichNode[]): readonly RichNode[] {
+  if (isText(blocks)) return blocks
+  const lines = blocks.map((node) => {
+    const { type, content = [] } = node
+    return type === 'image' ? [node] : type === 'paragraph' ? content : lineOf(content)
+  })
+  return lines.filter((line) => line.length > 0).flatMap((line, i) => (i === 0 ? line : [SPACE, ...line]))
 }
 
 const SPACE: RichNode = { type: 'text', text: ' ' }

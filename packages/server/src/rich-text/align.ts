@@ -1,7 +1,8 @@
 /** Finds which units of one rich text became which units of another: first whole blocks, then words, then letters. */
-import { textDifference } from '@joinery/core'
+import { type Block, textDifference } from '@joinery/core'
+import { isBlank, isLeaf } from './block-kinds.ts'
 import { commonPairs, gapsOf, type Pair, uniqueKeys } from './common-pairs.ts'
-import { contentOf, type FlatText, type Line, NONE } from './flat-text.ts'
+import { contentOf, type FlatText, type Line, NONE, range } from './flat-text.ts'
 
 export interface Alignment {
   /** For each unit of the second text its index in the first, or `NONE`. Ascending, except in lines that moved. */
@@ -25,8 +26,9 @@ interface Tokenized {
 /** A word, or any other character. Scripts without spaces are compared by character. */
 const TOKEN = /(?:(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]){1,200}|./gsu
 
-export function align(before: FlatText, after: FlatText): Alignment {
-  const aligner = new Aligner(before, after)
+/** @param keepsSpace whether a space of the first text is to be kept even between words that were both replaced. */
+export function align(before: FlatText, after: FlatText, keepsSpace: (unit: number) => boolean): Alignment {
+  const aligner = new Aligner(before, after, keepsSpace)
   const [keysA, keysB] = [before, after].map((flat) => flat.lines.map((line) => keyOf(flat, line))) as [
     string[],
     string[],
@@ -39,7 +41,7 @@ export function align(before: FlatText, after: FlatText): Alignment {
   const moved = new Set<Line>()
   for (const [key, k] of uniqueKeys(newLines.map(({ index }) => keysB[index] as string))) {
     const [from, to] = [oldLines[left.get(key) ?? NONE], newLines[k] as Line]
-    if (from === undefined || to.block.runs.length === 0) continue
+    if (from === undefined || (to.block.runs.length === 0 && to.block.attrs?.src === undefined)) continue
     aligner.pairEqual(from, to)
     moved.add(from).add(to)
   }
@@ -59,12 +61,21 @@ function tokensOf(flat: FlatText, line: Line): Token[] {
 
 function keyOf(flat: FlatText, { block, start, end }: Line): string {
   const embeds = block.runs.flatMap(({ embed }) => (embed === undefined ? [] : [embed.type, embed.attrs?.src]))
-  return JSON.stringify([block.type, embeds]) + flat.text.slice(start, end)
+  return JSON.stringify([block.type, embeds, kindOf(block)]) + flat.text.slice(start, end)
 }
 
+/** What tells blocks without text apart. Markdown makes headers of the first cells of any table. */
+function kindOf(block: Block): unknown {
+  if (isLeaf(block)) return [block.type, block.attrs?.src]
+  return isBlank(block) && [block.inside.at(-1)?.type.replace(/^table.*/, 'cell')]
+}
+
+/** Text never takes the place of a leaf, nor a leaf that of another block. */
+const canBecome = (from: Block, to: Block): boolean => from.type === to.type || !(isLeaf(from) || isLeaf(to))
+
 /** Splitting or joining blocks changes a first or a last word, and most other edits do not. */
-function endsOf({ tokens }: Tokenized): string {
-  return JSON.stringify([tokens.find(isWord)?.key, tokens.findLast(isWord)?.key])
+function endsOf({ line, tokens }: Tokenized): string {
+  return JSON.stringify([tokens.find(isWord)?.key, tokens.findLast(isWord)?.key, kindOf(line.block)])
 }
 
 const isWord = ({ text }: Token): boolean => !/^[\s\p{P}]/u.test(text)
@@ -87,12 +98,24 @@ function commonWords(a: readonly Token[], b: readonly Token[]): Pair[] {
   return pairs.map(([i, k]) => [inA[i] as number, inB[k] as number])
 }
 
+/** So many lines are searched for one that suits a block. */
+const CANDIDATES_MAX = 50
+
+/** The first of some lines that can have become a block, if possible one that is just as blank; otherwise `NONE`. */
+function placeFor(block: Block, lines: readonly Tokenized[], start: number, end: number): number {
+  const blockAt = (place: number): Block => (lines[place] as Tokenized).line.block
+  const places = range(start, Math.min(end, start + CANDIDATES_MAX)).filter((place) => canBecome(blockAt(place), block))
+  return places.find((place) => isBlank(blockAt(place)) === isBlank(block)) ?? places[0] ?? NONE
+}
+
 class Aligner {
   readonly origins: Int32Array
   readonly #before: FlatText
   readonly #after: FlatText
+  readonly #keepsSpace: (unit: number) => boolean
 
-  constructor(before: FlatText, after: FlatText) {
+  constructor(before: FlatText, after: FlatText, keepsSpace: (unit: number) => boolean) {
+    this.#keepsSpace = keepsSpace
     this.#before = before
     this.#after = after
     this.origins = new Int32Array(after.length).fill(NONE)
@@ -139,7 +162,8 @@ class Aligner {
     const all = commonPairs(a.map(keyOfToken), b.map(keyOfToken))
     // A space between words that were both replaced is equal by chance.
     const isAtEdge = ([i, k]: Pair): boolean => i + k === 0 || (i === a.length - 1 && k === b.length - 1)
-    const pairs = all.filter((pair) => a[pair[0]]?.key !== ' ' || isAtEdge(pair))
+    const isKept = ({ key, start }: Token): boolean => key !== ' ' || this.#keepsSpace(start)
+    const pairs = all.filter((pair) => isKept(a[pair[0]] as Token) || isAtEdge(pair))
     let used: Pair = [0, 0]
     for (const { start, next, ...gap } of gapsOf(a, b, pairs)) {
       if (this.#pairLetters(gap.a, gap.b)) used = [start[0] + 1, start[1] + 1]
@@ -174,9 +198,9 @@ class Aligner {
     let next = 0
     for (const [k, { line, tokens }] of to.entries()) {
       const own = sources[k] as number[]
-      const place = own[0] ?? next
+      const place = own[0] ?? placeFor(line.block, from, next, bounds[k] as number)
       const source = from[place]
-      if (source === undefined || (own.length === 0 && place >= (bounds[k] as number))) continue
+      if (source === undefined) continue
       if (place >= next) this.origins[line.start] = source.line.start
       if (own.length === 0) this.#pairTokens(source.tokens, tokens)
       next = (own.at(-1) ?? place) + 1

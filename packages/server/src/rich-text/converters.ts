@@ -4,6 +4,7 @@ import { isObject, type JsonObject } from '@joinery/core/internal'
 import { fromHtml } from '@joinery/prosemirror/html'
 import { fromMarkdown, toHtml, toMarkdown } from '@joinery/prosemirror/markdown'
 import { OperationError } from '@joinery/sync'
+import { withBlockImages } from './block-images.ts'
 import { FORMATS, type Format } from './content.ts'
 import { mergeInto } from './merge.ts'
 import { blocksOf, richTextOf } from './stored.ts'
@@ -29,7 +30,7 @@ export function writeRichText(stored: Struct, seen: Struct | undefined, content:
     seen === stored || target.length + (seen ? richTextOf(seen).length : 0) === 0 ? target : seen && richTextOf(seen)
   const blocks = [...target.blocks(), ...(base === target ? [] : (base?.blocks() ?? []))]
   const names = namesOf(content.names, blocks)
-  const read = (value: JsonValue): Block[] => blocksOf(parse(value, format, names), blocks)
+  const read = (value: JsonValue): Block[] => blocksOf(parse(value, format, names, blocks), blocks)
   const sent = read(content[format] as JsonValue)
   mergeInto(target, { base, shown: base === undefined ? [] : read(render(base.toJSON(), format)), sent })
 }
@@ -39,14 +40,15 @@ function render(document: RichDocument, format: Format): JsonValue {
   return format === 'markdown' ? toMarkdown(document) : toHtml(document)
 }
 
-function parse(value: JsonValue, format: Format, names: Names): readonly RichNode[] {
+function parse(value: JsonValue, format: Format, names: Names, stored: readonly Block[]): readonly RichNode[] {
   if (format === 'prosemirror') {
     if (!isObject(value) || value.type !== 'doc') refuse('a node of type "doc"', format)
     checkNode(value, format)
     return (value as RichNode).content ?? []
   }
   if (typeof value !== 'string') refuse('a string', format)
-  return (format === 'markdown' ? fromMarkdown : fromHtml)(value, { names }).content
+  const { content } = (format === 'markdown' ? fromMarkdown : fromHtml)(value, { names })
+  return withBlockImages(content, stored, names === 'tiptap')
 }
 
 /** Names in camel case, `bold` and `italic` are TipTap's. */

@@ -1,4 +1,5 @@
 /** What an author has inserted and deleted, in terms of the units of the current text. */
+import { isBlank, isCode } from './block-kinds.ts'
 import { contentOf, type Line, NONE, range } from './flat-text.ts'
 import type { Versions } from './versions.ts'
 
@@ -26,8 +27,9 @@ export function editsOf(versions: Versions): Edits {
   }
   const deleted = new Set<number>()
   for (const line of shown.lines) deleteIn(versions, line, (unit) => isKept[unit] === 1, deleted)
-  keepMarkers(versions, deleted)
-  return { deleted, kept, ...insertions(versions) }
+  for (const unit of leftovers(versions, kept)) deleted.add(unit)
+  keepMarkers(versions, deleted, kept)
+  return { deleted, kept, ...insertions(versions, deleted) }
 }
 
 /**
@@ -38,7 +40,7 @@ function hiddenBy(versions: Versions, from: number, to: number): number[] {
   const before = versions.shownInBase(from - 1)
   if (before === NONE) return []
   const { end } = versions.base.lineAt(before)
-  const after = to < versions.shown.lineAt(from).end ? versions.shownInBase(to) : end
+  const after = to < versions.shown.lineAt(from - 1).end ? versions.shownInBase(to) : end
   return range(before + 1, Math.max(before + 1, after))
 }
 
@@ -76,19 +78,40 @@ function deleteIn(versions: Versions, line: Line, isKept: (unit: number) => bool
   deleted.delete(NONE)
 }
 
-/** Text is only joined to a block that has text, not to a video that the author did not see between two paragraphs. */
-function keepMarkers({ current }: Versions, deleted: Set<number>): void {
+/**
+ * Units of `current` that the format left out, and that cannot stay: spaces that were shown as one which is deleted, and
+ * anything in what has become code, since that takes no nodes and shows every space.
+ */
+function leftovers(versions: Versions, kept: Int32Array): number[] {
+  const { base, shown, sent } = versions
+  return range(1, shown.length).flatMap((unit) => {
+    if (shown.runAt(unit) === undefined || versions.shownInBase(unit) === NONE) return []
+    if (versions.shownInBase(unit + 1) === NONE && shown.runAt(unit + 1) !== undefined) return []
+    const hidden = hiddenBy(versions, unit + 1, unit + 1)
+    const now = kept[versions.shownInCurrent(unit)] ?? NONE
+    const isInCode = now !== NONE && isCode(sent.lineAt(now).block) && !isCode(shown.lineAt(unit).block)
+    const isSpaceGone = now === NONE && shown.text[unit] === ' '
+    const gone = hidden.filter((each) => isInCode || (isSpaceGone && base.text[each] === ' '))
+    return gone.map((each) => versions.baseInCurrent(each)).filter((each) => each !== NONE)
+  })
+}
+
+/** Whether text that is joined to the block before passes a line, such as a video that the author did not see. */
+export const isPassed = (line: Line, kept: Int32Array): boolean => kept[line.start] === NONE && isBlank(line.block)
+
+/** Text is only joined to a block that has text. */
+function keepMarkers({ current }: Versions, deleted: Set<number>, kept: Int32Array): void {
   let takesText = false
   for (const line of current.lines) {
     if (deleted.has(line.start) && !takesText && contentOf(line).some((unit) => !deleted.has(unit))) {
       deleted.delete(line.start)
     }
-    if (!deleted.has(line.start)) takesText = line.end > line.start + 1
+    if (!deleted.has(line.start) && !isPassed(line, kept)) takesText = line.end > line.start + 1
   }
 }
 
-function insertions(versions: Versions): Pick<Edits, 'inserted' | 'moved'> {
-  const { sent, current } = versions
+function insertions(versions: Versions, deleted: ReadonlySet<number>): Pick<Edits, 'inserted' | 'moved'> {
+  const { shown, sent, current } = versions
   const inserted = new Map<number, Insertion[]>()
   const moved = new Set<Line>()
   const anchors = anchorsOf(versions)
@@ -96,6 +119,13 @@ function insertions(versions: Versions): Pick<Edits, 'inserted' | 'moved'> {
   const lastKept = new Map<Line, number>()
   for (let unit = 0; unit < sent.length; unit += 1) {
     if (anchorOf(unit) !== NONE) lastKept.set(current.lineAt(anchorOf(unit)), anchorOf(unit))
+  }
+  // Text that replaces other text takes its place, behind what the format left out before that.
+  const placeAfter = (unit: number): number => {
+    const next = versions.sentInShown(unit) + 1
+    const now = versions.shownInCurrent(next)
+    const isReplaced = shown.runAt(next) !== undefined && sent.runAt(unit + 1) !== undefined && deleted.has(now)
+    return isReplaced && versions.isAfterHidden(next) ? now - 1 : anchorOf(unit)
   }
   let anchor = NONE
   const insert = (insertion: Insertion): void => {
@@ -118,7 +148,7 @@ function insertions(versions: Versions): Pick<Edits, 'inserted' | 'moved'> {
     if (first === undefined && !isNew(line.start) && units.some(isNew)) insert(line.start)
     for (const unit of units) {
       if (isNew(unit)) insert(unit)
-      else if (anchorOf(unit) !== NONE) anchor = anchorOf(unit)
+      else if (anchorOf(unit) !== NONE) anchor = placeAfter(unit)
     }
   }
   return { inserted, moved }

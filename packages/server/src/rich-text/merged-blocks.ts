@@ -1,7 +1,7 @@
 /** The blocks that the current text has after an author's edits. */
 import type { Block, Marks, Run } from '@joinery/core'
 import { extendsMark, mergeAttributes, mergeHead } from './attributes.ts'
-import type { Edits } from './edits.ts'
+import { type Edits, isPassed } from './edits.ts'
 import { contentOf, type Line, NONE } from './flat-text.ts'
 import type { Versions } from './versions.ts'
 import { Wrappers } from './wrappers.ts'
@@ -29,6 +29,8 @@ class Builder {
   /** The names of the marks that the author has seen or sent. */
   readonly #known: ReadonlySet<string>
   readonly #drafts: Draft[] = []
+  /** The block that takes the next text. */
+  #open: Draft | undefined
   #last: { readonly key: readonly unknown[]; readonly marks: Marks } | undefined
 
   constructor(versions: Versions, edits: Edits) {
@@ -57,13 +59,21 @@ class Builder {
 
   #addLine(line: Line): void {
     const { deleted } = this.#edits
-    if (!deleted.has(line.start)) this.#drafts.push(this.#storedBlock(line))
+    const before = this.#open
+    if (!deleted.has(line.start)) this.#begin(this.#storedBlock(line))
     this.#insertAfter(line.start)
     for (const unit of contentOf(line)) {
       if (!deleted.has(unit)) this.#addStored(unit)
-      else if (this.#drafts.at(-1)?.unchanged === line) this.#touch()
+      else if (this.#open?.unchanged === line) this.#touch()
       this.#insertAfter(unit)
     }
+    if (this.#open?.unchanged === line && isPassed(line, this.#edits.kept)) this.#open = before
+  }
+
+  #begin(draft: Draft): Draft {
+    this.#drafts.push(draft)
+    this.#open = draft
+    return draft
   }
 
   #insertAfter(anchor: number): void {
@@ -78,7 +88,7 @@ class Builder {
       if (run === undefined) {
         const isSplit = current.runAt(anchor + 1) !== undefined
         if (isSplit) this.#touch()
-        this.#drafts.push(this.#newBlock(sent.lineAt(insertion)))
+        this.#begin(this.#newBlock(sent.lineAt(insertion)))
       } else {
         const marks = this.#remembered([run, anchor], () => this.#marksAfter(anchor, run.marks))
         this.#add(sent.text[insertion] as string, marks, run.embed)
@@ -88,8 +98,7 @@ class Builder {
   }
 
   #touch(): void {
-    const last = this.#drafts.at(-1)
-    if (last !== undefined) last.unchanged = undefined
+    if (this.#open !== undefined) this.#open.unchanged = undefined
   }
 
   #storedBlock(line: Line): Draft {
@@ -145,7 +154,7 @@ class Builder {
     }
     this.#add(current.text[unit] as string, marks, embed)
     const isSame = marks === run.marks && embed === run.embed
-    if (!isSame || this.#drafts.at(-1)?.unchanged !== current.lineAt(unit)) this.#touch()
+    if (!isSame || this.#open?.unchanged !== current.lineAt(unit)) this.#touch()
   }
 
   /** Consecutive units of the same runs share their marks, and so become one run. */
@@ -169,10 +178,8 @@ class Builder {
   }
 
   #add(character: string, marks: Marks, embed: Run['embed']): void {
-    if (this.#drafts.length === 0) {
-      this.#drafts.push({ type: 'paragraph', inside: [], runs: [], unchanged: undefined, isNew: true })
-    }
-    const { runs } = this.#drafts.at(-1) as Draft
+    const { runs } =
+      this.#open ?? this.#begin({ type: 'paragraph', inside: [], runs: [], unchanged: undefined, isNew: true })
     const last = runs.at(-1)
     if (last?.marks === marks && last.embed === undefined && embed === undefined) {
       runs[runs.length - 1] = { text: last.text + character, marks }

@@ -8,8 +8,10 @@ import {
   richText,
   Struct,
   tags,
+  type Wrapper,
 } from '@joinery/core'
 import { childOf, fieldsOf, fromTree, isObject, tagOf } from '@joinery/core/internal'
+import { TEXT_BLOCKS } from './block-kinds.ts'
 
 const PARTS: Readonly<Record<string, number>> = { text: tags.text, formats: tags.ormap, containers: tags.ormap }
 
@@ -33,6 +35,8 @@ export function richTextOf(container: Struct): RichText {
 }
 
 const INLINE = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']
+/** An image directly in one of these is a block. */
+const WRAPPER = /^(?:blockquote|(?:list|task)_?item|table_?(?:cell|header))$/i
 
 /**
  * The blocks of a tree of nodes. Which nodes stand within text, and which marks overlap, is in the schema of the
@@ -51,9 +55,24 @@ export function blocksOf(nodes: readonly RichNode[], stored: readonly Block[]): 
   visit(nodes)
   const names = runs.flatMap(({ marks }) => Object.keys(marks)).filter((name) => name.includes('/'))
   const overlapping = new Set(['comment', ...names.map((name) => name.split('/')[0])])
-  return fromTree(
-    nodes,
-    (type) => inline.has(type),
-    (type) => overlapping.has(type),
-  )
+  const textBlocks = new Set([...TEXT_BLOCKS, ...stored.flatMap(({ type, runs }) => (runs.length > 0 ? type : []))])
+  const wrappers = new Set(stored.flatMap(({ inside }) => inside.map(({ type }) => type)))
+  const isWrapper = ({ type, content = [] }: RichNode): boolean => {
+    if (content.length === 0 || TEXT_BLOCKS.has(type) || content.some((child) => child.type === 'text')) return false
+    const holdsBlocks = wrappers.has(type) || (WRAPPER.test(type) && !textBlocks.has(type))
+    return holdsBlocks || !content.every((child) => inline.has(child.type))
+  }
+  const flatten = (node: RichNode, inside: readonly Wrapper[]): Block[] => {
+    const { type, attrs = {}, content = [] } = node
+    if (isWrapper(node)) {
+      const path = [...inside, { ref: node, type, attrs }]
+      return content.flatMap((child) => flatten(child, path))
+    }
+    return fromTree(
+      [node],
+      () => true,
+      (mark) => overlapping.has(mark),
+    ).map((block) => ({ ...block, inside }))
+  }
+  return (nodes.length > 0 ? nodes : [{ type: 'paragraph' }]).flatMap((node) => flatten(node, []))
 }

@@ -22,12 +22,17 @@ export class Versions {
     this.base = base === current ? this.current : new FlatText(base?.blocks() ?? [])
     this.shown = new FlatText(shown)
     this.sent = new FlatText(sent)
-    this.#edit = align(this.shown, this.sent)
-    this.#shownInBase = align(this.base, this.shown).origins
+    this.#shownInBase = align(this.base, this.shown, () => true).origins
+    this.#edit = align(this.shown, this.sent, (unit) => this.isAfterHidden(unit) || this.isAfterHidden(unit + 1))
     this.#baseInCurrent =
       base === current || base === undefined
         ? Int32Array.from({ length: this.base.length }, (_, unit) => unit)
         : matchIds(idsOf(base, this.base), idsOf(current, this.current))
+  }
+
+  /** Whether `base` has something that the format left out just before a unit of `shown`. */
+  isAfterHidden(unit: number): boolean {
+    return this.shownInBase(unit) > this.shownInBase(unit - 1) + 1
   }
 
   /** Whether the author has moved a line of `sent`. */

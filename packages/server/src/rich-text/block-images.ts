@@ -1,0 +1,55 @@
+/** Markdown and HTML have images only within text. In TipTap they are blocks, unless it is configured otherwise. */
+import type { Block, NodeHead, RichNode } from '@joinery/core'
+
+type IsBlock = (node: RichNode) => boolean
+
+const CELL = /^table(?:Cell|Header|_cell|_header)$/
+const ITEM = /^(?:list|task)(?:Item|_item)$/
+
+/**
+ * Makes blocks of the images that stand alone. An image that the text has stays what it is; a new one is like the others.
+ * @param byDefault whether images are blocks in a text that has none.
+ */
+export function withBlockImages(nodes: readonly RichNode[], stored: readonly Block[], byDefault: boolean): RichNode[] {
+  const blocks = sourcesOf(stored)
+  const inline = sourcesOf(stored.flatMap(({ runs }) => runs.flatMap(({ embed }) => embed ?? [])))
+  const isUsual = blocks.size > 0 || (byDefault && inline.size === 0)
+  const isBlock: IsBlock = ({ type, attrs, marks }) =>
+    type === 'image' && marks === undefined && (blocks.has(attrs?.src) || (isUsual && !inline.has(attrs?.src)))
+  return lifted(nodes, 'doc', isBlock)
+}
+
+const sourcesOf = (heads: readonly NodeHead[]): Set<unknown> =>
+  new Set(heads.filter(({ type }) => type === 'image').map(({ attrs }) => attrs?.src))
+
+function lifted(nodes: readonly RichNode[], parent: string, isBlock: IsBlock): RichNode[] {
+  const blocks = nodes.flatMap((node): readonly RichNode[] => {
+    const { type, content } = node
+    if (content === undefined) return [node]
+    if (type !== 'paragraph') return [{ ...node, content: lifted(content, type, isBlock) }]
+    if (CELL.test(parent)) return splitAtImages(content, isBlock)
+    return content.length === 1 && content.every(isBlock) ? content : [node]
+  })
+  // An item begins with a paragraph.
+  return ITEM.test(parent) && blocks[0]?.type === 'image' ? [{ type: 'paragraph' }, ...blocks] : blocks
+}
+
+/** A cell shows its blocks on one line, with spaces between them. */
+function splitAtImages(content: readonly RichNode[], isBlock: IsBlock): RichNode[] {
+  const isSpaced = (node: RichNode | undefined, at: number): boolean =>
+    node === undefined || (node.text?.at(at) === ' ' && node.marks === undefined)
+  const alone = content.map((node, i) => isBlock(node) && isSpaced(content[i - 1], -1) && isSpaced(content[i + 1], 0))
+  const blocks: RichNode[] = []
+  let line: RichNode[] = []
+  for (const [i, node] of content.entries()) {
+    const text = node.text?.slice(alone[i - 1] ? 1 : 0, alone[i + 1] ? -1 : undefined)
+    if (alone[i]) {
+      blocks.push(node)
+      line = []
+    } else if (text !== '') {
+      if (line.length === 0) blocks.push({ type: 'paragraph', content: line })
+      line.push(text === undefined ? node : { ...node, text })
+    }
+  }
+  return blocks
+}
