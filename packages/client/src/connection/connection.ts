@@ -131,6 +131,8 @@ export class Connection {
   /** Tries now instead of waiting, and checks whether an open connection still works. */
   now(): void {
     if (this.#closed) return
+    // An attempt in progress may have asked for its key too early. If it is refused, the next one follows at once.
+    this.#attempts = 0
     if (this.#guest) this.joinAsGuest()
     const { session } = this.#options
     const isFinal = session.goodbye && session.retryInMs === undefined

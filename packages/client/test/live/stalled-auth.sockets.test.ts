@@ -76,6 +76,23 @@ test('`connectNow` during an attempt that follows a refusal leaves one connectio
   expect([lateEnds.length, sockets, client.status.online]).toEqual([1, 3, true])
 })
 
+test('`connectNow` during an attempt that fails is followed by another at once', async () => {
+  let answer = (_: string): void => {}
+  const slow = new Promise<string>((resolve) => {
+    answer = resolve
+  })
+  const auth = vi
+    .fn(async () => 'ann')
+    .mockResolvedValueOnce('ben')
+    .mockReturnValueOnce(slow)
+  const hourly = { connectRetryMsMin: 3_600_000, connectRetryMsMax: 3_600_000 }
+  const client = (await startPeople()).client('ann', { user: 'ann', auth, limits: hourly })
+  await expect.poll(() => auth.mock.calls.length).toBe(2)
+  client.connectNow()
+  answer('ben')
+  await expect.poll(() => client.status.online).toBe(true)
+})
+
 test('a slow sign-in counts, although later calls are refused', async () => {
   let signIn = (_: string): void => {}
   const popup = new Promise<string>((resolve) => {
