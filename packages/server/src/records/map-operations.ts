@@ -4,6 +4,8 @@ import { childOf, isObject } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
 import { applyOperation, type Operation } from '@joinery/sync'
 import { array, fieldsIn, member, onlyMembers, text } from '@joinery/sync/internal'
+import { isTransfer } from '../rich-text/content.ts'
+import { copiesIn, withCopies } from '../rich-text/copies.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { mergePatch, mergeRecord } from './patch.ts'
 import { Shape } from './shape.ts'
@@ -55,8 +57,10 @@ function patch(map: OrMap, op: Operation, shape: Shape, context: WriteContext): 
     for (const key of keys) if (map.has(key)) copy.setLww(key, childOf(map, key)?.toJSON() ?? null)
     applyOperation(copy, op, { node, nowMicros, driftMsMax })
   })
-  for (const [key, value] of Object.entries(copy.toJSON())) {
-    writeKey(map, key, { type: 'record', value: value as JsonValue, shape }, context)
+  const copies = array(op, 'patch').some(isTransfer) ? [...keys].flatMap((key) => copiesIn(childOf(map, key))) : []
+  for (const [key, patched] of Object.entries(copy.toJSON())) {
+    const value = withCopies(patched as JsonValue, childOf(map, key)?.toJSON(), copies)
+    writeKey(map, key, { type: 'record', value, shape }, context)
   }
   for (const key of keys) if (!copy.has(key)) removeKey(map, key, context)
 }

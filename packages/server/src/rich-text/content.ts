@@ -13,5 +13,9 @@ export function isContent(value: JsonValue | undefined): boolean {
 
 /** Whether there may be rich text anywhere in a value. */
 export function hasContent(value: JsonValue | undefined): boolean {
-  return typeof value === 'object' && value !== null && (isContent(value) || Object.values(value).some(hasContent))
+  if (typeof value !== 'object' || value === null) return false
+  return isContent(value) || isTransfer(value) || Object.values(value).some(hasContent)
 }
+
+/** Whether a value is a step of a JSON Patch that takes its value from the document. */
+export const isTransfer = (step: JsonValue): boolean => isObject(step) && (step.op === 'move' || step.op === 'copy')

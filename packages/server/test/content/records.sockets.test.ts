@@ -282,3 +282,21 @@ test('rich text is read by path, and bad input is refused', async () => {
   expect((await refusal({ ...op, markdown: '>'.repeat(500) })).code).toBe('LIMIT_EXCEEDED')
   expect((await refusal({ ...op, markdown: 'a', html: 'a' })).code).toBe('OP_INVALID')
 })
+
+test('a JSON Patch moves and copies rich text with its formatting', async () => {
+  const { ops, call } = await openBoard()
+  const notes = '# Soup\n\n- **hot**\n'
+  const set = (key: string, markdown: string) => ({
+    path: ['m', key, 'notes'],
+    of: ['ormap', 'record', 'richtext'],
+    type: 'set',
+    markdown,
+  })
+  const patch = (...steps: object[]) => ops([{ path: ['m'], of: 'ormap', type: 'patch', patch: steps }])
+  const read = async (key: string) => (await call('GET', `/richtext?path=["m","${key}","notes"]`)).json.value
+  await ops([set('a', notes), set('b', '*Tea*'), set('plain', 'Bread')])
+  await patch({ op: 'move', from: '/a', path: '/c' }, { op: 'copy', from: '/b', path: '/a' })
+  expect([await read('a'), await read('b'), await read('c')]).toEqual(['*Tea*\n', '*Tea*\n', notes])
+  await patch({ op: 'copy', from: '/c/notes', path: '/b/notes' }, { op: 'move', from: '/plain', path: '/c' })
+  expect([await read('b'), await read('c')]).toEqual([notes, 'Bread\n'])
+})

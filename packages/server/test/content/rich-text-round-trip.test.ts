@@ -103,7 +103,9 @@ function generator(seed: number) {
   const some = <T>(most: number, make: () => T) => Array.from({ length: 1 + below(most) }, make)
   const word = () => `${pick(['soup', 'salt', 'pea', 'hot'])}${below(30)}`
   const words = () => some(3, word).join(' ')
-  const line = () => (below(4) > 0 ? p(words()) : p(`${words()} `, math(word()), ` ${words()}`))
+  const bold = (): RichNode => ({ type: 'text', text: word(), marks: [{ type: 'bold' }] })
+  const inline = () => pick([math(word()), math(word()), bold(), node('mention', { label: 'Ann' })])
+  const line = () => (below(4) > 0 ? p(words()) : p(`${words()} `, inline(), ` ${words()}`))
   const picture = () => image(`${word()}.png`)
   const cell = (type: string) => within(type, ...pick([[line()], [line()], [p()], [picture()], [line(), picture()]]))
   const row = (type: string) => within('tableRow', cell(type), cell(type))
@@ -131,6 +133,11 @@ function generator(seed: number) {
     const changed = [...blocks]
     const removed = changed.splice(below(changed.length), below(2))
     changed.splice(below(changed.length + 1), 0, ...pick([[], removed, [block()]]))
+    const [first, second] = changed
+    if (below(3) === 0 && first?.type === 'paragraph' && second?.type === 'paragraph') {
+      const plain = toMarkdown({ content: [first, second] }).replace(/\n\n/, ' ')
+      changed.splice(0, 2, ...fromMarkdown(below(2) === 0 ? plain : plain.replace(/ +/, '\n\n'), { names }).content)
+    }
     return changed.length > 0 ? changed : [line()]
   }
   return { below, blocks: () => some(6, block), changeWord, changeBlocks }

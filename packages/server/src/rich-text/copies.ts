@@ -1,0 +1,38 @@
+/** Stored formats refer to the ids of characters, so a rich text gets to another place as ProseMirror JSON. */
+import { isSameJson, type JsonValue, Struct } from '@joinery/core'
+import { type Found, fieldsOf, isArray, isObject } from '@joinery/core/internal'
+import { contentOf } from '../records/places.ts'
+import { isStoredForm, mayBeRichText, richTextOf } from './stored.ts'
+
+interface Copy {
+  /** What GET shows for the original. */
+  readonly stored: JsonValue
+  readonly prosemirror: JsonValue
+}
+
+/** Copies of all rich texts in a value. */
+export function copiesIn(found: Found): Copy[] {
+  if (!(found instanceof Struct)) return [...contentOf(found)].flatMap(copiesIn)
+  if (mayBeRichText(found)) return [{ stored: found.toJSON(), prosemirror: richTextOf(found).toJSON() as JsonValue }]
+  return fieldsOf(found).flatMap(([, field]) => copiesIn(field))
+}
+
+/** Returns a value in which each rich text that is not in its place yet has a form that can be written. */
+export function withCopies(value: JsonValue, present: JsonValue | undefined, copies: readonly Copy[]): JsonValue {
+  if (copies.length === 0 || isSameJson(present, value)) return value
+  if (isArray(value)) {
+    const free = isArray(present) ? [...present] : []
+    return value.map((element) => {
+      const index = free.findIndex((each) => isSameJson(each, element))
+      return index < 0 ? withCopies(element, undefined, copies) : (free.splice(index, 1)[0] as JsonValue)
+    })
+  }
+  if (!isObject(value)) return value
+  const isFormatted = isStoredForm(value) || isStoredForm(present ?? null)
+  const copy = isFormatted ? copies.find(({ stored }) => isSameJson(stored, value)) : undefined
+  if (copy !== undefined) return { prosemirror: copy.prosemirror }
+  const members = new Map(Object.entries(isObject(present) ? present : {}))
+  return Object.fromEntries(
+    Object.entries(value).map(([name, inner]) => [name, withCopies(inner, members.get(name), copies)]),
+  )
+}
