@@ -107,7 +107,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
 
   /** The content of a node, deleted or not. @internal */
   override [$.childAt](step: string): Container | undefined {
-    return this[$.recordOf](step)
+    return this[$.nodes].slotOf(step)?.child
   }
 
   /** @internal */
@@ -130,7 +130,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
   #makePresent({ key, state }: Slot, record: Container): void {
     const { layout } = this[$.nodes]
     this[$.edits].noteRevived(record)
-    this[$.settling](() => {
+    layout.settling(() => {
       state.set(this[$.place].site, null, undefined, 'unseen')
       layout.noteChanged(key)
     })
@@ -263,7 +263,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     const order = this.#order.readPart(input)
     return () => {
       const { layout } = this[$.nodes]
-      this[$.settling](() => {
+      layout.settling(() => {
         this.#places.writes.join(input, places, layout.isBuilt ? (key) => this.#placeChanges(key) : undefined)
         for (const slot of fresh) this.#records.add(slot)
         for (const step of steps) step()

@@ -13,6 +13,7 @@ import { type Container, type Place, type TypeTable, unrecorded } from '../kerne
 import { loadEncoded } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { jsonBy, type Spec, typesOf } from '../kernel/spec.ts'
+import * as limits from '../limits.ts'
 import { subtree } from '../tree/walks.ts'
 import type { fill } from './fill.ts'
 import type { ElementJson, InitialValues } from './json-of.ts'
@@ -20,7 +21,7 @@ import { newIds } from './new-ids.ts'
 import { isNodeId } from './node-places.ts'
 import { checkKey, Struct } from './struct.ts'
 import * as tags from './tag-numbers.ts'
-import { ROOT, type TreeNode } from './tree-shape.ts'
+import { depthOf, ROOT, type TreeNode } from './tree-shape.ts'
 import { TreeState } from './tree-state.ts'
 
 /** Where a node stands, or shall stand. */
@@ -90,7 +91,7 @@ export class Tree<N = Struct> extends TreeState {
     const { parent, before } = this.#target(place)
     if (name !== undefined) this.#checkNew(name)
     const id = name ?? this.#newId()
-    const made = this[$.makeNode](id, parent, before, (record) => {
+    const made = this[$.edits].create(id, parent, before, (record) => {
       if (values === undefined) return
       if (this.#fill === undefined) throw new TypeError('initial values need a schema')
       this.#fill(record, this.#nodes, values as JsonValue, 'node')
@@ -123,7 +124,7 @@ export class Tree<N = Struct> extends TreeState {
     for (let at: TreeNode | undefined = parent; at !== undefined; at = at.parent) {
       if (at === moved) refuse('CORE_POSITION_INVALID', 'a node cannot stand below itself')
     }
-    this[$.checkDepth](parent)
+    if (depthOf(parent) >= limits.treeDepthMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.treeDepthMax')
   }
 
   #node(id: string): TreeNode {
@@ -146,7 +147,7 @@ export class Tree<N = Struct> extends TreeState {
     const node = this.#node(id)
     if (place.before === id) return
     const { parent, before } = this.#target(place, node)
-    this[$.moveNode](node, parent, before)
+    this[$.edits].move(node, parent, before)
     this[$.nodes].recordFor(id)[$.touch]()
   }
 
@@ -186,8 +187,8 @@ export class Tree<N = Struct> extends TreeState {
     const ids = this.#deletedFrom(id, () => true)
     if (ids.length === 0) return false
     this[$.touch]()
-    this[$.confirmPlaces]()
-    unrecorded(this, () => this[$.erase](ids))
+    this[$.nodes].confirmPlaces()
+    unrecorded(this, () => this[$.nodes].erase(ids))
     return true
   }
 
@@ -251,7 +252,7 @@ export class Tree<N = Struct> extends TreeState {
 
   toJSON(): NodeJson<N>[] {
     const top = this[$.treeJson].childrenOf(this[$.shape].root)
-    return top.map((node) => this[$.nodeJson](node)) as unknown as NodeJson<N>[]
+    return top.map((node) => this[$.treeJson].of(node)) as unknown as NodeJson<N>[]
   }
 
   /** @internal */
