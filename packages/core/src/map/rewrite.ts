@@ -13,8 +13,10 @@ import { haveOtherIds, unmoved } from '../kernel/match-elements.ts'
 import * as $ from '../kernel/members.ts'
 import { jsonBy, type Rewrite, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import { writeElements } from '../kernel/write-elements.ts'
+import { keepParent, pinPlaces } from '../tree/rearrange.ts'
 import { count, fill } from '../types/fill.ts'
 import * as tags from '../types/tag-numbers.ts'
+import type { Tree } from '../types/tree.ts'
 
 /** The mutators of all types. Their classes are not imported, so that a bundle only holds the types that it uses. */
 interface Target extends Container {
@@ -26,15 +28,7 @@ interface Target extends Container {
   field(name: string, spec: Spec): Container
 }
 
-/** The same of a tree. */
-interface Nodes extends Container, Iterable<{ readonly id: string }> {
-  has(id: string): boolean
-  children(id: string | undefined): { readonly id: string }[]
-  create(values: Members, place: object): { readonly id: string }
-  move(id: string, place: object): void
-  delete(id: string): void
-}
-
+type Nodes = Tree<{ readonly id: string }>
 type List = ArrayMethods<unknown, JsonValue, JsonValue>
 type Members = Readonly<Record<string, JsonValue | undefined>>
 type NodeValue = Members & { readonly id?: string; readonly children?: readonly NodeValue[] }
@@ -160,6 +154,7 @@ function needsReset(spec: Spec, present: JsonValue | undefined, value: JsonValue
  * @param rewriteRecord is `rewrite`. A bundle with trees but without maps does not hold that.
  */
 export function rewriteNodes(tree: Nodes, type: Spec, top: readonly NodeValue[], rewriteRecord: Rewrite): void {
+  pinPlaces(tree)
   const unlisted = new Set(Array.from(tree, ({ id }) => id))
   // Parents get their places first, so that no move closes a circle.
   const families: [parent: string | undefined, children: readonly NodeValue[]][] = [[undefined, top]]
@@ -168,10 +163,13 @@ export function rewriteNodes(tree: Nodes, type: Spec, top: readonly NodeValue[],
     let before: string | undefined
     for (const [index, { id, children = [], ...values }] of [...nodes.entries()].reverse()) {
       const place = { parent, before }
-      if (id === undefined || !tree.has(id)) before = tree.create(values, { id, ...place }).id
+      if (id === undefined || !tree.has(id)) before = tree.create(values as never, { id, ...place }).id
       else {
-        const record = tree[$.find]?.(id) as Container
-        if (!staying.has(index)) tree.move(id, place)
+        const record = tree[$.find](id) as Container
+        if (!staying.has(index)) {
+          keepParent(tree, id)
+          tree.move(id, place)
+        }
         rewriteRecord(record, type, jsonBy(type, record), values as JsonValue)
         unlisted.delete(id)
         before = id
@@ -179,7 +177,10 @@ export function rewriteNodes(tree: Nodes, type: Spec, top: readonly NodeValue[],
       families.push([before, children])
     }
   }
-  for (const id of unlisted) tree.delete(id)
+  for (const id of unlisted) {
+    keepParent(tree, id)
+    tree.delete(id)
+  }
 }
 
 /** The indices of the nodes that need not move. */

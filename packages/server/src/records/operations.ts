@@ -2,8 +2,8 @@
  * The operations of the HTTP API with records and rich text. Whatever concerns neither is passed on to the operations
  * of `@joinery/sync`.
  */
-import { type Container, type Doc, type JsonValue, OrMap, Rga, Struct, specOf, Tree } from '@joinery/core'
-import { childOf, fieldsOf, isArray, type JsonObject } from '@joinery/core/internal'
+import { type Container, type Doc, type JsonValue, OrMap, Rga, Struct, specOf, Text, Tree } from '@joinery/core'
+import { childOf, fieldsOf, isArray, type JsonObject, withTextWriter } from '@joinery/core/internal'
 import { applyOperation, type DocumentType, type Operation, rootOf, writeValue } from '@joinery/sync'
 import {
   fieldsIn,
@@ -29,6 +29,10 @@ import { requireFieldOfNode, requireShown } from './require-shown.ts'
 import { Shape } from './shape.ts'
 import { type ContentType, contentType, specFor, storedType, typeOf } from './types.ts'
 import { clear, write, writeRecord } from './write.ts'
+import { writeText } from './write-text.ts'
+
+/** Runs the writes of a request. Throws `OperationError`. */
+const writing = <R>(run: () => R): R => mapErrors(() => withTextWriter(writeText, run))
 
 /** What is new on a path has the type that it has in other records. */
 const pathTypes = (context: WriteContext): PathTypes => ({
@@ -57,7 +61,7 @@ function meansRecord(parent: Container, step: JsonValue, context: WriteContext):
  * @returns the operation as it took effect: with the id of what it created, and ids instead of translated indices.
  */
 export function applyTo(doc: Doc, type: DocumentType, op: Operation, context: WriteContext): Operation {
-  return mapErrors(() => {
+  return writing(() => {
     if (type === 'doc') {
       const target = openPath(doc, op, context, pathTypes(context))
       return apply(target, contentType(Array.isArray(op.of) ? op.of.at(-1) : op.of), op, context)
@@ -129,7 +133,7 @@ function update(op: Operation, open: (key: string, type: ContentType) => Contain
 
 /** Writes a whole document inside `doc.change`. Throws `OperationError`. */
 export function put(doc: Doc, type: DocumentType, value: JsonValue, context: WriteContext): void {
-  mapErrors(() => {
+  writing(() => {
     if (type !== 'doc') putValue(rootOf(doc, type), value, undefined, context)
     else {
       const fields = putFields(doc, value, (field) => omit(field, context))
@@ -161,6 +165,6 @@ function putValue(target: Container, value: JsonValue, declared: JsonValue | und
     target instanceof Rga
       ? shape.inner.elementType !== undefined || (isArray(value) && value.some(recordIdOf))
       : target instanceof Struct || target instanceof Tree || (target instanceof OrMap && !shape.isJson)
-  if (shape.declaredType || isTyped) write(target, value, shape, context)
+  if (shape.declaredType || isTyped || target instanceof Text) write(target, value, shape, context)
   else writeValue(target, value, context)
 }

@@ -27,6 +27,7 @@ import { arrange } from './arrange.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { specFor, typeOf } from './types.ts'
 import { clear, holds } from './write.ts'
+import { rewriteRange } from './write-text.ts'
 
 /** Call it inside `doc.change`. Throws `PRECONDITION_FAILED` for a version with other migrations. */
 export function restoreDocument(doc: Doc, earlier: Doc, context: WriteContext): void {
@@ -152,7 +153,10 @@ function originsOf(target: Rga, source: Rga): (number | undefined)[] {
   return origins.map((from, wanted) => from ?? free.get(keyOf(source, wanted))?.pop())
 }
 
-/** Characters never move, so those that both texts have are in the same order. */
+/**
+ * Characters never move, so those that both texts have are in the same order. Between them, texts are compared by
+ * content: an undo or an earlier restore has given characters new ids.
+ */
 function restoreText(target: Text, source: Text): void {
   const [now, then] = [target.toString(), source.toString()]
   if (now === then) return
@@ -162,11 +166,7 @@ function restoreText(target: Text, source: Text): void {
   for (let wanted = ids.length - 1; wanted >= -1; wanted -= 1) {
     const index = wanted < 0 ? -1 : indices.get(ids[wanted] as string)
     if (index === undefined) continue
-    const text = then.slice(wanted + 1, wantedEnd)
-    if (text !== now.slice(index + 1, end)) {
-      target.delete(index + 1, end - index - 1)
-      target.insert(index + 1, text)
-    }
+    rewriteRange(target, index + 1, now.slice(index + 1, end), then.slice(wanted + 1, wantedEnd))
     end = index
     wantedEnd = wanted
   }

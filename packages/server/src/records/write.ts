@@ -36,6 +36,7 @@ import { convertersOf, misfit, type WriteContext } from './context.ts'
 import { ID, recordIdOf } from './record-ids.ts'
 import type { Shape } from './shape.ts'
 import { type ContentType, specFor, storedType, takes, typeOf, valuesOf } from './types.ts'
+import { writeText } from './write-text.ts'
 
 /** Writes a value in the form that GET shows. Throws `VALUE_INVALID`, `VALUE_UNREACHABLE`. */
 export function write(target: Container, value: JsonValue, shape: Shape, context: WriteContext): void {
@@ -46,7 +47,7 @@ export function write(target: Container, value: JsonValue, shape: Shape, context
   else if (target instanceof OrMap) writeMap(target, value as JsonObject, shape, context)
   else if (target instanceof Tree) {
     arrangeTree(target, value, (node, fields) => writeRecord(node, fields, shape.inner, context, true))
-  } else if (target instanceof Text) target.set(value as string)
+  } else if (target instanceof Text) writeText(target, value as string)
   else if (target instanceof OrSet) writeSet(target, value as JsonValue[])
   else if (!(target instanceof MvRegister && isArray(value))) writeValue(target, value, context)
   else if (value.length === 0) clear(target, context)

@@ -1,5 +1,5 @@
 /** A request means what the same edit means on a device that went offline at the version that its author read. */
-import { actorId, Doc, HybridClock, type JsonValue, openChange, replicaId, Struct } from '@joinery/core'
+import { Doc, type JsonValue, openChange, Struct } from '@joinery/core'
 import { type Found, fieldsOf, isObject, type JsonObject } from '@joinery/core/internal'
 import { seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
@@ -12,16 +12,11 @@ import { contentOf, placeName } from '../../src/records/places.ts'
 import { withRecordIds } from '../../src/records/record-ids.ts'
 import { restoreDocument } from '../../src/records/restore.ts'
 import { typeOf } from '../../src/records/types.ts'
-import type { Caller, Operation, OpsRequest } from '../../src/types.ts'
+import type { Operation, OpsRequest } from '../../src/types.ts'
+import { actor, caller, moment } from './direct.ts'
 import { type Canvas, editRandomly, fill, schema } from './shapes.ts'
 
 const SEEDS = process.env.JOINERY_SOAK ? 150 : 5
-
-let micros = 0
-const clock = new HybridClock(() => ++micros)
-const actor = (name: string) => ({ id: actorId(replicaId(name), new Uint8Array(12)), clock })
-const caller = { node: 'backend' } as Caller
-const moment = { nowMs: 0, driftMsMax: 0 }
 
 /** A server that has the first change of a device as version 1. */
 function start() {

@@ -9,7 +9,7 @@ import {
   specOf,
   type Tree,
 } from '@joinery/core'
-import { childOf, unmoved } from '@joinery/core/internal'
+import { childOf, keepParent, pinPlaces, unmoved } from '@joinery/core/internal'
 import {
   invalid,
   kindOf,
@@ -121,10 +121,12 @@ export function arrangeTree(tree: Tree, value: JsonValue, writeNode: (node: Stru
     }
     for (const [id, { children }] of placed) writeBelow(id, children)
   }
+  pinPlaces(tree)
   writeBelow(undefined, value)
   for (const node of [...tree]) {
-    const id = node.id
-    if (!wanted.has(id)) tree.delete(id)
+    if (wanted.has(node.id)) continue
+    keepParent(tree, node.id)
+    tree.delete(node.id)
   }
 }
 
@@ -139,6 +141,7 @@ function putNode(tree: Tree, id: string | undefined, place: NodePlace): string {
   if (id === undefined || !tree.has(id)) {
     return tree.create(undefined, { ...place, ...(id !== undefined && { id }) }).id
   }
+  keepParent(tree, id)
   tree.move(id, place)
   return id
 }

@@ -95,7 +95,20 @@ function assign(into: Rga, index: number, value: JsonValue): Container | undefin
 export function writeInto(container: Container, value: JsonValue): void {
   if (isMap(container)) writeMembers(container, value as JsonObject)
   else if (isList(container)) writeArray(container, value as JsonArray)
-  else (container as Text).set(value as string)
+  else writeText(container as Text, value as string)
+}
+
+let writeText = (target: Text, text: string): void => target.set(text)
+
+/** Runs a function during which the texts inside JSON are written with a finer diff than pages have room for. */
+export function withTextWriter<R>(writer: typeof writeText, run: () => R): R {
+  const former = writeText
+  writeText = writer
+  try {
+    return run()
+  } finally {
+    writeText = former
+  }
 }
 
 function writeMembers(map: OrMap, members: JsonObject): void {
