@@ -2,6 +2,7 @@
 import { type Block, type Text, textDifference } from '@joinery/core'
 import { isWellFormed } from '@joinery/core/internal'
 import { align } from '../rich-text/align.ts'
+import { commonPairs, gapsOf, type Pair } from '../rich-text/common-pairs.ts'
 import { FlatText, NONE } from '../rich-text/flat-text.ts'
 import { refuse } from './context.ts'
 
@@ -14,6 +15,8 @@ interface Match {
 
 /** Bounds the number of edits. Beyond it, the shortest matches are written again. */
 const MATCHES_MAX = 5000
+/** The units of differing lines, in both texts together, that are compared by words. It bounds time and memory. */
+const ALIGNED_MAX = 200_000
 
 /** Throws `VALUE_INVALID` for a lone surrogate. */
 export function writeText(target: Text, text: string): void {
@@ -39,23 +42,47 @@ function replace(target: Text, position: number, present: string, text: string):
   target.insert(position + start, text.slice(start, text.length - end))
 }
 
-/** Ascending in both texts. Characters cannot move, so a line that has moved is no match. */
+/** Ascending in both texts. Lines that differ are compared word by word, as far as `ALIGNED_MAX` allows. */
 function matchesOf(present: string, text: string): Match[] {
-  const after = flatten(text)
-  const { origins, moved } = align(flatten(present), after)
+  const [a, b] = [linesOf(present), linesOf(text)]
   const matches: Match[] = []
-  // The marker of a line stands for the line feed before it, which the first line lacks.
-  for (let to = 0; to < text.length; to += 1) {
-    const origin = origins[to + 1] as number
-    if (origin === NONE || origin === 0 || moved.has(after.lineAt(to + 1))) continue
-    const [from, last] = [origin - 1, matches.at(-1)]
-    if (last !== undefined && from === last.from + last.length && to === last.to + last.length) last.length += 1
-    else if (last === undefined || from >= last.from + last.length) matches.push({ from, to, length: 1 })
+  let [from, to, budget] = [0, 0, ALIGNED_MAX]
+  for (const { next, ...gap } of gapsOf(a, b, commonPairs(a, b))) {
+    const [removed, added] = [gap.a.join(''), gap.b.join('')]
+    if (removed !== '' && added !== '' && removed.length + added.length <= budget) {
+      budget -= removed.length + added.length
+      for (const [i, k] of commonUnits(removed, added)) addMatch(matches, { from: from + i, to: to + k, length: 1 })
+    }
+    const length = next === undefined ? 0 : (a[next[0]] as string).length
+    addMatch(matches, { from: from + removed.length, to: to + added.length, length })
+    from += removed.length + length
+    to += added.length + length
   }
   return matches
 }
 
+/** Joins a match to the last one if it continues that, and drops it if it is out of order. */
+function addMatch(matches: Match[], match: Match): void {
+  const last = matches.at(-1)
+  if (last === undefined) matches.push(match)
+  else if (match.from === last.from + last.length && match.to === last.to + last.length) last.length += match.length
+  else if (match.from >= last.from + last.length) matches.push(match)
+}
+
+/** Characters cannot move, so a line that has moved has none in common. */
+function* commonUnits(present: string, text: string): Generator<Pair> {
+  const after = flatten(text)
+  const { origins, moved } = align(flatten(present), after, () => false)
+  // The marker of a line stands for the line feed before it, which the first line lacks.
+  for (let unit = 1; unit < after.length; unit += 1) {
+    const origin = origins[unit] as number
+    if (origin !== NONE && origin !== 0 && !moved.has(after.lineAt(unit))) yield [origin - 1, unit - 1]
+  }
+}
+
 /** Empty lines belong to the line before them. As lines of their own, they would match by chance. */
+const linesOf = (text: string): string[] => text.split(/(?<=\n)(?!\n)/)
+
 function flatten(text: string): FlatText {
   const blockOf = (line: string): Block => ({ type: 'line', inside: [], runs: [{ text: line, marks: {} }] })
   return new FlatText(text.split(/\n(?!\n)/).map(blockOf))

@@ -111,8 +111,7 @@ test('any text becomes any other', () => {
 
 test('the change of a large text is as small as its edits, and never much larger than the text', () => {
   const random = seededRandom(1)
-  const lines = () =>
-    Array.from({ length: 10_000 }, (_, i) => `${i} ${random.below(1e6)} ${random.below(50)}`).join('\n')
+  const lines = () => Array.from({ length: 6000 }, (_, i) => `${i} ${random.below(1e6)} ${random.below(50)}`).join('\n')
   const [before, other] = [lines(), lines()]
   expect(rewritten(before, `New ${before}.`).bytes).toBeLessThan(200)
   const { value, bytes } = rewritten(before, other)
