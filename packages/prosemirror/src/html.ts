@@ -8,14 +8,16 @@ import { withTasks } from './markdown/tasks.ts'
 export interface FromHtmlOptions {
   /** How nodes and marks are called: as in `prosemirror-schema-basic`, the default, or as in TipTap. */
   readonly names?: 'basic' | 'tiptap'
+  /** With TipTap's names, reads items that begin with `[ ]` or `[x]` as tasks, as `toHtml` writes them. */
+  readonly tasks?: boolean
 }
 
 /**
  * Rich text from HTML, a whole page or a part of one, for `set()` of a field: what Markdown knows, too. Other elements leave their text, and scripts
  * nothing. Throws `CORE_LIMIT_EXCEEDED` if elements are nested too deeply.
  */
-export function fromHtml(html: string, { names = 'basic' }: FromHtmlOptions = {}): RichDocument {
+export function fromHtml(html: string, { names = 'basic', tasks = false }: FromHtmlOptions = {}): RichDocument {
   const read = readHtml(parse(html))
   const content: RichNode[] = read.length > 0 ? read : [{ type: 'paragraph' }]
-  return { type: 'doc', content: names === 'tiptap' ? toTiptap(withTasks(content)) : content }
+  return { type: 'doc', content: names === 'tiptap' ? toTiptap(tasks ? withTasks(content) : content) : content }
 }

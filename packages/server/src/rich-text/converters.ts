@@ -47,7 +47,7 @@ function parse(value: JsonValue, format: Format, names: Names, stored: readonly 
     return (value as RichNode).content ?? []
   }
   if (typeof value !== 'string') refuse('a string', format)
-  const { content } = (format === 'markdown' ? fromMarkdown : fromHtml)(value, { names })
+  const { content } = format === 'markdown' ? fromMarkdown(value, { names }) : fromHtml(value, { names, tasks: true })
   return withBlockImages(content, stored, names === 'tiptap')
 }
 
