@@ -5,6 +5,7 @@ import { ClientError, quotaError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import { facadeOf } from '@joinery/http-client/internal'
 import { DocumentAccess } from './access.ts'
+import type { Turn } from './connection/device-user.ts'
 import type { ReplicaOptions } from './context.ts'
 import { refusedEditsOf, undoOf } from './document-members.ts'
 import type {
@@ -254,6 +255,11 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     return this.#replica.incarnation
   }
 
+  /** That of the copy that is shown. */
+  get turn(): Turn {
+    return this.#replicas.context.turn
+  }
+
   sow(seed: Seed): void {
     this.#replicas.sow(seed)
   }
@@ -277,7 +283,8 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   /** Somebody else uses the device. */
   changeUser(): void {
-    this.#presence.changeUser()
+    // Whoever the first attempt to connect names has been signed in since this client began.
+    if (this.#options.connection() !== 'connecting') this.#presence.changeUser()
     this.#replicas.changeUser()
   }
 

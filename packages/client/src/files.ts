@@ -22,6 +22,7 @@ import { sendAgainIfGone } from './files/send-again.ts'
 import { type FileKey, type FileStorage, memoryFileStorage, nameOfKey } from './files/storage.ts'
 import { Transfer } from './files/transfer.ts'
 import { trimFiles } from './files/trim.ts'
+import { readInOneTurn, turnOfEdits, turnOverError } from './files/turn.ts'
 import type {
   DocumentOfFile,
   FileContent,
@@ -122,9 +123,11 @@ class ClientFiles implements Files {
       refuse('CLIENT_ARGUMENT', `a file has at most ${fileBytesMax} bytes, and this one has ${blob.size}`)
     }
     const { name = '' } = blob as Partial<File>
+    const turn = turnOfEdits(this.#parts, idOf(document))
     const scope = await this.#owner.scope()
     const origin = await presentOrigin(this.#parts, idOf(document))
     const hash = await hashOf(blob)
+    if (turn.isOver) throw turnOverError()
     const file = { hash, size: blob.size, type: blob.type || 'application/octet-stream', name, ...details }
     const key = { scope, document: idOf(document), hash }
     const addedMs = this.#parts.context.host.nowMs()
@@ -138,10 +141,16 @@ class ClientFiles implements Files {
       throw storageError(error)
     }
     await this.#uploads.changed()
+    // The caller would store the reference in the next person's copy.
+    if (turn.isOver) throw turnOverError()
     return file
   }
 
-  async read(document: DocumentOfFile, value: FileValue, options: ReadOptions = {}): Promise<Blob> {
+  read(document: DocumentOfFile, value: FileValue, options?: ReadOptions): Promise<Blob> {
+    return readInOneTurn(this.#parts.context, () => this.#read(document, value, options))
+  }
+
+  async #read(document: DocumentOfFile, value: FileValue, options: ReadOptions = {}): Promise<Blob> {
     this.#requireOpen()
     const file = checkFile(value)
     const key = { scope: await this.#owner.scope(), document: idOf(document), hash: file.hash }
@@ -151,17 +160,20 @@ class ClientFiles implements Files {
   }
 
   async url(document: DocumentOfFile, value: FileValue, options?: ReadOptions): Promise<string> {
-    const name = JSON.stringify([await this.#owner.scope(), idOf(document), value?.hash, value?.type])
-    const content = this.#urls.has(name) ? undefined : await this.read(document, value, options)
+    const { name, content } = await readInOneTurn(this.#parts.context, async () => {
+      const name = JSON.stringify([await this.#owner.scope(), idOf(document), value?.hash, value?.type])
+      return { name, content: this.#urls.has(name) ? undefined : await this.#read(document, value, options) }
+    })
     const url = this.#urls.get(name) ?? URL.createObjectURL(content as Blob)
     this.#urls.set(name, url)
     return url
   }
 
   async saved(): Promise<void> {
+    const { turn } = this.#parts.context
     await this.#refresh()
     if (this.#owner.isUndecided) this.#requireOpen()
-    return this.#uploads.saved()
+    return this.#uploads.saved(turn)
   }
 
   async close(): Promise<void> {

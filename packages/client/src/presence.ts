@@ -40,7 +40,6 @@ export class PresenceState implements DocPresence {
   #others: ReadonlyMap<string, PresencePeer> = new Map()
   #state: Uint8Array = GONE
   #isLive = false
-  #isStateSent = false
   #sentMs = Number.NEGATIVE_INFINITY
   #cancelSend: (() => void) | undefined
   #cancelSweep: (() => void) | undefined
@@ -72,7 +71,6 @@ export class PresenceState implements DocPresence {
     const { presenceBytesMax } = this.#options.limits
     if (bytes.length > presenceBytesMax) refuse('CLIENT_ARGUMENT', `presence has at most ${presenceBytesMax} bytes`)
     this.#state = bytes
-    this.#isStateSent = false
     this.#sendSoon()
   }
 
@@ -80,9 +78,9 @@ export class PresenceState implements DocPresence {
     return this.#listeners.add(listener)
   }
 
-  /** Somebody else has signed in. A state that was not sent yet may already be theirs. */
+  /** Somebody else has signed in. */
   changeUser(): void {
-    if (this.#isStateSent) this.#state = GONE
+    this.#state = GONE
   }
 
   /** The subscription began or ended. */
@@ -131,7 +129,6 @@ export class PresenceState implements DocPresence {
     const { host, limits, send } = this.#options
     this.#sentMs = host.nowMs()
     send(this.#state)
-    this.#isStateSent = true
     this.#cancelSend = undefined
     if (this.#state.length > 0) this.#cancelSend = host.setTimer(limits.presenceMsMax / RENEWALS, () => this.#send())
   }

@@ -2,6 +2,7 @@
  * Whose files are whose. All clients of an origin keep their files in one database, so each file has a scope that names
  * the device, the tenant, the client's storage and the person.
  */
+import type { Turn } from '../connection/device-user.ts'
 import type { ClientContext } from '../context.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 import { hasCopyOf, wasAddedHere } from './earlier-files.ts'
@@ -38,6 +39,12 @@ export class FileOwner {
   async scope(): Promise<string> {
     await usableStorage(this.#context)
     return this.#scopeOf(this.#context.person)
+  }
+
+  /** The files of a turn's person, and those from before the first sign-in that have not been moved yet. */
+  async filesOf({ person }: Turn): Promise<readonly KeptFile[]> {
+    const scopes = [this.#scopeOf(person), this.#scopeOf(undefined)]
+    return (await this.#ledger.list()).filter(({ scope }) => scopes.includes(scope))
   }
 
   /** Other scopes from which this person may read the files of a document. */

@@ -46,6 +46,7 @@ export interface Files {
   /**
    * Adds a file to a document. Resolves when it is safe on this device, also offline, with the value to store in the document. It is sent in the background.
    * Rejects with `CLIENT_ARGUMENT` for other content or a file that is too large, and with `CLIENT_STORAGE…`: `CLIENT_STORAGE_FULL` if removing sent files makes no room.
+   * Rejects with `CLIENT_CLOSED` if somebody else signs in meanwhile.
    */
   add(document: DocumentOfFile, content: FileContent, details?: FileDetails): Promise<FileValue>
   /**
@@ -56,7 +57,7 @@ export interface Files {
   /** The same as an address for `<img src>` and links. It holds a copy of the content, and works until `close` or the end of the page. */
   url(document: DocumentOfFile, file: FileValue, options?: ReadOptions): Promise<string>
   readonly uploads: Uploads
-  /** Resolves when all files added until now are at the server. Rejects with `CLIENT_REFUSED` if it refuses one, and with `CLIENT_CLOSED`. */
+  /** Resolves when all files added until now are at the server. Rejects with `CLIENT_REFUSED` if it refuses one, and with `CLIENT_CLOSED`, also if somebody else signs in first. */
   saved(): Promise<void>
   /** Ends transfers, as closing the client does. What was not sent stays on this device, if its storage is durable, and is sent by the next client. */
   close(): Promise<void>

@@ -3,6 +3,7 @@
  * A file whose attempt fails is set aside, so that it does not hold up the others.
  */
 import { ClientError } from '@joinery/http-client/common'
+import type { Turn } from '../connection/device-user.ts'
 import type { Document } from '../documents.ts'
 import { Watched } from '../listeners.ts'
 import { storageError } from '../local/storage-error.ts'
@@ -17,6 +18,7 @@ import { sendAgain } from './send-again.ts'
 import { type FileTabs, type KeptFile, nameOfKey, type PendingUpload, type TabNote } from './storage.ts'
 import type { Transfer } from './transfer.ts'
 import { trimFiles } from './trim.ts'
+import { turnOverError } from './turn.ts'
 import type { DocumentOfFile, Upload, Uploads } from './types.ts'
 import { bindFiles, watchDocuments } from './watch-documents.ts'
 
@@ -185,8 +187,8 @@ export class UploadQueue implements Uploads {
     await this.changed()
   }
 
-  /** Resolves when nothing waits that waits now. */
-  async saved(): Promise<void> {
+  /** Resolves when nothing waits that waits now. @param turn in which the application has asked. */
+  async saved(turn: Turn): Promise<void> {
     this.#options.ledger.refresh()
     await this.changed()
     this.#holds.release()
@@ -194,6 +196,8 @@ export class UploadQueue implements Uploads {
     const nameOf = ({ document, hash }: KeptFile): string => hash + document
     const mine = new Set(this.#pending.map(nameOf))
     for (;;) {
+      // The queue has only the files of the present person.
+      if (turn.isOver && (await this.#options.owner.filesOf(turn)).some(isPending)) throw turnOverError()
       const left = this.#pending.filter((each) => mine.has(nameOf(each)) && !this.#waitsForOthers(each))
       if (left.length === 0) return
       const refused = left.find(({ upload }) => upload.refusal !== undefined)

@@ -168,19 +168,48 @@ test.each(['auth0|Zoë; (1), 100%', 'backend'])('requests are served for %s', as
   expect((await doc.history()).entries).toHaveLength(1)
 })
 
-test("the presence of one person is not sent in the next one's session", async () => {
-  const { at, visit, switchTo } = await start()
+test.each(['sent', 'unsent'])("%s presence of one person is not sent in the next one's session", async (state) => {
+  const { at, line, visit, switchTo } = await start()
   const device = await visit()
   const watcher = at.client('cy').open('plan', schema)
   const seen = () => [...watcher.presence.others.values()].map(({ state }) => state)
   device.doc.change(({ tags }) => tags.add('first'))
   device.doc.presence.set('Ann')
   await expect.poll(seen).toEqual(['Ann'])
+  line.cut()
+  await expect.poll(() => device.client.status.online).toBe(false)
+  if (state === 'unsent') device.doc.presence.set('Ann, offline')
   await switchTo('ben', device)
   await expect.poll(() => device.doc.status.connection).toBe('live')
   device.doc.change(({ tags }) => tags.add('second'))
   await expect.poll(() => watcher.root.tags.has('second')).toBe(true)
+  expect(device.doc.presence.state).toBeUndefined()
   await expect.poll(seen).toEqual([])
+})
+
+test.each(['start', 'status', 'reset'])('presence that is set for the next person is sent (%s)', async (when) => {
+  const { at, session, visit, switchTo } = await start()
+  const watcher = at.client('cy').open('plan', schema)
+  const device = await visit()
+  const { client, doc } = device
+  doc.change(({ tags }) => tags.add('first'))
+  await doc.saved()
+  if (when === 'start') {
+    await client.close()
+    session.who = 'ben'
+    let answer = (_: string): void => {}
+    const key = new Promise<string>((resolve) => {
+      answer = resolve
+    })
+    const next = await visit({ auth: () => key })
+    next.doc.presence.set('Ben')
+    answer('cookie')
+  } else {
+    if (when === 'reset') doc.subscribe(({ origin }) => origin === 'reset' && doc.presence.set('Ben'))
+    else client.onStatus(() => client.status.online && session.who === 'ben' && doc.presence.set('Ben'))
+    await switchTo('ben', device)
+  }
+  await expect.poll(() => [...watcher.presence.others.values()].map(({ state }) => state)).toEqual(['Ben'])
 })
 
 test('lists that are read from the storage while the person changes are not shown to the next one', async () => {
