@@ -283,8 +283,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
 
   /** Somebody else uses the device. */
   changeUser(): void {
-    // Whoever the first attempt to connect names has been signed in since this client began.
-    if (this.#options.connection() !== 'connecting') this.#presence.changeUser()
+    this.#presence.changeUser(this.#options.connection() === 'connecting')
     this.#replicas.changeUser()
   }
 

@@ -78,9 +78,13 @@ export class PresenceState implements DocPresence {
     return this.#listeners.add(listener)
   }
 
-  /** Somebody else has signed in. */
-  changeUser(): void {
-    this.#state = GONE
+  /**
+   * Somebody else has signed in.
+   * @param isAtStart whether the first attempt to connect has named them. A state is theirs then, unless it was sent over
+   *   the connection of another tab.
+   */
+  changeUser(isAtStart: boolean): void {
+    if (!isAtStart || this.#sentMs > Number.NEGATIVE_INFINITY) this.#state = GONE
   }
 
   /** The subscription began or ended. */
