@@ -55,6 +55,9 @@ function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending
   const request = (part?: Part): Promise<Received> =>
     transfer.request(part?.content.size ?? 0, async ({ sendPart }, options) => {
       if ((await owner.scope()) !== kept.scope) throw new ClientError('CLIENT_OFFLINE', 'somebody else is signed in')
+      // The device may have synced the document since this attempt began.
+      const incarnation = bound === undefined ? (await ledger.get(kept))?.incarnation : undefined
+      if (incarnation !== undefined) bound = { incarnation, seen: {} }
       const conditions = hasConditions && { ...bound, by: transfer.subject }
       return sendPart({ ...file, ...conditions }, part, options).catch((error: unknown) => {
         if (!conditions || refusalOf(error)?.problem?.code !== 'BODY_INVALID') throw error

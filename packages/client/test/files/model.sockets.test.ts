@@ -76,10 +76,13 @@ class Model {
   async #create(device: Device): Promise<void> {
     const id = `d${this.#ids.length}`
     this.#ids.push(id)
+    const text = `file ${this.#added.length}`
     await this.#add(device, id)
     await device.connect()
     await (await device.open(id)).saved()
     this.#incarnations.set(id, await this.#world.incarnation(id))
+    // A request that left before the first sync names no incarnation, so any document with this id may accept it.
+    await expect.poll(() => this.#world.get('backend', id, text), { interval: 2 }).toBe(200)
   }
 
   /** Only the device that created a document writes in it, so it can bring back all of it. */
