@@ -41,8 +41,14 @@ const dataAdvice: Readonly<Record<DataError['code'], readonly [string, number]>>
   DATA_TRUNCATED: ['The file is incomplete: copying or writing it was interrupted. Use another copy.', 3],
   DATA_FORMAT: ['Use a version of joinery at least as new as the one that wrote the file.', 3],
   DATA_TARGET_NOT_EMPTY: ['Give an empty store; nothing was written to this one.', 4],
-  DATA_EXISTS: ['Use --existing skip to keep the documents of the store.', 4],
-  DATA_INTERRUPTED: ['Run the same command again: it continues where it stopped.', 130],
+  DATA_EXISTS: [
+    'Use --existing skip to keep the documents of the store. That also completes an interrupted import.',
+    4,
+  ],
+  DATA_INTERRUPTED: [
+    'Run the same command again: it continues where it stopped. Add --existing skip to an import.',
+    130,
+  ],
 }
 
 /** Advice for errors of nodes and transports, and for those that a running node returns. */

@@ -108,7 +108,11 @@ function requireNotGone(path: string): void {
   if (isThere && statSync(file).size > 0) return
   const left = ['.fence', '-wal'].map((end) => file + end).find(existsSync)
   if (left === undefined) return
-  throw damaged(`its file ${isThere ? 'is empty' : 'is missing'}; to begin anew, remove ${left} as well`)
+  const log = `${file}-wal`
+  const caution = existsSync(log)
+    ? `; if the file was moved, move ${log} with it, because that has its last writes`
+    : ''
+  throw damaged(`its file ${isThere ? 'is empty' : 'is missing'}; to begin anew, remove ${left} as well${caution}`)
 }
 
 /** A row of these that its index does not find would look absent. The heads show what is missing from the other tables. */
