@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** `joinery export` and `joinery import`: documents as readable lines, and back. */
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

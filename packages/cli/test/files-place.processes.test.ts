@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** Commands and servers that meet a place for files that is missing, mistyped or another store's. */
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'

@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** `joinery keys`, and the rest of the command line. */
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** Stores that lack acknowledged writes, and a LevelDB log that is damaged in the middle. */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** Damage to a PostgreSQL store while two servers use it. */
 import { randomUUID } from 'node:crypto'
 import { postgresStore } from '@joinery/storage/postgres'

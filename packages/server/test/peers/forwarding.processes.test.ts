@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** Several servers on one PostgreSQL, connected with each other: each document has a home that stores its writes. */
 import { randomBytes } from 'node:crypto'
 import { newActor } from '@joinery/core/system'
