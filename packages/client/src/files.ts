@@ -13,6 +13,7 @@ import { browserFileStorage } from './browser/file-storage.ts'
 import type { Client } from './client-types.ts'
 import { blobOf, checkFile, harmlessType, hashOf } from './files/content.ts'
 import { Downloads } from './files/downloads.ts'
+import { giveWayToDocuments } from './files/give-way.ts'
 import { FileLedger } from './files/ledger.ts'
 import { defaultFileLimits, type FileLimits } from './files/limits.ts'
 import { presentOrigin } from './files/origin.ts'
@@ -76,6 +77,7 @@ class ClientFiles implements Files {
   readonly #transfer: Transfer
   readonly #downloads: Downloads
   readonly #endStatus: () => void
+  readonly #endGivingWay: () => void
   readonly #urls = new Map<string, string>()
   /** When files were last used, as the storage knows. */
   readonly #used = new Map<string, number>()
@@ -85,9 +87,9 @@ class ClientFiles implements Files {
     const { context } = this.#parts
     this.#limits = { ...defaultFileLimits, ...limits }
     const chosen = storage ?? ('indexedDB' in globalThis ? browserFileStorage('joinery-files') : memoryFileStorage())
-    this.#ledger = new FileLedger(chosen)
-    this.#owner = new FileOwner(context, this.#ledger, storage === undefined)
     this.#transfer = new Transfer(client, this.#parts, this.#limits)
+    this.#ledger = new FileLedger(chosen, (failures) => this.#transfer.rest(failures))
+    this.#owner = new FileOwner(context, this.#ledger, storage === undefined)
     this.#downloads = new Downloads(this.#transfer)
     this.#uploads = new UploadQueue({
       parts: this.#parts,
@@ -109,6 +111,7 @@ class ClientFiles implements Files {
     // Another person may have signed in, or the server was restored from a backup.
     this.#endStatus = client.onStatus(watch)
     watch()
+    this.#endGivingWay = giveWayToDocuments(client, this.#ledger, this.#uploads)
   }
 
   get isClosed(): boolean {
@@ -178,6 +181,7 @@ class ClientFiles implements Files {
 
   async close(): Promise<void> {
     this.#endStatus()
+    this.#endGivingWay()
     this.#transfer.close()
     this.#uploads.close()
     for (const url of this.#urls.values()) URL.revokeObjectURL(url)
@@ -240,6 +244,7 @@ class ClientFiles implements Files {
     const keep = async (): Promise<void> => {
       // It may have been downloaded with the permissions of somebody who signed in meanwhile.
       if ((await this.#owner.scope()) !== key.scope) return
+      if (file.size > this.#limits.keptBytesMax && (await this.#ledger.get(key)) === undefined) return
       // The download may replace damaged content of a file that was added here.
       await this.#ledger.put(key, (kept) => ({ ...key, file, ...kept, usedMs }), content)
       await trimFiles(this.#ledger, this.#limits.keptBytesMax)

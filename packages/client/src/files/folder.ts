@@ -30,9 +30,15 @@ export function fileFolder(path: string): FileStorage {
     },
     async put(file, content) {
       const [store, folder] = [await opening, await folderOf(file)]
-      // The record comes last, so that it never names content that is missing.
-      if (content !== undefined) await store.write(folder + CONTENT, new Uint8Array(await content.arrayBuffer()))
-      await store.write(folder + RECORD, Buffer.from(JSON.stringify(file)))
+      try {
+        // The record comes last, so that it never names content that is missing.
+        if (content !== undefined) await store.write(folder + CONTENT, new Uint8Array(await content.arrayBuffer()))
+        await store.write(folder + RECORD, Buffer.from(JSON.stringify(file)))
+      } catch (error) {
+        // Content without a record is never listed, so it would take its room for good.
+        if ((await store.read(folder + RECORD)) === undefined) await store.remove([folder + CONTENT])
+        throw error
+      }
     },
     async remove(key) {
       const folder = await folderOf(key)

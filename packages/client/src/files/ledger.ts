@@ -4,18 +4,31 @@
  */
 import { ClientError } from '@joinery/http-client/common'
 import { hashOf } from './content.ts'
-import { isFull, spareFiles } from './room.ts'
-import { type FileKey, type FileStorage, type KeptFile, nameOfKey, type TabNote } from './storage.ts'
+import { bytesOf, fits, hasRoomFor, isFull, spareFiles } from './room.ts'
+import {
+  type FileKey,
+  type FileStorage,
+  type KeptFile,
+  nameOfKey,
+  type TabNote,
+  type UnwrittenRecord,
+} from './storage.ts'
+import { UnwrittenRecords } from './unwritten.ts'
 
 export class FileLedger {
   readonly #storage: FileStorage
+  readonly #rest: (failures: number) => Promise<void>
+  readonly #unwritten = new UnwrittenRecords()
   #files = new Map<string, KeptFile>()
   /** Whether the storage has to be listed: at first, and after another tab has written to it. */
   #isStale = true
   #last: Promise<unknown> = Promise.resolve()
+  #isCatchingUp = false
   #isClosed = false
 
-  constructor(storage: FileStorage) {
+  /** @param rest waits before records that found no room are written again. */
+  constructor(storage: FileStorage, rest: (failures: number) => Promise<void>) {
+    this.#rest = rest
     this.#storage = storage
     storage.tabs?.listen((note) => this.#hear(note))
   }
@@ -35,7 +48,7 @@ export class FileLedger {
 
   /** A copy of the content, since a blob of IndexedDB can end with its record. Undefined if it is missing or damaged. */
   async content(key: FileKey): Promise<Blob | undefined> {
-    const content = await this.#storage.content(key)
+    const content = await this.#storage.content(this.#unwritten.formerKey(key) ?? key)
     try {
       const bytes = await content?.arrayBuffer()
       return bytes !== undefined && (await hashOf(bytes)) === key.hash ? new Blob([bytes]) : undefined
@@ -50,16 +63,48 @@ export class FileLedger {
   put(key: FileKey, next: (kept: KeptFile | undefined) => KeptFile | undefined, content?: Blob): Promise<void> {
     return this.#inTurn(async () => {
       const file = next(this.#files.get(nameOfKey(key)))
-      if (file === undefined) return
-      await this.#write(file, content)
-      this.#files.set(nameOfKey(key), file)
-      this.tell({ kind: 'changed' })
+      if (file !== undefined) await this.#writeEvicting(file, content ?? (await this.#contentToMove(key)))
     })
   }
 
-  /** The same for a file that is still kept. */
+  /** The same for a file that is still kept. Without room, the change holds in memory and is written later. */
   update(key: FileKey, next: (kept: KeptFile) => KeptFile | undefined): Promise<void> {
-    return this.put(key, (kept) => kept && next(kept))
+    return this.#inTurn(async () => {
+      const kept = this.#files.get(nameOfKey(key))
+      const file = kept && next(kept)
+      if (kept === undefined || file === undefined) return
+      const content = await this.#contentToMove(key)
+      // Only the record of an unsent file is worth the copy of another.
+      const isUnsent = file.upload !== undefined && !file.upload.isAgain
+      if (await fits(isUnsent ? this.#writeEvicting(file, content) : this.#write(file, content))) return
+      this.#postpone({ file, stored: this.#unwritten.storedOf(key) ?? kept })
+    })
+  }
+
+  /** Gives a file another scope while there is no room to copy it. Returns false if that scope has the file already. */
+  moveLater(key: FileKey, scope: string): Promise<boolean> {
+    return this.#inTurn(() => {
+      const kept = this.#files.get(nameOfKey(key))
+      if (kept === undefined) return true
+      const file = { ...kept, scope }
+      if (this.#files.has(nameOfKey(file))) return false
+      const stored = this.#unwritten.storedOf(key) ?? kept
+      this.#forget(key)
+      this.#postpone({ file, stored })
+      return true
+    })
+  }
+
+  /** Evicts files until so many bytes are free. Returns false if it has run out of them. */
+  makeRoom(bytes: number): Promise<boolean> {
+    this.refresh()
+    return this.#inTurn(async () => {
+      const spare = spareFiles([...this.#files.values()])
+      if (spare.length === 0) return false
+      const content = new Blob([new Uint8Array(bytes)])
+      const isFree = (): Promise<boolean> => hasRoomFor(this.#storage, content)
+      return (await isFree()) || this.#evictUntil(spare, isFree)
+    })
   }
 
   remove(key: FileKey, condition: (kept: KeptFile) => boolean = () => true): Promise<void> {
@@ -78,41 +123,111 @@ export class FileLedger {
     this.#storage.close()
   }
 
-  /** Each failure for lack of room evicts twice as many files as the last, so that large content is written a few times only. */
   async #write(file: KeptFile, content: Blob | undefined): Promise<void> {
-    for (let count = 1; ; count *= 2) {
-      try {
-        return await this.#storage.put(file, content)
-      } catch (cause) {
-        if (!isFull(cause)) throw cause
-        if (await this.#evict(count, file)) continue
-        throw new ClientError('CLIENT_STORAGE_FULL', 'there is no room for the file on this device', { cause })
-      }
+    const name = nameOfKey(file)
+    const former = this.#unwritten.formerKey(file)
+    await this.#storage.put(file, content)
+    if (former !== undefined) await this.#remove(former)
+    this.#unwritten.delete(name)
+    this.#files.set(name, file)
+    this.tell({ kind: 'changed', written: name })
+  }
+
+  async #writeEvicting(file: KeptFile, content: Blob | undefined): Promise<void> {
+    try {
+      await this.#write(file, content)
+    } catch (cause) {
+      if (!isFull(cause)) throw cause
+      if (await this.#writeInPlaceOfOthers(file, content)) return
+      throw new ClientError('CLIENT_STORAGE_FULL', 'there is no room for the file on this device', { cause })
     }
   }
 
-  /** Removes up to `count` files in favour of this one. Returns whether there were any. */
-  async #evict(count: number, file: KeptFile): Promise<boolean> {
+  /** Evicts nothing for content that would not fit even without all spare files. Returns whether it was written. */
+  async #writeInPlaceOfOthers(file: KeptFile, content: Blob | undefined): Promise<boolean> {
     this.refresh()
     await this.#load()
-    // After a restore, the other files of the same store are about to be queued too.
-    const isNeeded = (each: KeptFile): boolean =>
-      nameOfKey(each) === nameOfKey(file) || (file.upload?.isAgain === true && each.storeId === file.storeId)
-    const spare = spareFiles([...this.#files.values()]).filter((each) => !isNeeded(each))
-    for (const each of spare.slice(0, count)) await this.#remove(each)
-    return spare.length > 0
+    const isInPlace = this.#files.has(nameOfKey(file)) && this.#unwritten.formerKey(file) === undefined
+    const needed = content && isInPlace && (await this.content(file)) ? undefined : content
+    const write = (): Promise<boolean> => fits(this.#write(file, needed))
+    if (needed !== content && (await write())) return true
+    const spare = spareFiles([...this.#files.values()]).filter((each) => nameOfKey(each) !== nameOfKey(file))
+    if (spare.length === 0) return false
+    const excess = needed?.slice(bytesOf(spare))
+    if (excess?.size && !(await hasRoomFor(this.#storage, excess))) return false
+    return this.#evictUntil(spare, write)
+  }
+
+  /** Evicts twice as many files before each attempt, so that large content is written a few times only. */
+  async #evictUntil(spare: KeptFile[], attempt: () => Promise<boolean>): Promise<boolean> {
+    for (let count = 1; spare.length > 0; count *= 2) {
+      // Another tab may have queued one of them during the last attempt.
+      this.refresh()
+      await this.#load()
+      for (const each of spare.splice(0, count)) {
+        if (this.#files.get(nameOfKey(each))?.upload === undefined) await this.#remove(each)
+      }
+      if (await attempt()) return true
+    }
+    return false
   }
 
   async #remove(key: FileKey): Promise<void> {
-    await this.#storage.remove(key)
+    await this.#storage.remove(this.#unwritten.formerKey(key) ?? key)
+    this.#forget(key)
+  }
+
+  #forget(key: FileKey): void {
     this.#files.delete(nameOfKey(key))
+    this.#unwritten.delete(nameOfKey(key))
     this.tell({ kind: 'changed', removed: nameOfKey(key) })
+  }
+
+  async #contentToMove(key: FileKey): Promise<Blob | undefined> {
+    return this.#unwritten.formerKey(key) && this.content(key)
+  }
+
+  #postpone(unwritten: UnwrittenRecord): void {
+    this.#files.set(nameOfKey(unwritten.file), unwritten.file)
+    this.#unwritten.set(unwritten)
+    this.tell({ kind: 'changed', unwritten })
+    void this.#catchUp()
+  }
+
+  async #catchUp(): Promise<void> {
+    if (this.#isCatchingUp) return
+    this.#isCatchingUp = true
+    for (let failures = 1; this.#unwritten.all.length > 0; failures += 1) {
+      await this.#rest(failures)
+      if (this.#isClosed) return
+      this.refresh()
+      await this.#inTurn(() => this.#writePostponed()).catch(() => {
+        // The records still hold in memory, and the next round tries again.
+      })
+    }
+    this.#isCatchingUp = false
+  }
+
+  async #writePostponed(): Promise<void> {
+    for (const unwritten of this.#unwritten.all) {
+      // Copying content is too much work for each round. The file's next change, or the next client, does that.
+      const isMoved = this.#unwritten.formerKey(unwritten.file) !== undefined
+      if (!isMoved && (await fits(this.#write(unwritten.file, undefined)))) continue
+      // A tab may have been opened since.
+      this.tell({ kind: 'changed', unwritten })
+    }
   }
 
   #hear(note: TabNote): void {
     if (note.kind !== 'changed') return
+    const { removed, written, unwritten } = note
     this.#last = this.#last.then(() => {
-      if (note.removed !== undefined) this.#files.delete(note.removed)
+      if (removed !== undefined) this.#files.delete(removed)
+      for (const name of [removed, written]) if (name !== undefined) this.#unwritten.delete(name)
+      if (unwritten !== undefined) {
+        this.#unwritten.set(unwritten)
+        void this.#catchUp()
+      }
       this.#isStale = true
     })
   }
@@ -129,7 +244,9 @@ export class FileLedger {
     if (!this.#isStale) return
     const files = new Map((await this.#storage.list()).map((file) => [nameOfKey(file), file]))
     // The storage may have been cleared. The attempt to send such a file reports that its content is gone.
-    for (const [name, file] of this.#files) if (file.upload !== undefined && !files.has(name)) files.set(name, file)
+    const vanished = [...this.#files].filter(([name, { upload }]) => upload !== undefined && !files.has(name))
+    this.#unwritten.applyTo(files)
+    for (const [name, file] of vanished) if (!files.has(name)) files.set(name, file)
     this.#files = files
     this.#isStale = false
   }

@@ -7,6 +7,7 @@ import type { ClientContext } from '../context.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 import { hasCopyOf, wasAddedHere } from './earlier-files.ts'
 import type { FileLedger } from './ledger.ts'
+import { isFull } from './room.ts'
 import { type KeptFile, nameOfKey } from './storage.ts'
 
 export interface OwnFiles {
@@ -72,15 +73,23 @@ export class FileOwner {
       const isOwn = file.scope !== scope && (await this.#wasAdded(file, scope))
       isUndecided ||= isOwn === undefined
       if (person !== this.#context.person) return this.#claim()
-      if (!isOwn) continue
-      const moved = { ...file, scope }
-      const merge = (kept = moved): KeptFile => (rankOf(kept) < rankOf(file) ? moved : kept)
-      await this.#ledger.put(moved, merge, await this.#ledger.content(file))
-      // It may have been added again meanwhile. The next claim moves that record.
-      await this.#ledger.remove(file, (kept) => rankOf(kept) <= rankOf(file))
+      if (isOwn) await this.#move(file, scope)
     }
     this.isUndecided = isUndecided
     return { scope, files: (await this.#ledger.list()).filter((file) => file.scope === scope) }
+  }
+
+  async #move(file: KeptFile, scope: string): Promise<void> {
+    const moved = { ...file, scope }
+    const merge = (kept = moved): KeptFile => (rankOf(kept) < rankOf(file) ? moved : kept)
+    try {
+      await this.#ledger.put(moved, merge, await this.#ledger.content(file))
+    } catch (error) {
+      if (isFull(error) && (await this.#ledger.moveLater(file, scope))) return
+      throw error
+    }
+    // It may have been added again meanwhile. The next claim moves that record.
+    await this.#ledger.remove(file, (kept) => rankOf(kept) <= rankOf(file))
   }
 
   /** Whether this person added a file of another scope. Undefined if that cannot be told yet. */

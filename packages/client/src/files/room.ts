@@ -1,8 +1,8 @@
 /** When a device lacks room, and which files it can do without. */
-import type { KeptFile } from './storage.ts'
+import type { FileStorage, KeptFile } from './storage.ts'
 
-/** Of `fileFolder`, and of the file system under an application's own storage. */
-const FULL: ReadonlySet<unknown> = new Set(['STORE_FULL', 'ENOSPC', 'EDQUOT'])
+/** Of the ledger, of `fileFolder`, and of the file system under an application's own storage. */
+const FULL: ReadonlySet<unknown> = new Set(['CLIENT_STORAGE_FULL', 'STORE_FULL', 'ENOSPC', 'EDQUOT'])
 
 export function isFull(error: unknown): boolean {
   const { name, code } = (error ?? {}) as { readonly name?: unknown; readonly code?: unknown }
@@ -12,4 +12,35 @@ export function isFull(error: unknown): boolean {
 /** The files that are not in the queue, least recently used first. */
 export function spareFiles(files: readonly KeptFile[]): KeptFile[] {
   return files.filter(({ upload }) => upload === undefined).sort((a, b) => a.usedMs - b.usedMs)
+}
+
+export const bytesOf = (files: readonly KeptFile[]): number => files.reduce((sum, { file }) => sum + file.size, 0)
+
+/** Returns false if the write fails for lack of room. */
+export async function fits(write: Promise<void>): Promise<boolean> {
+  try {
+    await write
+    return true
+  } catch (error) {
+    if (isFull(error)) return false
+    throw error
+  }
+}
+
+/**
+ * Writes the content and removes it again: the port cannot report free room, and browsers only estimate it.
+ * What a crash leaves behind is the first spare file.
+ */
+export async function hasRoomFor(storage: FileStorage, content: Blob): Promise<boolean> {
+  const hash = '0'.repeat(64)
+  const probe = {
+    scope: 'probe',
+    document: '',
+    hash,
+    file: { hash, size: content.size, type: '', name: '' },
+    usedMs: 0,
+  }
+  if (!(await fits(storage.put(probe, content)))) return false
+  await storage.remove(probe)
+  return true
 }

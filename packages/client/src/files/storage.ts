@@ -50,10 +50,21 @@ export interface FileStorage {
   close(): void
 }
 
+/** A record as it should be, and as the storage has it. */
+export interface UnwrittenRecord {
+  readonly file: KeptFile
+  readonly stored: KeptFile
+}
+
 /** What tabs tell each other. */
 export type TabNote =
-  /** What is kept has changed. `removed` names a file that was removed on purpose. */
-  | { readonly kind: 'changed'; readonly removed?: string }
+  /** What is kept has changed. `removed` names a file that was removed on purpose, `written` one that was stored. */
+  | {
+      readonly kind: 'changed'
+      readonly removed?: string
+      readonly written?: string
+      readonly unwritten?: UnwrittenRecord
+    }
   | { readonly kind: 'sent'; readonly key: string; readonly bytes: number }
 
 /** One tab sends; the others show the progress. */

@@ -45,7 +45,7 @@ export interface ReadOptions {
 export interface Files {
   /**
    * Adds a file to a document. Resolves when it is safe on this device, also offline, with the value to store in the document. It is sent in the background.
-   * Rejects with `CLIENT_ARGUMENT` for other content or a file that is too large, and with `CLIENT_STORAGE…`: `CLIENT_STORAGE_FULL` if removing sent files makes no room.
+   * Rejects with `CLIENT_ARGUMENT` for other content or a file that is too large, and with `CLIENT_STORAGE…`: `CLIENT_STORAGE_FULL` if it does not fit even in place of sent files.
    * Rejects with `CLIENT_CLOSED` if somebody else signs in meanwhile.
    */
   add(document: DocumentOfFile, content: FileContent, details?: FileDetails): Promise<FileValue>

@@ -136,6 +136,7 @@ export class UploadQueue implements Uploads {
     } catch (error) {
       if (transfer.isClosed) return
       this.#isUnreadable = true
+      this.#boundFor = undefined
       parts.context.onStorageError(error)
     }
     await this.changed()
@@ -238,7 +239,7 @@ export class UploadQueue implements Uploads {
     this.#list = this.#pending.map((each): Upload => {
       const { document, file, upload } = each
       const key = nameOfKey(each)
-      const state = upload.refusal ? 'refused' : this.#sent.has(key) ? 'sending' : 'waiting'
+      const state = upload.refusal ? 'refused' : this.#sent.has(key) && !this.#errors.has(key) ? 'sending' : 'waiting'
       const error = upload.refusal ? refusedError(upload) : (this.#errors.get(key) ?? this.#holds.of(each)?.reason)
       return { document, file, sent: this.#sent.get(key) ?? 0, state, error }
     })

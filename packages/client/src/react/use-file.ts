@@ -8,10 +8,11 @@
 import { useEffect, useState, useSyncExternalStore } from 'react'
 import type { DocumentOfFile } from '../files/types.ts'
 import { type Files, type FileValue, openFiles, type Upload } from '../files.ts'
+import { type HeldUrl, holdUrl } from './object-urls.ts'
 import { never, useClient } from './provider.ts'
 
 export interface ShownFile {
-  /** For `<img src>` and links; undefined until the file is on this device. */
+  /** For `<img src>` and links; undefined until the file is on this device. Revoked when no component shows the file. */
   readonly url: string | undefined
   /** So many bytes have arrived. */
   readonly received: number
@@ -41,11 +42,21 @@ export function useFile(document: DocumentOfFile, file: FileValue | undefined): 
       if (!gone.signal.aborted) setShown({ of: asked, ...NOTHING, ...change })
     }
     const onProgress = (received: number): void => show({ received })
-    files.url(id, value, { signal: gone.signal, onProgress }).then(
-      (url) => show({ url, received: value.size }),
+    let held: HeldUrl | undefined
+    files.read(id, value, { signal: gone.signal, onProgress }).then(
+      (content) => {
+        if (gone.signal.aborted) return
+        held = holdUrl(value.hash, content)
+        show({ url: held.url, received: value.size })
+      },
       (error: unknown) => show({ error }),
     )
-    return () => gone.abort()
+    return () => {
+      // The component may return to this file, and must not get the revoked address then.
+      show(NOTHING)
+      gone.abort()
+      held?.release()
+    }
   }, [files, asked])
   return shown.of === asked ? shown : NOTHING
 }

@@ -1,13 +1,19 @@
 /** The side of the page: pictures as an application pastes and shows them, for tests to call. */
+import { defineSchema, lww } from '@joinery/core'
 import { type ReactElement, StrictMode } from 'react'
-import { createRoot } from 'react-dom/client'
+import { flushSync } from 'react-dom'
+import { createRoot, type Root } from 'react-dom/client'
+import { browserStorage } from '../../src/browser.ts'
 import { type Files, type FileValue, openFiles, type Upload } from '../../src/files.ts'
 import { type Client, createClient } from '../../src/index.ts'
 import { useFile, useUploads } from '../../src/react/use-file.ts'
 import { JoineryProvider } from '../../src/react.ts'
 
 export interface FilesPage {
-  start(url: string, nodeId: string): void
+  /** @param database for documents; by default they are in memory. */
+  start(url: string, nodeId: string, database?: string): void
+  /** Writes random text into a document. Resolves when that is on the disk. */
+  write(document: string, length: number): Promise<void>
   /** Adds a picture of this width to a document. */
   paste(document: string, width: number): Promise<FileValue>
   /** Adds a file of random bytes. */
@@ -16,14 +22,15 @@ export interface FilesPage {
   show(document: string, file: FileValue): Promise<number>
   /** The number of bytes at the address of a file. */
   load(document: string, file: FileValue): Promise<number>
-  /** Shows a picture with React, and what is still to be sent. */
-  render(document: string, file: FileValue): void
+  /** Shows pictures with React, and what is still to be sent. */
+  render(document: string, ...shown: FileValue[]): void
   uploads(): readonly Pick<Upload, 'state' | 'sent'>[]
   saved(): Promise<void>
 }
 
 let client: Client
 let files: Files
+let root: Root | undefined
 
 function Picture({ document, file }: { readonly document: string; readonly file: FileValue }): ReactElement {
   // A new object for each render.
@@ -37,9 +44,15 @@ function Picture({ document, file }: { readonly document: string; readonly file:
 }
 
 const page: FilesPage = {
-  start(url, nodeId) {
-    client = createClient({ url, tenant: 'acme', nodeId })
+  start(url, nodeId, name) {
+    client = createClient({ url, tenant: 'acme', nodeId, ...(name && { storage: browserStorage({ name }) }) })
     files = openFiles(client)
+  },
+  async write(document, length) {
+    const doc = client.open(document, defineSchema({ note: lww() }))
+    await doc.ready
+    doc.change(({ note }) => note.set(Array.from({ length: length / 36 }, () => crypto.randomUUID()).join('')))
+    await doc.durable()
   },
   async paste(document, width) {
     const canvas = Object.assign(window.document.createElement('canvas'), { width, height: 10 })
@@ -58,15 +71,16 @@ const page: FilesPage = {
     return image.naturalWidth
   },
   load: async (document, file) => (await (await fetch(await files.url(document, file))).arrayBuffer()).byteLength,
-  render(document, file) {
-    const root = window.document.createElement('main')
-    window.document.body.append(root)
-    createRoot(root).render(
-      <StrictMode>
-        <JoineryProvider client={client}>
-          <Picture document={document} file={file} />
-        </JoineryProvider>
-      </StrictMode>,
+  render(document, ...shown) {
+    root ??= createRoot(window.document.body.appendChild(window.document.createElement('main')))
+    // biome-ignore lint/suspicious/noArrayIndexKey: a component is to stay while its file changes.
+    const pictures = shown.map((file, at) => <Picture key={at} document={document} file={file} />)
+    flushSync(() =>
+      root?.render(
+        <StrictMode>
+          <JoineryProvider client={client}>{pictures}</JoineryProvider>
+        </StrictMode>,
+      ),
     )
   },
   uploads: () => files.uploads.list.map(({ state, sent }) => ({ state, sent })),

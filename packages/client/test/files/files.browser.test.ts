@@ -35,6 +35,7 @@ type Call = <Name extends keyof FilesPage>(
 async function open(
   nodeId: string,
   context: BrowserContext = browser.context,
+  database?: string,
 ): Promise<{ readonly page: Page; readonly call: Call }> {
   const page = await context.newPage()
   await page.goto(pages.url)
@@ -46,7 +47,7 @@ async function open(
       },
       [name, args] as const,
     )
-  await call('start', line.url, nodeId)
+  await call('start', line.url, nodeId, database)
   return { page, call }
 }
 
@@ -113,19 +114,64 @@ test('an address works after the browser has cleared IndexedDB', async () => {
   expect(await call('load', 'notes', file)).toBe(file.size)
 })
 
-test('sent files make room when the quota is used up', async () => {
+async function withQuota(quotaSize: number): Promise<BrowserContext> {
   const own = await startBrowser()
   onTestFinished(() => own.remove())
   const session = await own.context.newCDPSession(await own.context.newPage())
-  await session.send('Storage.overrideQuotaForOrigin', { origin: new URL(pages.url).origin, quotaSize: 12e6 })
-  const { call } = await open('small', own.context)
+  await session.send('Storage.overrideQuotaForOrigin', { origin: new URL(pages.url).origin, quotaSize })
+  return own.context
+}
+
+test('sent files make room when the quota is used up, but not for a file that cannot fit', async () => {
+  const { call } = await open('small', await withQuota(12e6))
   await create('album', {})
   for (let i = 0; i < 14; i += 1) {
     const file = await call('attach', 'album', 2e6)
     await call('saved')
     expect(await call('load', 'album', file)).toBe(file.size)
   }
+  const last = await call('attach', 'album', 2e6)
+  await call('saved')
   await expect(call('attach', 'album', 13e6)).rejects.toThrow('no room')
+  line.cut()
+  onTestFinished(() => line.restore())
+  expect(await call('load', 'album', last)).toBe(last.size)
+})
+
+test('sent files give way to offline edits, and an unsent file stays', async () => {
+  const { call } = await open('crowded', await withQuota(2e6), 'documents')
+  await create('gallery', {})
+  for (let i = 0; i < 24; i += 1) {
+    const file = await call('attach', 'gallery', 1e5)
+    await call('saved')
+    await call('load', 'gallery', file)
+  }
+  line.cut()
+  onTestFinished(() => line.restore())
+  const unsent = await call('attach', 'gallery', 1e5)
+  for (let i = 0; i < 20; i += 1) await call('write', `note-${i}`, 36_000)
+  expect(await call('load', 'gallery', unsent)).toBe(unsent.size)
+})
+
+test('an address of `useFile` lasts as long as a component shows the file', async () => {
+  const { page, call } = await open('viewer')
+  const picture = await call('paste', 'wall', 55)
+  const addresses = () => page.locator('img').evaluateAll((all) => all.map((each) => each.getAttribute('src') ?? ''))
+  const works = (url = '') => page.evaluate((own) => fetch(own).then(Boolean, () => false), url)
+  await call('render', 'wall', picture, picture)
+  await expect.poll(addresses).toHaveLength(2)
+  const [first, second] = await addresses()
+  expect(second).toBe(first)
+  await call('render', 'wall', picture)
+  expect(await works(first)).toBe(true)
+  await call('render', 'wall', { ...picture, hash: 'f'.repeat(64) })
+  expect(await works(first)).toBe(false)
+  await call('render', 'wall', picture)
+  await expect.poll(addresses).toHaveLength(1)
+  const [next] = await addresses()
+  expect(await works(next)).toBe(true)
+  await call('render', 'wall')
+  expect(await works(next)).toBe(false)
 })
 
 test('React shows a picture once it has arrived', async () => {

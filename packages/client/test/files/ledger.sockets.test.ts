@@ -3,9 +3,10 @@ import { readdirSync, rmSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { FileLedger } from '../../src/files/ledger.ts'
-import { memoryFileStorage, type TabNote } from '../../src/files/storage.ts'
+import { memoryFileStorage } from '../../src/files/storage.ts'
 import { fileFolder } from '../../src/node.ts'
 import { temporaryDirectory } from '../support/temporary-directory.ts'
+import { inTabs } from './disk.ts'
 import { hashOf, startWorld } from './world.ts'
 
 const directory = temporaryDirectory()
@@ -84,13 +85,8 @@ test('adding a file writes it once and reads no other', async () => {
 
 test('a tab tells a file that another one has discarded from one that has vanished', async () => {
   const storage = memoryFileStorage()
-  const listeners: ((note: TabNote) => void)[] = []
-  const tabs = {
-    turn: async () => () => {},
-    tell: (note: TabNote) => listeners.forEach((listener) => void listener(note)),
-    listen: (listener: (note: TabNote) => void) => void listeners.push(listener),
-  }
-  const [one, other] = [new FileLedger({ ...storage, tabs }), new FileLedger({ ...storage, tabs })]
+  const openTab = inTabs(storage)
+  const [one, other] = [new FileLedger(openTab(), async () => {}), new FileLedger(openTab(), async () => {})]
   const unsent = (name: string) => {
     const file = { hash: hashOf(name), size: name.length, type: '', name }
     return { scope: '', document: 'x', hash: file.hash, file, usedMs: 0, upload: { addedMs: 0 } }

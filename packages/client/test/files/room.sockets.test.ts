@@ -19,7 +19,8 @@ function smallStorage(count: number, failure: unknown = quota): FileStorage {
   }
 }
 
-function adder(ledger: FileLedger) {
+function adder(storage: FileStorage) {
+  const ledger = new FileLedger(storage, async () => {})
   return (name: string, more: Partial<KeptFile>): Promise<void> => {
     const file = { hash: hashOf(name), size: name.length, type: '', name }
     const kept = { scope: 's', document: 'x', hash: file.hash, file, usedMs: 0, ...more }
@@ -33,7 +34,7 @@ test.each([quota, new StoreError('STORE_FULL', 'full'), Object.assign(new Error(
   'after %s, sent files are evicted, least recently used first, and queued ones stay',
   async (failure) => {
     const storage = smallStorage(4, failure)
-    const add = adder(new FileLedger(storage))
+    const add = adder(storage)
     const upload = { addedMs: 0 }
     await add('unsent', { upload })
     await add('again', { upload: { ...upload, isAgain: true } })
@@ -49,7 +50,7 @@ test.each([quota, new StoreError('STORE_FULL', 'full'), Object.assign(new Error(
 
 test('another failure evicts nothing', async () => {
   const storage = smallStorage(1, new Error('broken'))
-  const add = adder(new FileLedger(storage))
+  const add = adder(storage)
   await add('sent', {})
   await expect(add('next', {})).rejects.toThrow('broken')
   expect(await namesIn(storage)).toEqual(['sent'])

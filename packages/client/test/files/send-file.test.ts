@@ -7,7 +7,7 @@ import { hashOf } from './world.ts'
 test('an upload names the incarnation as soon as the device has synced the document', async () => {
   const hash = hashOf('ab')
   const kept = { scope: 's', document: 'd', hash, file: { hash, size: 2, type: '' }, usedMs: 0 } as KeptFile
-  const ledger = new FileLedger(memoryFileStorage())
+  const ledger = new FileLedger(memoryFileStorage(), async () => {})
   await ledger.put(kept, () => kept, new Blob(['ab']))
   const named: (string | undefined)[] = []
   const sendPart = async ({ incarnation }: { readonly incarnation?: string }) => {

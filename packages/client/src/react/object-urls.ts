@@ -1,0 +1,25 @@
+/** Components that show the same content share one address, and so one copy of it. */
+
+export interface HeldUrl {
+  readonly url: string
+  /** The last holder revokes the address. */
+  release(): void
+}
+
+const shared = new Map<string, { readonly url: string; holders: number }>()
+
+export function holdUrl(hash: string, content: Blob): HeldUrl {
+  const name = hash + content.type
+  const entry = shared.get(name) ?? { url: URL.createObjectURL(content), holders: 0 }
+  shared.set(name, entry)
+  entry.holders += 1
+  return {
+    url: entry.url,
+    release() {
+      entry.holders -= 1
+      if (entry.holders > 0) return
+      shared.delete(name)
+      URL.revokeObjectURL(entry.url)
+    },
+  }
+}
