@@ -5,7 +5,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { Page } from 'playwright-core'
+import type { Page, Request } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { startBrowser } from '../../../../scripts/browser/chromium.ts'
 import { servePage } from '../../../../scripts/browser/page-server.ts'
@@ -43,6 +43,23 @@ async function signIn(page: Page, url: string, name: string): Promise<void> {
   await page.waitForSelector('textarea')
 }
 
+function isRenewal(request: Request): boolean {
+  return request.postData()?.includes('refresh_token') === true
+}
+
+/** Holds back the page's renewals until the returned function is called. The provider accepts each refresh token once. */
+async function holdRenewals(page: Page, issuer: string): Promise<() => void> {
+  let release = (): void => {}
+  const released = new Promise<void>((resolve) => {
+    release = resolve
+  })
+  await page.route(`${issuer}/token`, async (route) => {
+    if (isRenewal(route.request())) await released
+    await route.continue()
+  })
+  return release
+}
+
 test('two people sign in, and write one text', async () => {
   let pages = ''
   const application = createServer(async (request, response) => {
@@ -62,12 +79,15 @@ test('two people sign in, and write one text', async () => {
   onTestFinished(() => browser.remove())
 
   const [anna, ben] = [await browser.context.newPage(), await (await browser.browser.newContext()).newPage()]
-  const refreshed = anna.waitForRequest((request) => request.postData()?.includes('refresh_token') === true)
+  const answerRenewals = await holdRenewals(anna, issuer)
+  const renewing = anna.waitForRequest(isRenewal)
   await signIn(anna, origin, 'anna')
-  await refreshed
+  await renewing
+  // Anna invites while her first token is being renewed, and before the server has her document.
   await anna.fill('textarea', 'Bread')
   anna.once('dialog', (dialog) => void dialog.accept('ben'))
   await anna.click('text=Invite')
+  answerRenewals()
   const grants = async () => {
     const log = await store.log({ tenant: 'acme', id: 'plan' }, { after: 0, limit: 100 })
     return log.map(({ attributes }) => JSON.parse(attributes).op.type)
