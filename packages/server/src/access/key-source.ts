@@ -12,10 +12,17 @@ const RSA_BITS_MIN = 2_048
 
 export interface PublishedKeys {
   readonly keys: JWK[]
+  /** Signing keys that were left out of `keys`, so that they do not disable the others. */
+  readonly unusable: readonly UnusableKey[]
   /** The issuer that the discovery document names, if the keys were found through one. */
   readonly issuer?: string | undefined
   /** The issuer's clock, from the `Date` header of its response. */
   readonly dateMs?: number | undefined
+}
+
+interface UnusableKey {
+  readonly kid: string | undefined
+  readonly reason: string
 }
 
 /** The place does not have usable keys. Unlike an outage, this needs a change of the configuration. */
@@ -55,13 +62,13 @@ export async function readKeys(place: string, closed?: AbortSignal): Promise<Pub
   const { text, dateMs } = isUrl(place) ? await fetchText(place, closed) : await fileText(place)
   const document = parseObject(text, place)
   const { jwks_uri: keysUrl, issuer } = document
-  if (typeof keysUrl !== 'string' || 'keys' in document) return { keys: keysOf(document, place), dateMs }
+  if (typeof keysUrl !== 'string' || 'keys' in document) return { ...keysOf(document, place), dateMs }
   // A discovery document must not be able to name a file, or to switch TLS off.
   const scheme = /^https:/i.test(place) ? /^https:\/\//i : /^https?:\/\//i
   if (!scheme.test(keysUrl)) throw wrong(place, 'has a "jwks_uri" that is not an https URL')
   const found = await fetchText(keysUrl, closed)
   const keys = keysOf(parseObject(found.text, keysUrl), keysUrl)
-  return { keys, dateMs: found.dateMs, issuer: typeof issuer === 'string' ? issuer : undefined }
+  return { ...keys, dateMs: found.dateMs, issuer: typeof issuer === 'string' ? issuer : undefined }
 }
 
 async function fileText(path: string): Promise<Fetched> {
@@ -132,13 +139,19 @@ function parseObject(text: string, place: string): Readonly<Record<string, unkno
   }
 }
 
-function keysOf(document: Readonly<Record<string, unknown>>, place: string): JWK[] {
-  const keys = Array.isArray(document.keys) ? document.keys : certificateKeys(document, place)
-  const usable = keys.filter(isPublicSigningKey)
-  if (usable.length > 0) return usable
-  if (keys.length === 0) throw new EmptyKeySet(`${shown(place)} has no public signing keys`)
-  const advice = 'if the service signs with a shared secret, give that instead'
-  throw new NoSigningKeys(`${shown(place)} has no public signing keys: ${advice}`)
+function keysOf(document: Readonly<Record<string, unknown>>, place: string): PublishedKeys {
+  const all: JWK[] = Array.isArray(document.keys) ? document.keys : certificateKeys(document, place)
+  if (all.length === 0) throw new EmptyKeySet(`${shown(place)} has no public signing keys`)
+  const keys: JWK[] = []
+  const unusable: UnusableKey[] = []
+  for (const key of all.filter(isPublicSigningKey)) {
+    const reason = flawOf(key)
+    if (reason === undefined) keys.push(key)
+    else unusable.push({ kid: key.kid, reason })
+  }
+  if (keys.length > 0) return { keys, unusable }
+  const cause = unusable[0]?.reason ?? 'if the service signs with a shared secret, give that instead'
+  throw new NoSigningKeys(`${shown(place)} has no public signing keys: ${cause}`)
 }
 
 /** Firebase publishes X.509 certificates by key id. */
@@ -158,16 +171,18 @@ function certificateKeys(document: Readonly<Record<string, unknown>>, place: str
   })
 }
 
-/** Whether a key can verify signatures. Key sets also contain keys for encryption. */
+/** Whether a key is meant to verify signatures. Key sets also contain keys for encryption. */
 function isPublicSigningKey(key: JWK | null): boolean {
   const { kty = '', use = 'sig', d } = key ?? {}
-  if (!['RSA', 'EC', 'OKP'].includes(kty) || use !== 'sig' || d !== undefined) return false
+  return ['RSA', 'EC', 'OKP'].includes(kty) && use === 'sig' && d === undefined
+}
+
+function flawOf(key: JWK): string | undefined {
   try {
-    const { asymmetricKeyDetails } = createPublicKey({ key: { ...key }, format: 'jwk' })
-    return (asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN) >= RSA_BITS_MIN
-  } catch {
-    // A malformed key must not disable the others. Its tokens are refused as signed with an unknown key.
-    return false
+    const bits = createPublicKey({ key: { ...key }, format: 'jwk' }).asymmetricKeyDetails?.modulusLength ?? RSA_BITS_MIN
+    return bits < RSA_BITS_MIN ? `an RSA key has ${bits} bits, fewer than ${RSA_BITS_MIN}` : undefined
+  } catch (error) {
+    return `a key is malformed: ${(error as Error).message}`
   }
 }
 

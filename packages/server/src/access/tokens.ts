@@ -124,6 +124,9 @@ class VerifiedTokens implements Tokens {
     if (!isIssuer(expected, found)) {
       onWarning?.('the discovery document names another issuer than tokens must have', { expected, found })
     }
+    if (published.unusable.length > 0) {
+      onWarning?.('the key set has unusable keys, whose tokens are refused', { unusable: published.unusable })
+    }
     this.#checkClock(dateMs - nowMs())
     return published
   }

@@ -154,14 +154,19 @@ describe('the key set', () => {
 
   test.each([
     ['malformed', { kty: 'RSA', e: 'AQAB' }],
-    ['too short', generateKeyPairSync('rsa', { modulusLength: 1_024 }).publicKey.export({ format: 'jwk' })],
-  ])('leaves out a key that is %s', async (_, unusable) => {
+    ['1024 bits', generateKeyPairSync('rsa', { modulusLength: 1_024 }).publicKey.export({ format: 'jwk' })],
+  ])('leaves out an unusable key, and warns: %s', async (reason, unusable) => {
     const login = await startIssuer('RS256')
     const token = await login.sign('anna')
     await login.rotate()
     login.keys[0] = { ...unusable, kid: 'key-0' }
-    const tokens = await opened({ jwks: login.url })
+    const warnings: unknown[] = []
+    const tokens = await openTokens(
+      { issuer, audience, jwks: login.url },
+      { nowMs: Date.now, onFailure: () => expect.unreachable(), onWarning: (_, details) => warnings.push(details) },
+    )
     await expect(tokens.admit(token)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' })
+    expect(warnings).toEqual([{ unusable: [{ kid: 'key-0', reason: expect.stringContaining(reason) }] }])
     expect(await tokens.admit(await login.sign('ben'))).toMatchObject({ subject: 'user:ben' })
   })
 
