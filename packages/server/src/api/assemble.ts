@@ -1,0 +1,283 @@
+/** Creates the parts of the document service, and connects them. */
+
+import { Doc } from '@joinery/core'
+import { Budget, type Scheduler, type SessionLimits, sessionLimits } from '@joinery/sync'
+import { KeyedMutex } from '@joinery/sync/keyed-mutex'
+import { nodeScheduler } from '@joinery/transport/scheduler'
+import { DAMAGE } from '../damage/control.ts'
+import { DamagedDocuments } from '../damage/damaged-documents.ts'
+import { hasLostGrants } from '../damage/lost-grants.ts'
+import { watchedStore } from '../damage/watched-store.ts'
+import type { DocumentService } from '../document-service.ts'
+import { Collections, type CollectionsOptions } from '../documents/collections.ts'
+import { Committer } from '../documents/commit.ts'
+import { Compactor, type CompactorOptions } from '../documents/compactor.ts'
+import type { ServiceContext } from '../documents/context.ts'
+import { Directories, type DirectoriesOptions } from '../documents/directories.ts'
+import { type ServiceLimits, serviceLimits } from '../documents/limits.ts'
+import { DocumentLoader, type LoadedDocument } from '../documents/loaded-document.ts'
+import { followOtherServers } from '../documents/other-servers.ts'
+import { PastStates } from '../documents/past-states.ts'
+import { Previews } from '../documents/previews.ts'
+import { RecentlyUsed } from '../documents/recently-used.ts'
+import { DocumentRegistry } from '../documents/registry.ts'
+import { ReleasedLiveDocuments } from '../documents/released-live.ts'
+import { TransferCache } from '../documents/transfer-cache.ts'
+import { Turns } from '../documents/turns.ts'
+import { type FileService, fileService } from '../files/service.ts'
+import type { DocumentHistory } from '../history.ts'
+import { observedStore } from '../metrics/observed-store.ts'
+import { DocumentPeers } from '../peers/document-peers.ts'
+import { forwarded } from '../peers/forwarded-writes.ts'
+import type { People } from '../people.ts'
+import { Permissions } from '../permissions/permissions.ts'
+import { Gate } from '../policy/gate.ts'
+import { erasePerson } from './erasure.ts'
+import { GrantEditor, type GrantEditorOptions } from './grants.ts'
+import { documentHistory } from './history.ts'
+import type { HistoryFeature } from './history-feature.ts'
+import { InvitationEditor } from './invitations.ts'
+import { findPerson } from './person-search.ts'
+import { tenantQuotas } from './quotas.ts'
+import { Reader } from './reader.ts'
+import { RuleEditor } from './rules.ts'
+import type { DocumentServiceOptions } from './service-options.ts'
+import { signOutPerson } from './sign-out.ts'
+import { tenantWebhooks } from './webhooks.ts'
+import { Writer } from './writer.ts'
+
+/** Idle documents are looked for several times in `residentIdleMsMax`. */
+const SWEEPS = 3
+
+type Writes = Pick<Writer, 'put' | 'ops' | 'remove'>
+
+type Editors = Pick<DocumentService, 'access' | 'invitations' | 'rules' | 'people'>
+
+/** What the service has beside the documents. */
+type Offered = Editors & Pick<DocumentService, 'lists' | 'collections' | 'quotas' | 'webhooks' | typeof DAMAGE>
+
+interface Lists {
+  readonly directories: Directories
+  readonly collections: Collections
+}
+
+/** The parts of a service, connected with each other. */
+interface Parts {
+  readonly mutex: KeyedMutex
+  readonly registry: DocumentRegistry
+  readonly compactor: Compactor
+  readonly committer: Committer
+  readonly live: ReleasedLiveDocuments
+  readonly reader: Reader
+  readonly writer: Writes
+  readonly peers: DocumentPeers | undefined
+  readonly offered: Offered
+  readonly history: DocumentHistory
+  readonly kept: HistoryFeature | undefined
+  readonly files: FileService | undefined
+  readonly damage: DamagedDocuments
+  /** Ends background work. */
+  readonly stop: () => void
+}
+
+export function assemble(options: DocumentServiceOptions): Parts {
+  const { actor, nowMs, observer, onWarning, quotas, webhooks, tracer, audit } = options
+  const { scheduler = nodeScheduler(nowMs) } = options
+  const limits = { ...serviceLimits, ...options.limits }
+  const sessions = { ...sessionLimits, ...options.sessionLimits }
+  const watched = watchedStore(options.store, (error) => damage.noticed(error))
+  const store = observer === undefined ? watched : observedStore(watched, { observer, nowMs })
+  const mutex = new KeyedMutex()
+  const permissions = new Permissions(options.rules)
+  const peers = peersOf(options, () => ({ registry, writer, live }))
+  const reporting = { observer, tracer, audit, onWarning }
+  const context = { store, mutex, limits, nowMs, permissions, quotas, webhooks, peers, ...reporting }
+  const gate = gateOf(options, { scheduler, ...limits, ...sessions })
+  const loader = new DocumentLoader(store, actor, options.servers)
+  const { pastBytesMax: bytesMax, residentIdleMsMax: idleMsMax } = limits
+  const pastStates = new RecentlyUsed<LoadedDocument>({ bytesMax, idleMsMax, nowMs })
+  const pasts = new PastStates(loader, pastStates)
+  const transfers = new TransferCache({
+    bytesMax: sessions.transferBytesMax,
+    idleMsMax: sessions.transferIdleMsMax,
+    nowMs: () => scheduler.nowMs(),
+  })
+  const presence = new Budget(sessions.presenceTotalBytesMax, sessions.presenceTenantBytesMax)
+  const shared = { ...context, limits: sessions, scheduler, gate, transfers, presence }
+  const newDocument = (incarnation = options.newIncarnation()): Doc => new Doc({ actor, incarnation })
+  const previews = new Previews({
+    newDocument,
+    registry: { load: (key) => registry.load(key), locked: (key, task) => registry.locked(key, task) },
+  })
+  const registry: DocumentRegistry = new DocumentRegistry({
+    ...context,
+    loader,
+    live: {
+      ...shared,
+      feedsKept: { bytes: 0 },
+      driftMsMax: limits.clockDriftMsMax,
+      newDocument,
+      previews,
+      commit: (key, write) => committer.commit(key, write),
+      isDraining: () => live.draining,
+      remainsOf: async (key) => ((await hasLostGrants(store, key)) ? () => true : keptVersions?.heldFor(key)),
+    },
+  })
+  const kept = options.openHistory?.({ ...context, loader, gate, previews, scheduler })
+  const keptVersions: ServiceContext['keptVersions'] = kept?.keptVersions
+  const compactor = compactorOf(options, { ...context, loader, registry, keptVersions })
+  const turns = new Turns({ store, nowMs })
+  const lists = listsOf({ ...shared, ...context, onWarning, store: watched, registry, loader, sessionLimits: sessions })
+  const committer = new Committer({ ...context, ...lists, registry, turns, compactor })
+  const examined = { ...context, store: options.store, sessionLimits: sessions }
+  const damage: DamagedDocuments = new DamagedDocuments({ ...examined, ...lists, registry, gate, scheduler })
+  const live = new ReleasedLiveDocuments({
+    ...shared,
+    registry,
+    compactor,
+    damage,
+    onWarning,
+    storeId: store.identity.storeId,
+  })
+  const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, keptVersions })
+  const writer = new Writer({ ...options, ...context, gate, pasts, previews, committer, keptVersions })
+  const editors = editorsOf(options, { ...context, gate, committer, compactor, registry, reader, keptVersions })
+  const sweeping = { scheduler, everyMs: idleMsMax / SWEEPS }
+  const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], sweeping)
+  const unwatch = followOtherServers({ store: watched, registry, turns, peers, tracer, onWarning })
+  const ends = [endSweeps, unwatch, permissions.rules.watch((tenant) => registry.reviewAccess(tenant)), damage.watch()]
+  const stop = (): void => {
+    for (const end of ends) end()
+    for (const each of [...Object.values(lists), kept]) each?.stop()
+  }
+  const history = documentHistory({ store, loader, gate, permissions })
+  const files =
+    options.files && fileService(options.files, { ...context, registry, loader, gate, previews, keptVersions })
+  const parts = { mutex, registry, compactor, committer, live, reader, writer: writesOf(writer, peers), peers, stop }
+  const offered = { ...editors, lists: lists.directories, collections: lists.collections, [DAMAGE]: damage }
+  const ofTenants = forTenants(options, { permissions, gate })
+  return { ...parts, offered: { ...offered, ...ofTenants }, history, kept, files, damage }
+}
+
+function compactorOf(
+  { observer, quotas, webhooks, onWarning }: DocumentServiceOptions,
+  parts: Pick<CompactorOptions, 'store' | 'loader' | 'limits' | 'nowMs' | 'keptVersions'> & {
+    readonly registry: DocumentRegistry
+  },
+): Compactor {
+  const { store, loader, limits, nowMs, keptVersions, registry } = parts
+  return new Compactor({
+    store,
+    loader,
+    limits,
+    nowMs,
+    keptVersions,
+    hasLogReaders: webhooks && ((tenant) => webhooks.has(tenant)),
+    onDone(key, snapshot, keepAfter) {
+      observer?.compacted()
+      quotas?.compacted(key.tenant)
+      void registry.locked(key, async () => registry.compacted(key, snapshot, keepAfter))
+    },
+    onFailed: () => observer?.compactionFailed(),
+    onWarning,
+  })
+}
+
+/** The other servers, if this one is connected with them. The parts exist when the first message arrives. */
+function peersOf(
+  { network, store, newIncarnation, observer, tracer, onWarning }: DocumentServiceOptions,
+  parts: () => Pick<Parts, 'registry' | 'writer' | 'live'>,
+): DocumentPeers | undefined {
+  if (network === undefined) return undefined
+  return new DocumentPeers({
+    network,
+    store,
+    observer,
+    tracer,
+    onWarning,
+    newKey: newIncarnation,
+    registry: () => parts().registry,
+    writes: () => parts().writer,
+    isDraining: () => parts().live.draining,
+  })
+}
+
+/** The home of each document carries them out. */
+function writesOf(writer: Writer, peers: DocumentPeers | undefined): Writes {
+  if (peers === undefined) return writer
+  const { forwarding } = peers
+  return {
+    put: forwarded('put', (...asked) => writer.put(...asked), forwarding),
+    ops: forwarded('ops', (...asked) => writer.ops(...asked), forwarding),
+    remove: forwarded('remove', (...asked) => writer.remove(...asked), forwarding),
+  }
+}
+
+/** What owners of a tenant see and change. */
+function forTenants(
+  { quotas, webhooks, audit }: DocumentServiceOptions,
+  rights: { readonly permissions: Permissions; readonly gate: Gate },
+): Pick<Offered, 'quotas' | 'webhooks'> {
+  return {
+    quotas: quotas && tenantQuotas(quotas, rights),
+    webhooks: webhooks && tenantWebhooks(webhooks, { ...rights, audit }),
+  }
+}
+
+/** Asks the policy of the application. */
+function gateOf(
+  { policy, onWarning }: DocumentServiceOptions,
+  { scheduler, policyMsMax, retryAfterMs }: { readonly scheduler: Scheduler } & ServiceLimits & SessionLimits,
+): Gate {
+  const onFailure = (error: unknown): void => onWarning?.('the policy failed', error)
+  return new Gate({ policy, after: (ms, task) => scheduler.after(ms, task), policyMsMax, retryAfterMs, onFailure })
+}
+
+/** Drops idle entries periodically. Returns a function that stops it. */
+function sweepEach(
+  idle: readonly { sweep(): void }[],
+  { scheduler, everyMs }: { readonly scheduler: Scheduler; readonly everyMs: number },
+): () => void {
+  let cancel = (): void => {}
+  const later = (): void => {
+    cancel = scheduler.after(everyMs, () => {
+      for (const each of idle) each.sweep()
+      later()
+    })
+  }
+  later()
+  return () => cancel()
+}
+
+/** What tells clients which documents there are, and keeps that up to date. */
+function listsOf(parts: Omit<CollectionsOptions, 'directories' | 'newHandle'> & DirectoriesOptions): Lists {
+  const directories = new Directories(parts)
+  const newHandle = (): number => parts.registry.newHandle()
+  return { directories, collections: new Collections({ ...parts, directories, newHandle }) }
+}
+
+interface EditorParts extends ServiceContext {
+  readonly gate: Gate
+  readonly committer: Committer
+  readonly compactor: Compactor
+  readonly registry: DocumentRegistry
+  readonly reader: Reader
+}
+
+/** What changes permissions. */
+function editorsOf(
+  { keys, signOuts, rules: book, newIncarnation }: DocumentServiceOptions,
+  parts: EditorParts,
+): Editors {
+  const shared = { ...parts, keys }
+  const granting: GrantEditorOptions = { ...shared, read: (...asked) => parts.reader.read(...asked) }
+  const invitations = new InvitationEditor({ ...granting, newSecret: newIncarnation })
+  const rules = book && new RuleEditor({ ...shared, rules: book, invitations })
+  const about = { ...shared, signOuts, invitations, rules, ruleBook: book }
+  const people: People = {
+    find: (caller, who, query) => findPerson(about, caller, who, query),
+    erase: (caller, who, cursor) => erasePerson(about, caller, who, cursor),
+    signOut: (caller, who, token) => signOutPerson(about, caller, who, token),
+  }
+  return { access: new GrantEditor(granting), invitations, rules, people }
+}

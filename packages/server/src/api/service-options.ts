@@ -1,0 +1,58 @@
+/** What the document service is made of. */
+import type { Actor, ActorId } from '@joinery/core'
+import type { Scheduler, SessionLimits, Store } from '@joinery/sync'
+import type { SignOuts } from '../access/sign-outs.ts'
+import type { AuditLog } from '../audit/audit.ts'
+import type { ServiceLimits } from '../documents/limits.ts'
+import type { FileOptions } from '../files/service.ts'
+import type { KeyRing } from '../keys.ts'
+import type { ServiceObserver } from '../metrics/observer.ts'
+import type { PeerNetwork } from '../peers/network.ts'
+import type { RuleBook } from '../permissions/rule-book.ts'
+import type { PreviewingPolicy } from '../policy/policy.ts'
+import type { Quotas } from '../quotas/open-quotas.ts'
+import type { EditTracer } from '../tracing/edit-tracer.ts'
+import type { Webhooks } from '../webhooks/open-webhooks.ts'
+import type { HistoryFeature, HistoryParts } from './history-feature.ts'
+
+export interface DocumentServiceOptions {
+  readonly store: Store
+  /** Author of the changes that HTTP requests make; see `serverActor`. */
+  readonly actor: Actor
+  /** Actors of all servers on the store; see `serverActors`. No client can write as one of them. */
+  readonly servers?: readonly ActorId[]
+  /** A new random text of 96 bits or more. */
+  readonly newIncarnation: () => string
+  /** The wall clock in milliseconds. */
+  readonly nowMs: () => number
+  readonly limits?: Partial<ServiceLimits>
+  /** Timers for presence and updates. Node's by default. */
+  readonly scheduler?: Scheduler
+  readonly sessionLimits?: Partial<SessionLimits>
+  /** Decides what a caller may do. By default, everything within its tenant. */
+  readonly policy?: PreviewingPolicy
+  /** Rules of the tenants about who may do what. By default, there are none. */
+  readonly rules?: RuleBook
+  /** Keys of the tenants, for what names a person. */
+  readonly keys?: KeyRing
+  /** Tokens that were taken back. */
+  readonly signOuts?: SignOuts
+  /** Limits of the tenants. By default, there are none. */
+  readonly quotas?: Quotas
+  /** Sends events about changes of documents. */
+  readonly webhooks?: Webhooks
+  /** Records what becomes of edits. */
+  readonly tracer?: EditTracer | undefined
+  /** Where files of documents are kept. Without it there are none. */
+  readonly files?: FileOptions | undefined
+  /** Keeps versions beyond the log. Without it, none is kept. */
+  readonly openHistory?: (parts: HistoryParts) => HistoryFeature
+  /** Connections to the other servers on the store. Without them, each server works alone. */
+  readonly network?: PeerNetwork | undefined
+  /** Records changes of grants and rules. */
+  readonly audit?: AuditLog
+  /** Receives metrics. */
+  readonly observer?: ServiceObserver
+  /** Receives failures that do not affect a request, such as those of a compaction. */
+  readonly onWarning?: (message: string, cause: unknown) => void
+}
