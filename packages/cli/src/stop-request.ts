@@ -1,6 +1,6 @@
 /** The reasons for which a server stops: a signal, or a store that has to be reopened. */
 import { shownFailure } from '@joinery/http'
-import type { Store } from '@joinery/sync'
+import { DamagedStoreError, type Store } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { Environment } from './environment.ts'
 
@@ -32,7 +32,9 @@ export async function storeLoss({ identity, lost }: Store, logger: Logger): Prom
   const reason = await (lost ?? new Promise<never>(() => {}))
   logger.fatal(
     { failure: shownFailure(reason) },
-    'the store has to be reopened: stopping, so that the supervisor restarts the process',
+    reason instanceof DamagedStoreError
+      ? 'the store is damaged: stopping; joinery verify says what to do'
+      : 'the store has to be reopened: stopping, so that the supervisor restarts the process',
   )
   return 1
 }

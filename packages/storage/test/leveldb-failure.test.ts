@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { type DriveCache, driveCacheOf } from '../src/common/drive-cache.ts'
@@ -6,6 +7,7 @@ import { type Database, openDatabase } from '../src/leveldb/database.ts'
 import { groupOver } from '../src/leveldb/group.ts'
 import { expiriesUntil, expiryKey, logKey } from '../src/leveldb/keys.ts'
 import { defaultLevelLimits } from '../src/leveldb/limits.ts'
+import { TableGuard } from '../src/leveldb/table-guard.ts'
 import type { LevelTransaction } from '../src/leveldb/transaction.ts'
 import { levelStore } from '../src/leveldb.ts'
 import { doc, write } from './store-helpers.ts'
@@ -38,6 +40,7 @@ async function faultyGroup(place: string) {
   return {
     group: groupOver({
       database: faulty,
+      tables: new TableGuard(join(directory, place), defaultLevelLimits),
       established,
       counters: { lastPosition: 0 },
       driveCache: drive,
@@ -139,6 +142,33 @@ describe('a failing medium', () => {
       code: 'STORE_DAMAGED',
       record: { type: 'value', id: 'name' },
     })
+    await store.close()
+  })
+})
+
+describe('damage to a table of an open store', () => {
+  test('is noticed in tables that were made since it was opened, and stops reads and writes', async () => {
+    const path = join(directory, 'busy')
+    const store = await levelStore({ path, limits: { writeBufferBytesMax: 65_536 } })
+    const names = Array.from({ length: 200 }, (_, i) => `name ${i}`)
+    // The head is read from memory at first, and from a table later.
+    await write(store, 2)
+    for (let round = 0; round < 12; round += 1) {
+      const value = String(round).repeat(400)
+      await Promise.all(names.map((name) => store.setValue(name, value)))
+      expect(new Set(await Promise.all(names.map((name) => store.value(name))))).toEqual(new Set([value]))
+    }
+    // No merge is under way after this.
+    await store.scrub?.()
+    const tables = join(path, 'joinery-leveldb-1')
+    for (const name of readdirSync(tables).filter((each) => each.endsWith('.ldb'))) {
+      const bytes = readFileSync(join(tables, name))
+      writeFileSync(join(tables, name), bytes.fill(0, bytes.length - 300, bytes.length - 200), { flag: 'r+' })
+    }
+    const damaged = { code: 'STORE_IO', isDamaged: true, message: expect.stringContaining('.ldb is not what was') }
+    await expect(store.head(doc)).rejects.toMatchObject(damaged)
+    await expect(store.setValue('other', 'value')).rejects.toMatchObject(damaged)
+    expect(await store.lost).toMatchObject(damaged)
     await store.close()
   })
 })

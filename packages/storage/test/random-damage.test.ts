@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { closeSync, cpSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { ClassicLevel } from 'classic-level'
@@ -43,6 +43,18 @@ function changeFile(dice: Dice, path: string): string {
   return what
 }
 
+/** Changes a table in place, as a disk would. Every second change is in its last part, which has its filter and index. */
+function changeTable(dice: Dice, path: string): string {
+  const bytes = readFileSync(path)
+  const at = bytes.length - 1 - dice(dice(2) === 0 ? bytes.length : Math.min(bytes.length, 400))
+  const end = Math.min(bytes.length, at + pick(dice, [0, 64, 512]))
+  const what = end === at ? changeByte(dice, bytes, at) : `bytes ${at} to ${end} zeroed`
+  const file = openSync(path, 'r+')
+  writeSync(file, bytes.fill(0, at, end))
+  closeSync(file)
+  return what
+}
+
 describe('after random damage every read is right or fails', { timeout: 600_000 }, () => {
   test('SQLite: a byte of the file', async () => {
     const open = (folder: string) => sqliteStore({ path: join(folder, 'store') })
@@ -56,6 +68,33 @@ describe('after random damage every read is right or fails', { timeout: 600_000 
       const database = join(folder, 'joinery-leveldb-1')
       const names = readdirSync(database).filter((name) => /^(\d+\.ldb|MANIFEST)/.test(name))
       return changeFile(dice, join(database, pick(dice, names)))
+    })
+  })
+
+  test('LevelDB: a table of an open store', async () => {
+    const [original, copy] = [join(directory, 'open'), join(directory, 'open copy')]
+    // Each opening makes a table of the log, so the second table replaces values of the first.
+    for (const write of [(store: Store) => store.setValue('rules/north', 'revoked'), fill, () => {}]) {
+      const store = await openLevel(original)
+      await write(store)
+      await store.close()
+    }
+    await expectDamageNoticed({
+      rounds: 60,
+      intact: () => openLevel(original),
+      async damage(dice) {
+        rmSync(copy, { recursive: true, force: true })
+        cpSync(original, copy, { recursive: true })
+        const store = await openLevel(copy)
+        // A table may have been found intact before.
+        if (dice(2) === 0) await store.values('')
+        const database = join(copy, 'joinery-leveldb-1')
+        const name = pick(
+          dice,
+          readdirSync(database).filter((each) => each.endsWith('.ldb')),
+        )
+        return { what: `${name} ${changeTable(dice, join(database, name))}`, open: async () => store }
+      },
     })
   })
 

@@ -2,6 +2,8 @@
 import { type DocumentKey, ownValuePrefix, type Store, type StoreError } from '@joinery/sync'
 
 export interface Structure {
+  /** Compares the store's own files with their checksums, or throws `DamagedStoreError`. Only where an open store can. */
+  checkFiles?(onProgress: () => void): Promise<void>
   /** Documents that have records and no head. Heads are never removed, so these are damaged. */
   headless(): Promise<readonly DocumentKey[]>
   /** Whether a counter is behind the numbers that are in use, so that it would hand them out again. */
@@ -22,6 +24,7 @@ export function withStructure(
     throw failure(error, 'the store could not be checked')
   }
   const failing: Structure = {
+    checkFiles: async (onProgress) => structure.checkFiles?.(onProgress).catch(fail),
     headless: () => structure.headless().catch(fail),
     hasLowCounters: () => structure.hasLowCounters().catch(fail),
     raiseCounters: () => structure.raiseCounters().catch(fail),

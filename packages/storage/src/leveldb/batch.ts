@@ -1,4 +1,5 @@
 import type { Database } from './database.ts'
+import type { Check } from './table-guard.ts'
 
 type Operation =
   | { readonly type: 'put'; readonly key: string; readonly value: Uint8Array }
@@ -10,17 +11,22 @@ type Operation =
  */
 export class Batch {
   readonly #database: Database
+  readonly #check: Check
+  readonly #read = new Set<string>()
   readonly #accepted = new Map<string, Operation>()
   #current = new Map<string, Operation>()
 
-  constructor(database: Database) {
+  constructor(database: Database, check: Check) {
+    this.#check = check
     this.#database = database
   }
 
   get(key: string): Uint8Array | undefined {
     const operation = this.#current.get(key) ?? this.#accepted.get(key)
-    if (!operation) return this.#database.getSync(key)
-    return operation.type === 'put' ? operation.value : undefined
+    if (operation) return operation.type === 'put' ? operation.value : undefined
+    this.#check.key(key)
+    this.#read.add(key)
+    return this.#database.getSync(key)
   }
 
   put(key: string, value: Uint8Array): void {
@@ -47,13 +53,15 @@ export class Batch {
   }
 
   /** Stores the batch; resolves when it is durable. */
-  store(): Promise<void> {
+  async store(): Promise<void> {
     const batch = this.#database.batch()
     // One by one: of a list, each operation would be copied first, which takes ten times as long.
     for (const operation of this.#accepted.values()) {
       if (operation.type === 'put') batch.put(operation.key, operation.value)
       else batch.del(operation.key)
     }
-    return batch.write({ sync: true })
+    await batch.write({ sync: true })
+    // These are the keys that the next writes will read, such as heads.
+    for (const key of this.#read) if (this.#accepted.has(key)) this.#check.stored(key)
   }
 }

@@ -20,6 +20,7 @@ import { DATABASE, type OpenOptions } from './open.ts'
 import { markOutdatedHeads } from './outdated-heads.ts'
 import { decodeStore } from './records.ts'
 import { storeOver } from './store.ts'
+import { TableGuard } from './table-guard.ts'
 
 export function openDamagedCopy(path: string): Promise<DamagedCopy> {
   return inTemporaryDirectory(async (directory) => {
@@ -36,8 +37,9 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
         const identity = { storeId: mark.storeId, continuous: false }
         // Nothing opens the copy again, so it needs no fence.
         const established = { identity, mark, fence: { advance() {}, close() {} } }
-        await markOutdatedHeads({ database, limits })
-        return { database, established, counters: { lastPosition: mark.lastPosition }, driveCache: undefined }
+        const tables = new TableGuard(directory, limits)
+        await markOutdatedHeads({ database, tables, limits })
+        return { database, tables, established, counters: { lastPosition: mark.lastPosition }, driveCache: undefined }
       } catch (error) {
         await database.close()
         throw error

@@ -8,10 +8,12 @@ import type { Database } from './database.ts'
 import { storeFailure } from './failure.ts'
 import { markKey } from './keys.ts'
 import { encodeStore } from './records.ts'
+import type { TableGuard } from './table-guard.ts'
 import { LevelTransaction } from './transaction.ts'
 
 export interface GroupOptions {
   readonly database: Database
+  readonly tables: TableGuard
   readonly established: Established
   readonly counters: { lastPosition: number }
   /** There where LevelDB's own flush leaves something to do. */
@@ -23,16 +25,17 @@ export interface GroupOptions {
 /** Stores the writes of a turn as one batch with one flush. */
 export type Group = (writes: readonly Write<LevelTransaction>[]) => Promise<readonly Outcome[]>
 
-export function groupOver({ database, established, counters, driveCache, lose }: GroupOptions): Group {
+export function groupOver({ database, tables, established, counters, driveCache, lose }: GroupOptions): Group {
   const { mark, fence } = established
   let transactions = mark.transactions
   let broken: StoreError | undefined
 
   return async (writes) => {
     if (broken) return writes.map(() => refused(broken!))
-    const batch = new Batch(database)
+    const batch = new Batch(database, tables.begin())
     const transaction = new LevelTransaction(batch, counters.lastPosition)
     const outcomes = writes.map((write) => runOne(write, transaction))
+    if (tables.damage) return writes.map(() => refused(tables.damage!))
     counters.lastPosition = transaction.lastPosition
     if (batch.isEmpty) return outcomes
     transactions += 1

@@ -62,7 +62,7 @@ async function inspectLogs({ log, lastSequence }: Manifest, { path, names }: Fil
 async function inspectTables({ tables }: Manifest, { path, names, limits }: Files): Promise<void> {
   const present = new Map(names.map((name) => [Number(TABLE.exec(name)?.[1] ?? -1), name]))
   let left = limits.checkedBytesMax
-  for (const [number, size] of [...tables].toSorted(([a], [b]) => b - a)) {
+  for (const [number, { size }] of [...tables].toSorted(([a], [b]) => b - a)) {
     const name = present.get(number)
     if (name === undefined) throw damaged(`${String(number).padStart(6, '0')}.ldb`, 'is missing')
     left -= size

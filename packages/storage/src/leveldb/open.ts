@@ -20,9 +20,11 @@ import { markKey, valueKey } from './keys.ts'
 import type { LevelLimits } from './limits.ts'
 import { outerFencePath, withOuterFence } from './outer-fence.ts'
 import { decodeStore, decodeValue, encodeStore, encodeValue, format, type StoreRecord } from './records.ts'
+import { TableGuard } from './table-guard.ts'
 
 export interface OpenedStore {
   readonly database: Database
+  readonly tables: TableGuard
   readonly established: Established
   /** Stored with every batch. */
   readonly counters: { lastPosition: number }
@@ -53,6 +55,8 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
     return await openDatabase({ path: databasePath, limits })
   })
   try {
+    const tables = new TableGuard(databasePath, limits)
+    for (const key of [markKey, valueKey(missingStepsValue)]) tables.begin().key(key)
     const stored = await database.get(markKey)
     if (stored === undefined && wasStore)
       throw new DamagedStoreError('STORE_FORMAT', 'the store is damaged: nothing is left in it')
@@ -71,7 +75,7 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
     const inner = continueIdentity(options) ?? (await establish(database, options, record))
     const established = withOuterFence(inner, directory)
     const driveCache = process.platform === 'darwin' ? driveCacheOf(databasePath) : undefined
-    return { database, established, counters: { lastPosition: record.lastPosition }, driveCache }
+    return { database, tables, established, counters: { lastPosition: record.lastPosition }, driveCache }
   } catch (error) {
     await database.close()
     throw error

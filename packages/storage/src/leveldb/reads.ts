@@ -6,11 +6,13 @@ import type { Database } from './database.ts'
 import * as keys from './keys.ts'
 import { UNREADABLE } from './record-codec.ts'
 import * as records from './records.ts'
+import type { Check, TableGuard } from './table-guard.ts'
 
 type Snapshot = ReturnType<Database['snapshot']>
 
 export interface ReadContext {
   readonly database: Database
+  readonly tables: TableGuard
   readonly limits: { readonly scanItemsMax: number; readonly scanBytesMax: number }
 }
 
@@ -19,8 +21,26 @@ interface Scan extends keys.KeyRange {
   readonly snapshot?: Snapshot
 }
 
+/** Where a scan ends is known only afterwards. So many blocks are checked before it, because damage may abort LevelDB. */
+const BLOCKS_AHEAD_MAX = 64
+
+function get({ database, tables }: ReadContext, key: string, check: Check = tables.begin()): Uint8Array | undefined {
+  check.key(key)
+  return database.getSync(key)
+}
+
 /** Keys and values of a range, at most `limit`, as they are at one moment. */
-async function scan(
+async function scan(context: ReadContext, range: Scan): Promise<[string, Uint8Array][]> {
+  const { gte, lt, limit = Number.POSITIVE_INFINITY } = range
+  const check = context.tables.begin()
+  check.range(range, Math.min(limit + 1, BLOCKS_AHEAD_MAX))
+  const found = await iterate(context, range)
+  const last = found.length === limit ? found.at(-1)?.[0] : undefined
+  check.range({ gte, lt: last === undefined ? lt : `${last}\0` })
+  return found
+}
+
+async function iterate(
   { database, limits }: ReadContext,
   { limit = -1, ...range }: Scan,
 ): Promise<[string, Uint8Array][]> {
@@ -39,9 +59,12 @@ async function scan(
 }
 
 export const levelReads: Reads<ReadContext> = {
-  async head({ database }, key) {
-    const living = database.getSync(keys.headKey(key, false))
+  async head(context, key) {
+    const { database, tables } = context
+    const check = tables.begin()
+    const living = get(context, keys.headKey(key, false), check)
     if (living) return records.decodeHead(key, false, living)
+    check.key(keys.headKey(key, true))
     // Both places at one moment: between two looks a head may change sides, and would be seen on neither.
     const snapshot = database.snapshot()
     try {
@@ -73,6 +96,8 @@ export const levelReads: Reads<ReadContext> = {
       const places = arrivals.map(({ id, version, isEnd }) =>
         isEnd ? keys.tombstoneKey({ tenant, id }) : keys.logKey({ tenant, id }, version),
       )
+      const check = context.tables.begin()
+      for (const place of places) check.key(place)
       const entries = await database.getMany(places, { snapshot })
       return entries.map((bytes, i) => {
         const entry = records.decodeEntry({ tenant, id: arrivals[i]!.id }, bytes)
@@ -83,13 +108,13 @@ export const levelReads: Reads<ReadContext> = {
     }
   },
 
-  snapshot({ database }, key) {
-    const bytes = database.getSync(keys.snapshotKey(key))
+  snapshot(context, key) {
+    const bytes = get(context, keys.snapshotKey(key))
     return bytes && records.decodeSnapshot(bytes)
   },
 
-  tombstone({ database }, key) {
-    const bytes = database.getSync(keys.tombstoneKey(key))
+  tombstone(context, key) {
+    const bytes = get(context, keys.tombstoneKey(key))
     return bytes && records.decodeEntry(key, bytes)
   },
 
@@ -109,11 +134,11 @@ export const levelReads: Reads<ReadContext> = {
    * There is no list of tenants: each space is asked for the first one behind the last that was found, so this costs a few seeks per
    * tenant however much each of them has.
    */
-  async tenants({ database }, { after, limit }) {
-    const snapshot = database.snapshot()
+  async tenants(context, { after, limit }) {
+    const snapshot = context.database.snapshot()
     const next = async (space: (typeof keys.tenantSpaces)[number], last: string | undefined) => {
-      const [key] = await database.keys({ ...keys.tenantsAfter(space, last), limit: 1, snapshot }).all()
-      return key === undefined ? undefined : keys.tenantOf(key)
+      const [first] = await scan(context, { ...keys.tenantsAfter(space, last), limit: 1, snapshot })
+      return first && keys.tenantOf(first[0])
     }
     try {
       const found: string[] = []
@@ -137,13 +162,13 @@ export const levelReads: Reads<ReadContext> = {
     return found.map(([key, bytes]) => records.decodeReceipt(keys.namesOfReceipt(tenant, key), bytes))
   },
 
-  receipt({ database }, key) {
-    const bytes = database.getSync(keys.receiptKey(key))
+  receipt(context, key) {
+    const bytes = get(context, keys.receiptKey(key))
     return bytes && records.decodeReceipt(key, bytes)
   },
 
-  value({ database }, name) {
-    const bytes = database.getSync(keys.valueKey(name))
+  value(context, name) {
+    const bytes = get(context, keys.valueKey(name))
     return bytes && records.decodeValue(name, bytes)
   },
 

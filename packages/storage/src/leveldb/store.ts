@@ -35,12 +35,12 @@ export async function storeOver(
   const limits = { ...defaultLevelLimits, ...options.limits }
   try {
     const opened = await open({ path, random, limits })
-    const source = { database: opened.database, limits }
+    const source = { database: opened.database, tables: opened.tables, limits }
     const full = fullDisk(path, limits.freeBytesMin, space)
     const { lost, lose } = possibleLoss()
     const adapter: Adapter<ReadContext, LevelTransaction> = {
       identity: opened.established.identity,
-      lost,
+      lost: Promise.race([lost, opened.tables.damaged]),
       full,
       reads: levelReads,
       source,
@@ -49,7 +49,8 @@ export async function storeOver(
         const expiries = await readDueExpiries(source, nowMs, limit)
         return submit({ isSmall: true, run: (transaction) => transaction.purgeReceipts(expiries) })
       },
-      scrub: () => scrub(opened.database),
+      // It merges all tables, which would hide their damage.
+      scrub: () => opened.tables.checkAll().then(() => scrub(opened.database)),
       failure: storeFailure,
       release: () => release(opened),
     }

@@ -7,8 +7,9 @@ import { hasChecksum } from './record-codec.ts'
 import { decodeStore } from './records.ts'
 
 export function levelStructure(context: ReadContext, raiseTo: (position: number) => Promise<void>): Structure {
-  const { database } = context
+  const { database, tables } = context
   return {
+    checkFiles: (onProgress) => tables.checkAll(onProgress),
     async headless() {
       const found: DocumentKey[] = []
       for await (const key of documentsWithRecords(database))

@@ -1,5 +1,5 @@
 import type { LogEntry } from '@joinery/sync'
-import { firstIndex } from './first-index.ts'
+import { firstIndex } from '../common/first-index.ts'
 
 /** An entry as a document's log and its tenant's order of arrival share it. */
 export interface Arrival {

@@ -1,9 +1,9 @@
 import { compareUtf8 } from '@joinery/core'
 import type { DocumentHead, DocumentKey, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import type { ReceiptKey, Transaction } from '../common/adapter.ts'
+import { firstIndex } from '../common/first-index.ts'
 import { positionTaken } from '../common/rules.ts'
 import { type Arrival, Arrivals } from './arrivals.ts'
-import { firstIndex } from './first-index.ts'
 
 interface MemoryDocument {
   head: DocumentHead

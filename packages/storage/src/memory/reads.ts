@@ -1,7 +1,7 @@
 import { compareUtf8 } from '@joinery/core'
 import type { DocumentHead } from '@joinery/sync'
 import type { Reads, ReceiptKey } from '../common/adapter.ts'
-import { firstIndex } from './first-index.ts'
+import { firstIndex } from '../common/first-index.ts'
 import { copyEntry, copySnapshot, type Medium, receiptName } from './medium.ts'
 
 export const memoryReads: Reads<Medium> = {

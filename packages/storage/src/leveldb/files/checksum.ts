@@ -8,10 +8,21 @@ const table = Uint32Array.from({ length: 256 }, (_, byte) => {
   return rest
 })
 
+/** `table` for a byte that is followed by one, two and three others, so that four bytes take one step. */
+const followed = (before: Uint32Array) => before.map((rest) => (rest >>> 8) ^ (table[rest & 0xff] as number))
+const table1 = followed(table)
+const table2 = followed(table1)
+const table3 = followed(table2)
+
 /** As it stands beside these bytes. */
 export function checksum(bytes: Uint8Array, from: number, to: number): number {
   let crc = -1
-  for (let at = from; at < to; at += 1) crc = extended(crc, bytes[at] as number)
+  let at = from
+  for (; at + 4 <= to; at += 4) {
+    crc ^= bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
+    crc = table3[crc & 0xff]! ^ table2[(crc >>> 8) & 0xff]! ^ table1[(crc >>> 16) & 0xff]! ^ table[crc >>> 24]!
+  }
+  for (; at < to; at += 1) crc = extended(crc, bytes[at] as number)
   return masked(~crc)
 }
 

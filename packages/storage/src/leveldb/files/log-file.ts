@@ -4,7 +4,7 @@
  */
 import { checksum } from './checksum.ts'
 
-const BLOCK_BYTES = 32_768
+export const BLOCK_BYTES = 32_768
 const HEADER_BYTES = 7
 const FULL = 1
 const FIRST = 2
@@ -14,6 +14,8 @@ export interface LogRecord {
   readonly bytes: Uint8Array
   /** False where only its beginning can be read. */
   readonly isWhole: boolean
+  /** The offset behind what was read of it. */
+  readonly end: number
 }
 
 interface Fragment {
@@ -21,30 +23,33 @@ interface Fragment {
   readonly bytes: Uint8Array
   /** It stands right behind the one before. */
   readonly isNext: boolean
+  readonly end: number
 }
 
 /** What can be read, also behind what cannot. */
-export function* logRecords(file: Uint8Array): Iterable<LogRecord> {
+export function* logRecords(file: Uint8Array, from = 0): Iterable<LogRecord> {
   let begun: Uint8Array[] = []
-  for (const { kind, bytes, isNext } of fragments(file)) {
+  let end = from
+  for (const { kind, bytes, isNext, end: behind } of fragments(file, from)) {
     const isBeginning = kind === FULL || kind === FIRST
     if (begun.length > 0 && (isBeginning || !isNext)) {
-      yield { bytes: Buffer.concat(begun), isWhole: false }
+      yield { bytes: Buffer.concat(begun), isWhole: false, end }
       begun = []
     }
     // The rest of a record whose beginning is lost.
     if (!isBeginning && begun.length === 0) continue
     begun.push(bytes)
+    end = behind
     if (kind !== FULL && kind !== LAST) continue
-    yield { bytes: Buffer.concat(begun), isWhole: true }
+    yield { bytes: Buffer.concat(begun), isWhole: true, end }
     begun = []
   }
-  if (begun.length > 0) yield { bytes: Buffer.concat(begun), isWhole: false }
+  if (begun.length > 0) yield { bytes: Buffer.concat(begun), isWhole: false, end }
 }
 
-function* fragments(file: Uint8Array): Iterable<Fragment> {
+function* fragments(file: Uint8Array, from: number): Iterable<Fragment> {
   let isNext = true
-  for (let at = 0; at + HEADER_BYTES <= file.length; ) {
+  for (let at = from; at + HEADER_BYTES <= file.length; ) {
     const blockEnd = at - (at % BLOCK_BYTES) + BLOCK_BYTES
     if (at + HEADER_BYTES > blockEnd) {
       at = blockEnd
@@ -54,7 +59,7 @@ function* fragments(file: Uint8Array): Iterable<Fragment> {
     // Where something is damaged the next fragment may begin anywhere.
     if (end === undefined) at += 1
     else {
-      yield { kind: file[at + 6] as number, bytes: file.subarray(at + HEADER_BYTES, end), isNext }
+      yield { kind: file[at + 6] as number, bytes: file.subarray(at + HEADER_BYTES, end), isNext, end }
       at = end
     }
     isNext = end !== undefined

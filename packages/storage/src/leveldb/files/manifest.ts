@@ -1,17 +1,27 @@
 /** LevelDB's manifest: which tables and which log are the database, as edits that are made one after the other. */
 import { Reader } from '@joinery/core'
 import { logRecords } from './log-file.ts'
+import { keyText } from './table.ts'
+
+export interface TableFile {
+  readonly number: number
+  readonly level: number
+  readonly size: number
+  /** Its smallest and its largest key, with one character per byte. */
+  readonly first: string
+  readonly last: string
+}
 
 export interface Manifest {
-  /** Sizes of the tables by their numbers. */
-  readonly tables: ReadonlyMap<number, number>
+  /** The tables by their numbers. */
+  readonly tables: ReadonlyMap<number, TableFile>
   /** Logs before this one are in tables. 0: nothing was written yet. */
   readonly log: number
   /** Writes up to this one had been made by then. */
   readonly lastSequence: number
 }
 
-/** What each part of an edit has behind its number: numbers, and texts that are passed over. */
+/** What each part of an edit has behind its number: numbers and texts. */
 const parts: Readonly<Record<number, readonly ('number' | 'text')[]>> = {
   1: ['text'],
   2: ['number'],
@@ -25,7 +35,7 @@ const parts: Readonly<Record<number, readonly ('number' | 'text')[]>> = {
 
 /** Undefined where it cannot be read. What is cut off at its end was not relied on yet. */
 export function readManifest(file: Uint8Array): Manifest | undefined {
-  const tables = new Map<number, number>()
+  const tables = new Map<number, TableFile>()
   const seen = new Map<number, number>()
   let isCut = false
   for (const { bytes, isWhole } of logRecords(file)) {
@@ -37,21 +47,27 @@ export function readManifest(file: Uint8Array): Manifest | undefined {
   return log === undefined || lastSequence === undefined ? undefined : { tables, log, lastSequence }
 }
 
-function applyEdit(bytes: Uint8Array, tables: Map<number, number>, seen: Map<number, number>): boolean {
+export function applyEdit(bytes: Uint8Array, tables: Map<number, TableFile>, seen: Map<number, number>): boolean {
   const reader = new Reader(bytes)
   while (reader.remaining > 0) {
     const part = reader.varint()
     const numbers: number[] = []
+    const texts: Uint8Array[] = []
     for (const kind of parts[part] ?? []) {
       const number = reader.varint()
-      if (kind === 'text') reader.view(number)
+      if (kind === 'text') texts.push(reader.view(number))
       else numbers.push(number)
     }
-    const [first, table, size] = numbers
+    const [first, table] = numbers
     if (first === undefined && part !== 1) return false
     if (part === 6) tables.delete(table as number)
-    else if (part === 7) tables.set(table as number, size as number)
+    else if (part === 7) tables.set(table as number, tableOf(numbers, texts))
     else if (first !== undefined) seen.set(part, first)
   }
   return true
+}
+
+function tableOf([level = 0, number = 0, size = 0]: readonly number[], keys: readonly Uint8Array[]): TableFile {
+  const [first = '', last = ''] = keys.map(keyText)
+  return { number, level, size, first, last }
 }

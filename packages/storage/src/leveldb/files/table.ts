@@ -10,26 +10,51 @@ import { unpackSnappy } from './snappy.ts'
 import { DELETION, type LevelWrite, VALUE } from './write.ts'
 
 const FOOTER_BYTES = 48
-const TRAILER_BYTES = 5
+const CHECKSUM_BYTES = 4
+const TRAILER_BYTES = 1 + CHECKSUM_BYTES
 /** Behind the key of a write: its kind and number. */
 const TAG_BYTES = 8
 const MAGIC = 0xdb4775248b80fb57n
 
-interface Place {
+/** That of a block includes its trailer. */
+export interface Place {
   readonly offset: number
   readonly size: number
 }
 
+interface Block extends Place {
+  /** No key of this block is larger, and none of the next one is smaller. */
+  readonly bound: string
+}
+
+export interface Layout {
+  readonly blocks: readonly Block[]
+  /** Filters, indexes and footer. */
+  readonly tail: Place
+}
+
+type Read = (place: Place) => Uint8Array
+
+/** Reads the tail of a table. Undefined if that is damaged. */
+export function readLayout(fileBytes: number, read: Read): Layout | undefined {
+  const { filters, data } = readIndexes(fileBytes, read)
+  const last = data?.at(-1)
+  if (!data || !last || !filters?.every((place) => blockAt(read, place) !== undefined)) return undefined
+  const offset = last.offset + last.size
+  return { blocks: data, tail: { offset, size: fileBytes - offset } }
+}
+
 export function isWholeTable(file: Uint8Array): boolean {
-  const { filters, data } = readIndexes(file)
-  return [filters, data].every((places) => places?.every((place) => blockAt(file, place) !== undefined))
+  const read = partsOf(file)
+  return readLayout(file.length, read)?.blocks.every((place) => blockAt(read, place) !== undefined) === true
 }
 
 /** The writes of each intact block. Without the index, blocks are found from the start of the file up to the first damage. */
 export function* tableWrites(file: Uint8Array): Iterable<readonly LevelWrite[]> {
-  const { data } = readIndexes(file)
+  const read = partsOf(file)
+  const { data } = readIndexes(file.length, read)
   for (const place of data ?? consecutivePlaces(file)) {
-    const writes = unlessMalformed(() => writesIn(blockAt(file, place)))
+    const writes = unlessMalformed(() => writesIn(blockAt(read, place)))
     if (writes !== undefined) yield writes
     // The filters and indexes begin here.
     else if (data === undefined) return
@@ -38,21 +63,37 @@ export function* tableWrites(file: Uint8Array): Iterable<readonly LevelWrite[]> 
 
 function* consecutivePlaces(file: Uint8Array): Iterable<Place> {
   for (let offset = 0, end = checksummedEnd(file, 0); end !== undefined; end = checksummedEnd(file, offset)) {
-    const size = end - 1 - offset
+    const size = end + CHECKSUM_BYTES - offset
     yield { offset, size }
-    offset += size + TRAILER_BYTES
+    offset += size
   }
 }
 
 /** Each is undefined where it cannot be read. */
-function readIndexes(file: Uint8Array): Partial<Record<'filters' | 'data', Place[] | undefined>> {
-  const footer = file.length - FOOTER_BYTES
-  if (footer < 0 || viewOf(file).getBigUint64(footer + 40, true) !== MAGIC) return {}
-  const reader = new Reader(file.subarray(footer))
+function readIndexes(fileBytes: number, read: Read): Partial<Record<'filters' | 'data', Block[] | undefined>> {
+  if (fileBytes < FOOTER_BYTES) return {}
+  const footer = read({ offset: fileBytes - FOOTER_BYTES, size: FOOTER_BYTES })
+  if (footer.length < FOOTER_BYTES || viewOf(footer).getBigUint64(40, true) !== MAGIC) return {}
+  const reader = new Reader(footer)
   const next = () =>
-    unlessMalformed(() => entriesIn(blockAt(file, readPlace(reader)))?.map(({ value }) => readPlace(new Reader(value))))
+    unlessMalformed(() => {
+      const place = readPlace(reader)
+      if (place.offset + place.size > fileBytes) return undefined
+      const entries = entriesIn(blockAt(read, place))
+      return entries?.map(({ key, value }) => ({ ...readPlace(new Reader(value)), bound: keyText(key) }))
+    })
   return { filters: next(), data: next() }
 }
+
+/** The key of a write without its tag, with one character per byte. */
+export function keyText(key: Uint8Array): string {
+  return Buffer.from(key.subarray(0, -TAG_BYTES)).toString('latin1')
+}
+
+const partsOf =
+  (file: Uint8Array): Read =>
+  ({ offset, size }) =>
+    file.subarray(offset, offset + size)
 
 /** What is changed may be no number, or lead out of the file. */
 function unlessMalformed<T>(read: () => T): T | undefined {
@@ -67,15 +108,19 @@ function unlessMalformed<T>(read: () => T): T | undefined {
 const viewOf = ({ buffer, byteOffset, length }: Uint8Array) => new DataView(buffer, byteOffset, length)
 
 function readPlace(reader: Reader): Place {
-  return { offset: reader.varint(), size: reader.varint() }
+  return { offset: reader.varint(), size: reader.varint() + TRAILER_BYTES }
+}
+
+/** Whether a block matches the checksum in its trailer. */
+export function isWholeBlock(bytes: Uint8Array): boolean {
+  const end = bytes.length - CHECKSUM_BYTES
+  return checksum(bytes, 0, end) === viewOf(bytes).getUint32(end, true)
 }
 
 /** A block and how it is packed; undefined where it is not what was written. */
-function blockAt(file: Uint8Array, { offset, size }: Place): Uint8Array | undefined {
-  const end = offset + size
-  if (end + TRAILER_BYTES > file.length) return undefined
-  const sum = viewOf(file).getUint32(end + 1, true)
-  return checksum(file, offset, end + 1) === sum ? file.subarray(offset, end + 1) : undefined
+function blockAt(read: Read, place: Place): Uint8Array | undefined {
+  const bytes = read(place)
+  return bytes.length === place.size && isWholeBlock(bytes) ? bytes.subarray(0, -CHECKSUM_BYTES) : undefined
 }
 
 /** A block has keys, each without what it shares with the one before, and values. Those of an index are places. */

@@ -1,0 +1,73 @@
+/** Follows the manifest of an open database, to know which tables LevelDB reads. */
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { BLOCK_BYTES, logRecords } from './files/log-file.ts'
+import { applyEdit, type TableFile } from './files/manifest.ts'
+import { readPart } from './files/read-part.ts'
+
+/** Tables whose keys do not overlap, in the order of their keys. */
+export type Run = readonly TableFile[]
+
+export class LiveTables {
+  readonly #directory: string
+  /** LevelDB begins a manifest only when it opens a database. */
+  readonly #manifest: string
+  readonly #listed = new Map<number, TableFile>()
+  /** The end of the last edit that was applied. */
+  #end = 0
+  #runs: readonly Run[] = []
+
+  constructor(directory: string) {
+    this.#directory = directory
+    this.#manifest = join(directory, readFileSync(join(directory, 'CURRENT'), 'latin1').trim())
+  }
+
+  pathOf({ number }: TableFile): string {
+    return join(this.#directory, `${String(number).padStart(6, '0')}.ldb`)
+  }
+
+  /** False once LevelDB has merged the table into others, and may remove its file. */
+  isListed({ number }: TableFile): boolean {
+    this.#follow()
+    return this.#listed.has(number)
+  }
+
+  /** Call it when the file of a merged table is gone. */
+  forget(table: TableFile): void {
+    this.#runs = this.#runs.filter(([first]) => first !== table)
+  }
+
+  runs(): readonly Run[] {
+    this.#follow()
+    return this.#runs
+  }
+
+  #follow(): void {
+    const { size } = statSync(this.#manifest)
+    if (size === this.#end) return
+    const offset = this.#end - (this.#end % BLOCK_BYTES)
+    const bytes = readPart(this.#manifest, { offset, size: Math.max(0, size - offset) })
+    for (const record of logRecords(bytes, this.#end - offset)) {
+      // LevelDB is still writing it.
+      if (!record.isWhole) break
+      applyEdit(record.bytes, this.#listed, new Map())
+      this.#end = offset + record.end
+    }
+    // Reads that began before a merge go on with the tables that it has replaced.
+    const isStillRead = (table: TableFile) => !this.#listed.has(table.number) && existsSync(this.pathOf(table))
+    const replaced = this.#runs.flat().filter(isStillRead)
+    this.#runs = [...runsOf(this.#listed.values()), ...replaced.map((table) => [table])]
+  }
+}
+
+/** Each level is a run, except level 0, whose tables overlap. */
+function runsOf(tables: Iterable<TableFile>): Run[] {
+  const runs = new Map<number, TableFile[]>()
+  for (const table of tables) {
+    const id = table.level === 0 ? -table.number : table.level
+    const run = runs.get(id) ?? []
+    runs.set(id, run)
+    run.push(table)
+  }
+  return [...runs.values()].map((run) => run.sort((a, b) => (a.first < b.first || a.last < b.last ? -1 : 1)))
+}
