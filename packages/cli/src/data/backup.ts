@@ -7,7 +7,7 @@ import type { Environment } from '../environment.ts'
 import { STDOUT } from '../options.ts'
 import { type Opened, openOrRunning } from '../running.ts'
 import { requireNew, writeArchive } from './archive-file.ts'
-import { DamagedDataError, openDespiteDamage } from './damage.ts'
+import { adviseToStop, DamagedDataError, openDespiteDamage } from './damage.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { filesKnownTo } from './files-source.ts'
 import { interruption } from './interruption.ts'
@@ -80,6 +80,8 @@ async function write(
         'All other data is written. Run joinery verify, which says what to do.',
       )
     }
+  } catch (error) {
+    throw adviseToStop(opened, error)
   } finally {
     await files.close()
     if ('store' in opened) await opened.store.close()

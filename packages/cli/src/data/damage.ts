@@ -4,6 +4,7 @@ import type { StoreUrl } from '@joinery/storage/url'
 import { type DamagedRecord, DamagedStoreError, type Store } from '@joinery/sync'
 import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { isMissing, openExisting } from '../existing-store.ts'
+import type { Opened } from '../running.ts'
 
 /** Damage was found, after everything else was done. The exit status is 3. */
 export class DamagedDataError extends Error {
@@ -33,6 +34,15 @@ export async function openDespiteDamage(
     onDamaged(error, isCurrent)
     return store
   }
+}
+
+/** A copy of what is readable can be made only of files that do not change. */
+export function adviseToStop(opened: Opened, error: unknown): unknown {
+  if (!('running' in opened && error instanceof DamagedStoreError)) return error
+  return new DamagedDataError(
+    `the running server cannot read all data: ${error.message}`,
+    'Stop the server if it still runs, and run this command again: it then reads all that is intact.',
+  )
 }
 
 export function describeRecord({ type, tenant, id }: DamagedRecord): string {

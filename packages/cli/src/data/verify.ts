@@ -11,7 +11,7 @@ import { printLine } from '../output.ts'
 import { printable } from '../printable.ts'
 import { type Opened, reach } from '../running.ts'
 import { requireNew } from './archive-file.ts'
-import { DamagedDataError, describeRecord, openDespiteDamage } from './damage.ts'
+import { adviseToStop, DamagedDataError, describeRecord, openDespiteDamage } from './damage.ts'
 import { MISSING_ADVICE } from './damaged-files.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { filesKnownTo, type KnownFiles } from './files-source.ts'
@@ -57,7 +57,7 @@ const KINDS = {
   ],
   missing: [
     'it was uploaded, and is missing from its place',
-    `Add a missing file again, or import it from a backup. ${MISSING_ADVICE}`,
+    `If an import was interrupted, run it again with --existing skip. Otherwise add a missing file again, or import it from a backup. ${MISSING_ADVICE}`,
   ],
   file: [
     'its content has another hash',
@@ -152,6 +152,8 @@ export async function verify(flags: VerifyFlags, environment: Environment): Prom
       if (missing !== undefined) findings.addMissing(missing)
       const counts = `${documents} documents, ${receipts} receipts, ${values} values, ${files} files`
       print(`${counts} are intact`, { documents, receipts, values, files, unchecked })
+    } catch (error) {
+      throw adviseToStop(opened, error)
     } finally {
       if ('store' in opened) await opened.store.close()
     }

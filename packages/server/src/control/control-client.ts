@@ -4,7 +4,7 @@ import { connect } from 'node:net'
 import type { Readable } from 'node:stream'
 import { askControl } from '@joinery/control'
 import { DataError, type DataErrorCode, type Scope } from '@joinery/storage/archive'
-import { type DamagedRecord, StoreError, type StoreErrorCode } from '@joinery/sync'
+import { type DamagedRecord, DamagedStoreError, StoreError, type StoreErrorCode } from '@joinery/sync'
 import type { Finding, Verified, VerifyOptions } from '../damage/verify.ts'
 import type { Folded } from '../document-service.ts'
 import type { DocumentDeletion } from '../files/deletions.ts'
@@ -196,6 +196,7 @@ async function* readArchive(
     yield* from.rest(END_OF_ARCHIVE)
     if (!skipsDamaged) return
     const damaged = await answerIn(from).catch((cause: unknown) => {
+      if (cause instanceof DataError || cause instanceof StoreError) throw cause
       throw new DataError('DATA_TRUNCATED', 'the server stopped before the end of the archive', { cause })
     })
     for (const record of damaged as DamagedRecord[]) onDamaged?.(record)
@@ -210,7 +211,8 @@ async function answerIn<Progress>(from: Incoming, onProgress?: Listening<Progres
     const said = JSON.parse(await from.line(controlLimits.answerBytesMax)) as ControlAnswer
     if ('answer' in said) return said.answer
     if ('error' in said) {
-      const { name, code, message } = said.error
+      const { name, code, message, isStoreDamaged } = said.error
+      if (isStoreDamaged) throw new DamagedStoreError(code as StoreErrorCode, message)
       throw name === 'DataError'
         ? new DataError(code as DataErrorCode, message)
         : new StoreError(code as StoreErrorCode, message)

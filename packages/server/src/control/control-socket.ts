@@ -7,7 +7,8 @@ import type { Socket } from 'node:net'
 import { type ControlSocket, listenForControl, readText } from '@joinery/control'
 import { shownFailure } from '@joinery/http'
 import { DataError, encodeArchive, readStore, type Scope } from '@joinery/storage/archive'
-import { type DamagedRecord, DamagedRecordError, type Store, StoreError } from '@joinery/sync'
+import { structureOf } from '@joinery/storage/internal'
+import { type DamagedRecord, DamagedRecordError, DamagedStoreError, type Store, StoreError } from '@joinery/sync'
 import type { Logger } from 'pino'
 import { documentShown } from '../api/document-shown.ts'
 import { DAMAGE } from '../damage/control.ts'
@@ -88,7 +89,8 @@ async function answer(output: Output, asked: Promise<ControlRequest>, context: C
     if (isRefusal(error)) {
       const { name, code, message } = error
       if ('headersSent' in output && !output.headersSent) output.statusCode = 400
-      output.end(lineOf({ error: { name, code, message } }))
+      const isStoreDamaged = error instanceof DamagedStoreError && !(error instanceof DamagedRecordError)
+      output.end(lineOf({ error: { name, code, message, ...(isStoreDamaged && { isStoreDamaged }) } }))
       return
     }
     logger.warn({ failure: shownFailure(error) }, 'a request on the control socket failed')
@@ -146,6 +148,8 @@ async function sendArchive(output: Output, request: ReadRequest, context: Contex
     service[DAMAGE]?.noticed(error)
   }
   const scope = scopeOf(request)
+  // Commands of earlier releases expect no progress before an archive.
+  await structureOf(store)?.checkFiles?.(() => skipsDamaged && keepAlive(output))
   const nowMs = now()
   const items = readStore(patient(store, now, limits.readTurnMsMax), {
     scope,
@@ -158,15 +162,23 @@ async function sendArchive(output: Output, request: ReadRequest, context: Contex
   const damage = { records: damaged, store: await missingWritesNote(store) }
   const noted = content === 'everything' && scope.tenant === undefined ? withLeftOut(items, damage, nowMs) : items
   let begun = false
-  for await (const chunk of encodeArchive(header, noted, values ? { show: documentShown } : {})) {
-    if (!begun) send(output, { answer: {} })
-    begun = true
-    if (!output.write(chunk)) await taken(output)
-    if (output.destroyed) return
+  try {
+    for await (const chunk of encodeArchive(header, noted, values ? { show: documentShown } : {})) {
+      if (!begun) send(output, { answer: {} })
+      begun = true
+      if (!output.write(chunk)) await taken(output)
+      if (output.destroyed) return
+    }
+  } finally {
+    // The line of an error must not pass for a part of the archive.
+    if (begun && skipsDamaged && !output.destroyed) output.write(Uint8Array.of(END_OF_ARCHIVE))
   }
-  if (!skipsDamaged) return
-  output.write(Uint8Array.of(END_OF_ARCHIVE))
-  send(output, { answer: damaged })
+  if (skipsDamaged) send(output, { answer: damaged })
+}
+
+/** Keeps the connection from timing out during long work. */
+function keepAlive(output: Output): void {
+  send(output, { progress: {} })
 }
 
 async function sendFindings(output: Output, request: VerifyRequest, context: Context): Promise<void> {
@@ -174,6 +186,7 @@ async function sendFindings(output: Output, request: VerifyRequest, context: Con
   const stopping = new AbortController()
   output.once('close', () => stopping.abort())
   send(output, { progress: { documents: 0 } })
+  await structureOf(store)?.checkFiles?.(() => keepAlive(output))
   const verified = await verifyStore(patient(store, now, limits.readTurnMsMax), {
     scope: scopeOf(request),
     extracts: request.extracts,

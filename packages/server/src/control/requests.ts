@@ -22,7 +22,7 @@ export interface ReadRequest extends Part {
   readonly content: 'documents' | 'everything'
   /** The value of each document as JSON too. */
   readonly values: boolean
-  /** Leaves out what is damaged. `END_OF_ARCHIVE` and a line that lists it follow the archive. */
+  /** Leaves out what is damaged. `END_OF_ARCHIVE` follows the archive, then a line that lists it, or an error. */
   readonly skipsDamaged?: boolean | undefined
 }
 
@@ -120,7 +120,12 @@ export function parseRequest(json: unknown): ControlRequest {
  * What is answered: a line of JSON. After the answer to `read` come the bytes of the archive, before that to `compact` lines of
  * progress.
  */
-export type ControlAnswer =
-  | { readonly answer: unknown }
-  | { readonly progress: unknown }
-  | { readonly error: { readonly name: string; readonly code: string; readonly message: string } }
+export type ControlAnswer = { readonly answer: unknown } | { readonly progress: unknown } | { readonly error: Refusal }
+
+interface Refusal {
+  readonly name: string
+  readonly code: string
+  readonly message: string
+  /** The store's own files are damaged, not just a record. */
+  readonly isStoreDamaged?: boolean
+}

@@ -42,6 +42,8 @@ export function isRefusedRow(error: unknown): boolean {
 }
 
 function resultCode(error: unknown): number {
-  if (typeof error !== 'object' || error === null || !('errcode' in error)) return 0
-  return typeof error.errcode === 'number' ? error.errcode : 0
+  if (typeof error !== 'object' || error === null) return 0
+  if ('errcode' in error && typeof error.errcode === 'number') return error.errcode
+  // `all` of `@photostructure/sqlite` throws only the text of the code.
+  return 'message' in error && error.message === 'database disk image is malformed' ? CORRUPT : 0
 }
