@@ -1,8 +1,10 @@
 /** `joinery verify`, and backups of a damaged store. */
 import { createHash } from 'node:crypto'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { createSyncServer, folderOfScope } from '@joinery/server'
 import { describe, expect, test } from 'vitest'
+import { withStore } from './data-helpers.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
 const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'backend', 'Content-Type': 'application/json' }
@@ -79,6 +81,59 @@ test('a damaged file is found by its hash', async () => {
   damage(paths.find((path) => readFileSync(path, 'utf8') === PICTURE) as string, 'picture', 'pitcher')
   const { code, stdout } = await joineryHere(['verify', '--store', store, '--json'])
   expect([code, JSON.parse(stdout.split('\n')[0] as string)]).toMatchObject([3, { damaged: 'file', id: 'letter' }])
+})
+
+test('files that an interrupted import has not written are missing', async () => {
+  const { directory, store } = await written()
+  const [file, files] = [join(directory, 'backup.jsonl'), join(directory, 'files')]
+  const server = await serve(['--store', store])
+  const hash = createHash('sha256').update(PICTURE).digest('hex')
+  await put(server, 'letter', JSON.stringify({ type: 'lww', value: { hash } }))
+  await server.stop()
+  await joineryHere(['backup', '--store', store, file])
+  const target = ['--store', `leveldb:${join(directory, 'target')}`, '--files', `folder:${files}`]
+  // A file in the place of the tenant's folder stops the import after its documents.
+  const obstacle = join(files, folderOfScope({ tenant: 'acme' }).slice(0, -1))
+  mkdirSync(files)
+  writeFileSync(obstacle, '')
+  expect((await joineryHere(['import', file, ...target])).code).toBe(1)
+  rmSync(obstacle)
+  expect(await joineryHere(['verify', ...target])).toMatchObject({
+    code: 3,
+    stdout: expect.stringContaining(`damaged file ${hash} of document "letter"`),
+    stderr: expect.stringContaining('run it again with --existing skip'),
+  })
+  expect((await joineryHere(['import', file, ...target, '--existing', 'skip'])).code).toBe(0)
+  expect((await joineryHere(['verify', ...target])).code).toBe(0)
+})
+
+test.each(['leveldb', 'sqlite'])('damage to the files of %s under a server gets advice that works', async (kind) => {
+  const directory = temporaryDirectory()
+  const [path, file] = [join(directory, 'data'), join(directory, 'backup.jsonl')]
+  const store = ['--store', `${kind}:${path}`]
+  await withStore(`${kind}:${path}`, async (opened) => {
+    const entries = [{ change: new Uint8Array(10), attributes: '{}' }]
+    const life = { kind: 'begin', expectedVersion: 0, incarnation: 'first', attributes: '{}', entries } as const
+    await opened.commit({ key: { tenant: 'acme', id: 'plan' }, ...life })
+    const receipt = { tenant: 'acme', scope: 'scope', requestHash: 'hash', answer: 'an answer'.repeat(40) }
+    await opened.importReceipts(Array.from({ length: 100 }, (_, i) => ({ ...receipt, key: `${i}` })))
+  })
+  // Unlike `joinery serve`, this server keeps running when its store refuses everything.
+  const server = await createSyncServer({ store: `${kind}:${path}` })
+  const tables = join(path, 'joinery-leveldb-1')
+  const harmed = kind === 'sqlite' ? path : join(tables, readdirSync(tables).find((name) => name.endsWith('.ldb'))!)
+  const bytes = readFileSync(harmed)
+  // A page of receipts, or a part of the filter and index.
+  const at = kind === 'sqlite' ? bytes.lastIndexOf('an answer') & ~4_095 : bytes.length - 400
+  writeFileSync(harmed, bytes.fill(0, at, at + 200), { flag: 'r+' })
+  for (const command of [['backup', file], ['verify']]) {
+    const live = await joineryHere([...command, ...store])
+    expect(live).toMatchObject({ code: 3, stderr: expect.stringContaining('Stop the server if it still runs') })
+  }
+  expect(existsSync(file)).toBe(false)
+  await server.close()
+  expect((await joineryHere(['backup', file, ...store])).code).toBe(3)
+  expect(readFileSync(file, 'utf8')).toContain('"id":"plan"')
 })
 
 test('a store that servers refuse is still read', async () => {

@@ -8,12 +8,14 @@ export { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStor
 export { restoredInvitations } from './documents/restored-invitations.ts'
 export { type DocumentDeletion, documentDeletions } from './files/deletions.ts'
 export {
+  announceFiles,
   type ExpectedFile,
   expectedFiles,
   giveUpMissingFiles,
   listLostFiles,
   listServedFiles,
   missingFiles,
+  withdrawAnnouncedFiles,
 } from './files/expected-files.ts'
 export { type FilesOwner, filesOwner, markFiles, standingOf } from './files/ownership.ts'
 export { writePiece } from './files/saved-files.ts'

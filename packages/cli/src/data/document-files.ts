@@ -12,6 +12,7 @@ import {
   setFilesPlace,
 } from '@joinery/server'
 import {
+  announceFiles,
   type DocumentDeletion,
   endServicePeriod,
   filesOwner,
@@ -22,6 +23,7 @@ import {
   markLostGrants,
   missingFiles,
   standingOf,
+  withdrawAnnouncedFiles,
   writePiece,
 } from '@joinery/server/internal'
 import { type FilesUrl, formatFilesUrl } from '@joinery/storage/files'
@@ -69,6 +71,8 @@ export class DocumentFiles {
   readonly #documents = new Map<string, DocumentKey>()
   /** The files that are left out on request. */
   #omitted: DamagedFile[] = []
+  /** The files that an import is about to write, or that its archive lacks. */
+  readonly #coming: DamagedFile[] = []
   #deletions: readonly DocumentDeletion[] = []
   #missing: readonly DamagedFile[] = []
   #store: FileStore | undefined
@@ -171,9 +175,28 @@ export class DocumentFiles {
     return name.startsWith(folderOfScope(scope)) && !this.#skipped.has(`${name.split('/', 2).join('/')}/`)
   }
 
+  #isWantedFile({ tenant, document: id }: DamagedFile, scope: FileScope): boolean {
+    return this.#isWanted(folderOfScope({ tenant, id }), scope)
+  }
+
+  /** Remembers the files that a piece of an archive names, for `announce`. */
+  async note(piece: FilePiece, scope: FileScope, guard: ImportGuard): Promise<void> {
+    const lost = readNote(piece)
+    const lacking = lost ? [lost] : readListPiece(piece)
+    if (lacking) this.#coming.push(...lacking.filter((file) => this.#isWantedFile(file, scope)))
+    if (lacking || !isEndOfFile(piece) || !this.#isWanted(piece.name, scope)) return
+    const key = boundDocument(piece)
+    if (!(key && (await guard.withholds(key)))) this.#coming.push(fileOfRecord(piece))
+  }
+
+  /** Call it before documents are imported, so that the store misses their files if the import is interrupted. */
+  async announce(): Promise<void> {
+    if (this.#target) await announceFiles(this.#target, this.#coming, this.#work.environment.nowMs())
+  }
+
   /** Writes a piece of an archive. A file that the guard withholds gets no record, and so does not exist. */
   async write(piece: FilePiece, scope: FileScope = {}, guard?: ImportGuard): Promise<void> {
-    const isWanted = ({ tenant, document: id }: DamagedFile) => this.#isWanted(folderOfScope({ tenant, id }), scope)
+    const isWanted = (file: DamagedFile) => this.#isWantedFile(file, scope)
     const [lost, listed] = [readNote(piece), readListPiece(piece)]
     if (lost && isWanted(lost)) this.#lost.push(lost)
     if (listed) this.#omitted.push(...listed.filter(isWanted))
@@ -215,6 +238,7 @@ export class DocumentFiles {
     await markLostGrants(this.#target, this.#documents.values())
     await listLostFiles(this.#target, [...this.#lost, ...this.#omitted], nowMs)
     if (this.#store) await listServedFiles(this.#target, this.#store, { scope, nowMs })
+    await withdrawAnnouncedFiles(this.#target, this.#coming)
   }
 
   /** Names the files that the archive lacks. Returns whether there are any. */

@@ -128,6 +128,8 @@ export async function importDocuments(options: ImportOptions, environment: Envir
         printLeftOut(environment.stderr, leftOut)
       },
       onUnrelated: (key) => files.skip(key),
+      onPieceFound: (piece) => files.note(piece, scope, guard),
+      onAccepted: () => files.announce(),
       onPiece: (piece) => files.write(piece, scope, guard),
       onHash: said.onHash,
       onProgress: ({ phase, done }) => shown.update(phase, done),

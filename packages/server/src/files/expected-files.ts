@@ -24,13 +24,24 @@ export interface ExpectedFile extends DamagedFile {
   readonly state?: DocumentState
 }
 
-type Entry = DamagedFile & Binding
+interface Entry extends DamagedFile, Binding {
+  /** An import is about to write the file. It is expected, but the entry does not say whose it is. */
+  readonly isAnnounced?: true
+}
+
+/** So many entries are written at a time, and share a flush. */
+const WRITES_MAX = 500
 
 const folderOf = ({ tenant, document: id, hash }: DamagedFile): string => folderOfFile({ tenant, id }, hash)
 
 const parseEntry = (text: string): Entry => ({ version: 0, ...JSON.parse(text) })
 
 async function readEntry(store: Store, folder: string): Promise<Entry | undefined> {
+  const entry = await readAnyEntry(store, folder)
+  return entry?.isAnnounced ? undefined : entry
+}
+
+async function readAnyEntry(store: Store, folder: string): Promise<Entry | undefined> {
   const text = await unlessDamaged(store.value(PREFIX + folder))
   return text === undefined ? undefined : parseEntry(text)
 }
@@ -101,6 +112,30 @@ export async function listLostFiles(store: Store, lost: Iterable<DamagedFile>, n
     const state = await readState(store, { tenant, id: document })
     if (state.head?.deleted === false) await listFile(store, { tenant, document, hash }, boundTo(state, nowMs))
   }
+}
+
+/** Lists files before an import writes their documents. Listing a file later replaces its entry. */
+export function announceFiles(store: Store, files: readonly DamagedFile[], nowMs: number): Promise<void> {
+  return forEachFile(files, async ({ tenant, document, hash }, folder) => {
+    if ((await readAnyEntry(store, folder)) !== undefined) return
+    const entry: Entry = { tenant, document, hash, boundMs: nowMs, isAnnounced: true }
+    await store.setValue(PREFIX + folder, JSON.stringify(entry))
+  })
+}
+
+/** After a complete import, forgets the announced files that it has not listed. */
+export function withdrawAnnouncedFiles(store: Store, files: readonly DamagedFile[]): Promise<void> {
+  return forEachFile(files, async (_, folder) => {
+    if ((await readAnyEntry(store, folder))?.isAnnounced) await unlistFile(store, folder)
+  })
+}
+
+async function forEachFile(
+  files: readonly DamagedFile[],
+  write: (file: DamagedFile, folder: string) => Promise<void>,
+): Promise<void> {
+  for (let at = 0; at < files.length; at += WRITES_MAX)
+    await Promise.all(files.slice(at, at + WRITES_MAX).map((file) => write(file, folderOf(file))))
 }
 
 /** Forgets the files that have ended with a document, including those that were removed as unused before. */

@@ -41,6 +41,10 @@ export interface ImportArchiveOptions {
   readonly onValue?: (name: string, value: string) => void
   /** Called before the first piece for each document that the store has deleted, or whose id another document has. */
   readonly onUnrelated?: (key: DocumentKey) => void
+  /** Sees each piece while the archive is checked, after all its documents. */
+  readonly onPieceFound?: PieceListener
+  /** Called when the import is accepted, before anything is written. */
+  readonly onAccepted?: () => Promise<void>
   /** Writes the files of the archive, piece by piece. They are those of all its documents. */
   readonly onPiece?: PieceListener | undefined
   readonly signal?: AbortSignal | undefined
@@ -69,6 +73,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
   const { totals } = await checkArchive(open, {
     signal,
     limits,
+    onPiece: options.onPieceFound,
     onItem: async (item) => {
       if (item.type === 'value') options.onValue?.(item.name, item.value)
       const document = documentIn(item, scope)
@@ -85,6 +90,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
   })
   if (found === 0) throw notFound()
   if (existing === 'refuse' && there.length > 0) throw exists(there)
+  await options.onAccepted?.()
   const flow = new Flow({ ...archiveLimits, ...limits })
   const counts = { imported: 0, skipped: 0 }
   const one = async (archived: StoredDocument): Promise<void> => {

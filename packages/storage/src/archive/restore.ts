@@ -77,6 +77,7 @@ export interface CheckOptions {
   readonly onDocument?: HashListener
   /** The next item is read after it has resolved. */
   readonly onItem?: (item: StoreItem) => Promise<void>
+  readonly onPiece?: PieceListener | undefined
   readonly signal?: AbortSignal | undefined
   readonly limits?: Partial<ArchiveLimits> | undefined
 }
@@ -84,9 +85,9 @@ export interface CheckOptions {
 /** Checks a whole archive. Throws `DATA_DAMAGED` and the like for any fault in it. */
 export async function checkArchive(
   open: OpenBytes,
-  { onDocument, onItem, signal, limits }: CheckOptions = {},
+  { onDocument, onItem, onPiece, signal, limits }: CheckOptions = {},
 ): Promise<{ readonly header: ArchiveHeader; readonly totals: Totals }> {
-  const archive = await openArchive(unpacked(open()), { ...archiveLimits, ...limits })
+  const archive = await openArchive(unpacked(open()), { ...archiveLimits, ...limits }, onPiece)
   // At their end, the items are compared with the last line of the archive.
   const items = stoppable(archive.items(), signal)
   return { header: archive.header, totals: await totalsOf(onItem ? observed(items, onItem) : items, onDocument) }
