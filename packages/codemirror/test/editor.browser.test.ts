@@ -1,3 +1,4 @@
+// Release test: opens many pages.
 /** Two people in two real pages: keys, carets, undo, and texts with carriage returns. */
 import type { EditorView } from '@codemirror/view'
 import type { Page } from 'playwright-core'

@@ -1,3 +1,4 @@
+// Release test: opens many pages.
 /** Two people in two real pages: keys, composition, carets, undo. */
 import type { Page } from 'playwright-core'
 import type { EditorView } from 'prosemirror-view'

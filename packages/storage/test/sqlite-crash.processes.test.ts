@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 import { statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'

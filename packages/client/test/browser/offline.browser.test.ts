@@ -1,3 +1,4 @@
+// Release test: opens many pages.
 /** The SDK on IndexedDB in real Chromium, against a real server: what a page keeps, and what the browser does to it. */
 import { randomBytes } from 'node:crypto'
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// Release test: opens many pages.
 /** The hooks in a real browser: what renders when, what a field does while others write, what is opened and closed. */
 import type { Page } from 'playwright-core'
 import { renderToString } from 'react-dom/server'

@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** `joinery serve` with the flags that the guide shows for each sign-in service, and tokens in that service's shape. */
 import { createClient } from '@joinery/client'
 import { openSocket } from '@joinery/client/node'

@@ -1,3 +1,4 @@
+// Release test: random histories, each with several restarts of a server.
 /** The model of files, with two servers that keep documents and files in one PostgreSQL. */
 import { openFileStore, parseFilesUrl } from '@joinery/storage/files'
 import { openStore, parseStoreUrl } from '@joinery/storage/url'

@@ -1,3 +1,4 @@
+// Release test: waits for the time limits of many connections.
 /** Clients of plain HTTP that do not behave: refused or let go of, without growth and without effect on others. */
 import { connect, type Socket } from 'node:net'
 import { gzipSync } from 'node:zlib'
