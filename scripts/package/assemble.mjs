@@ -90,8 +90,9 @@ for (const { name, folder, manifest } of all) {
   for (const part of manifest.files.filter((file) => file !== 'src' && !file.startsWith('!'))) {
     putFolder(join(folder, part), join(to, part))
   }
-  // What the command tells as its version.
-  writeFileSync(join(to, 'package.json'), JSON.stringify({ type: 'module', version: manifest.version }))
+  // The command reads its version here. Bundlers read `sideEffects` from the nearest manifest, not from that of `joinery`.
+  const { version, sideEffects } = manifest
+  writeFileSync(join(to, 'package.json'), JSON.stringify({ type: 'module', version, sideEffects }))
 }
 writeNodeEntry()
 await bundleCommand(join(root, 'lib/cli/dist'))

@@ -11,6 +11,7 @@ import { fileURLToPath } from 'node:url'
  * @property {string} version
  * @property {string} description
  * @property {string[]} files
+ * @property {false | string[]} sideEffects
  * @property {Record<string, { default: string }>} exports
  * @property {Record<string, string>} [bin]
  * @property {Versions} [dependencies]

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { build } from 'esbuild'
+import { type BuildOptions, build, type Platform } from 'esbuild'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { readManifest, root } from '../package/packages.mjs'
 
@@ -78,4 +78,31 @@ test.each(['browser', 'node'] as const)('a bundle for %s has nothing of the comm
   const { metafile } = await build({ stdin, bundle: true, write: false, metafile: true, format: 'esm', platform })
   const outsideCore = Object.keys(metafile.inputs).filter((path) => !path.includes('/lib/core/') && path !== '<stdin>')
   expect(outsideCore).toEqual(platform === 'node' ? [expect.stringMatching(/lib\/index\.js$/)] : [])
+})
+
+/** The modules of which a bundle has code, by their paths in `lib/` or `packages/`. */
+async function bundledModules(contents: string, resolveDir: string, platform: Platform): Promise<string[]> {
+  const options = { bundle: true, write: false, metafile: true, format: 'esm', external: ['ws'] } satisfies BuildOptions
+  const { metafile } = await build({ ...options, stdin: { contents, resolveDir }, platform })
+  return Object.values(metafile.outputs)
+    .flatMap(({ inputs }) => Object.entries(inputs))
+    .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
+    .map(([path]) => path.replace(/^.*?([^/]+\/dist\/)/, '$1'))
+    .sort()
+}
+
+test('a page gets the same modules from it as from the packages, whose size is checked', async () => {
+  const page = (core: string, client: string) => `
+    export { defineSchema, text } from '${core}'
+    export { createClient } from '${client}'
+    export { browserStorage } from '${client}/browser'`
+  const modules = await bundledModules(page('joinery', 'joinery/client'), app, 'browser')
+  expect(modules).toEqual(await bundledModules(page('@joinery/core', '@joinery/client'), root, 'browser'))
+  expect(modules).toContain('core/dist/types/text.js')
+  expect(modules).not.toContain('core/dist/types/or-map.js')
+})
+
+test('a bundle keeps the modules that turn off the native parts of ws', async () => {
+  const modules = await bundledModules("import 'joinery/transport/ws'", app, 'node')
+  expect(modules).toEqual(['transport/dist/plain-ws.js', 'transport/dist/ws.js'])
 })
