@@ -2,8 +2,15 @@
 import type { JsonValue, Patch } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
 import { ClientError } from './errors.ts'
-import { refusedError, toClientError } from './http/failure.ts'
-import { createTransport, type JsonObject, type TransportOptions, type WireRequest } from './http/transport.ts'
+import {
+  accept,
+  exchange,
+  type JsonObject,
+  type TransportOptions,
+  type WireRequest,
+  withDeadline,
+} from './http/exchange.ts'
+import { refusedError } from './http/failure.ts'
 
 /** A page of history may have what one change added, which is as much as a change can be. */
 const answerBytesMax = 33_554_432
@@ -13,17 +20,14 @@ export interface DocumentRequestOptions extends Omit<TransportOptions, 'limits'>
 }
 
 /** Throws `CLIENT_OFFLINE`, `CLIENT_BAD_ANSWER`, `CLIENT_REFUSED`. */
-async function send(
-  request: WireRequest,
-  { requestTimeoutMs, ...options }: DocumentRequestOptions,
-): Promise<JsonObject> {
+async function send(request: WireRequest, options: DocumentRequestOptions): Promise<JsonObject> {
   try {
-    return await createTransport({ ...options, limits: { requestTimeoutMs, answerBytesMax } }).send(request)
+    const { answer, text } = await withDeadline(options, (signal) => exchange(options, request, signal))
+    return accept(answer, text, answerBytesMax)
   } catch (error) {
-    const failure = toClientError(error)
     // A queue waits for other credentials, but nothing repeats a single request.
-    const problem = failure instanceof ClientError ? failure.problem : undefined
-    throw problem?.code === 'FORBIDDEN' ? refusedError(problem) : failure
+    const problem = error instanceof ClientError ? error.problem : undefined
+    throw problem?.code === 'FORBIDDEN' ? refusedError(problem) : error
   }
 }
 

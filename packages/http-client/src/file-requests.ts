@@ -1,9 +1,9 @@
 /** Single requests about a file of a document. Files travel in parts, so that a connection that breaks costs little. Pages load this when they need it. */
 import { fetchWrite } from '@joinery/transport/redirects'
 import type { DocumentRequestOptions } from './document-requests.ts'
-import { Refusal, toClientError, Unavailable } from './http/failure.ts'
+import { accept, callerHeaders, unreachable, withDeadline } from './http/exchange.ts'
+import { refusedError } from './http/failure.ts'
 import { idProblem } from './http/id-problem.ts'
-import { accept, callerHeaders, unreachable } from './http/transport.ts'
 
 /** A file at the server. */
 export interface FileAddress {
@@ -56,7 +56,7 @@ export async function sendPart(
   )
   const query = given.length === 0 ? '' : `?${given.join('&')}`
   const range = part === undefined ? '*' : `${part.from}-${part.from + part.content.size - 1}`
-  return await exchange(options, async (signal) => {
+  return await withDeadline(options, async (signal) => {
     const answer = await fetchWrite(options.fetch as unknown as FetchBytes, urlOf(file, options) + query, {
       method: 'PUT',
       headers: {
@@ -68,7 +68,7 @@ export async function sendPart(
       redirect: 'manual',
       ...(part && { body: part.content }),
     })
-    return accept({ ...options, limits: limitsOf(options) }, answer, await answer.text()) as unknown as Received
+    return accept(answer, await answer.text(), answerBytesMax) as unknown as Received
   })
 }
 
@@ -78,7 +78,7 @@ export async function readPart(
   { from, to }: { readonly from: number; readonly to: number },
   options: DocumentRequestOptions,
 ): Promise<Blob> {
-  return await exchange(options, async (signal) => {
+  return await withDeadline(options, async (signal) => {
     const answer = await (options.fetch as unknown as FetchBytes)(urlOf(file, options), {
       method: 'GET',
       headers: { ...callerHeaders(options), ...(to > from && { Range: `bytes=${from}-${to - 1}` }) },
@@ -87,31 +87,13 @@ export async function readPart(
     if (answer.status === 206) return answer.blob()
     // A proxy may leave out the range.
     if (answer.status === 200) return (await answer.blob()).slice(from, to)
-    accept({ ...options, limits: limitsOf(options) }, answer, await answer.text())
+    accept(answer, await answer.text(), answerBytesMax)
     throw unreachable(undefined, false)
   })
 }
 
 function urlOf({ document, hash }: Omit<FileAddress, 'size'>, { url }: DocumentRequestOptions): string {
   const problem = idProblem(document)
-  if (problem !== undefined) throw new Refusal(problem)
+  if (problem !== undefined) throw refusedError(problem)
   return `${url.replace(/\/+$/, '')}/v1/docs/${encodeURIComponent(document)}/files/${hash}`
-}
-
-const limitsOf = ({ requestTimeoutMs }: DocumentRequestOptions) => ({ requestTimeoutMs, answerBytesMax })
-
-async function exchange<A>(
-  { host, requestTimeoutMs }: DocumentRequestOptions,
-  send: (signal: AbortSignal) => Promise<A>,
-): Promise<A> {
-  const abort = new AbortController()
-  const cancel = host.setTimer(requestTimeoutMs, () => abort.abort())
-  try {
-    return await send(abort.signal)
-  } catch (error) {
-    const isKnown = error instanceof Unavailable || error instanceof Refusal
-    throw toClientError(isKnown ? error : unreachable(error, abort.signal.aborted))
-  } finally {
-    cancel()
-  }
 }
