@@ -9,7 +9,7 @@
  */
 
 import { encodeUtf8, type FieldSpecs, type Schema } from '@joinery/core'
-import { ClientError, checkNames, type Host, refuse, systemFetch, systemHost } from '@joinery/http-client/common'
+import { checkNames, type Host, refuse, systemHost } from '@joinery/http-client/common'
 import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
 import { facadeOf } from '@joinery/http-client/internal'
 import { type Listed, textBytesMax } from '@joinery/sync'
@@ -17,9 +17,9 @@ import { openPlatformSocket } from '@joinery/transport/websocket'
 import type { Client, ClientOptions, ClientStatus, ForgetOptions } from './client-types.ts'
 import { Connections, type ConnectionsOptions } from './connection/connections.ts'
 import { DeviceUser } from './connection/device-user.ts'
-import { onlyAs } from './connection/only-as.ts'
+import type * as Requests from './connection/requests.ts'
 import { ServerClock } from './connection/server-clock.ts'
-import { type ClientContext, type DocumentRequests, ofPresentPerson } from './context.ts'
+import { type ClientContext, ofPresentPerson } from './context.ts'
 import type { OpenDoc, OpenOptions } from './document-types.ts'
 import { Documents } from './documents.ts'
 import { drawActor, onNetwork } from './host.ts'
@@ -120,7 +120,7 @@ class LiveClient implements Client {
       clock,
       readHistory: (id, query) => this.#request(({ readHistory }, options) => readHistory(id, query, options)),
       migrate: (id, change) => this.#request(({ migrateDocument }, options) => migrateDocument(id, change, options)),
-      request: (send) => this.#request(send),
+      request: (send) => this.#request((_, options) => send(options)),
       randomBytes,
       undoGrouping: options.undoGrouping,
       drawActorId: () => drawActor(nodeId, clock.nowMs, randomBytes).id,
@@ -142,7 +142,7 @@ class LiveClient implements Client {
       listed: this.#listed,
       documents: this.#documents,
       key: () => this.#connections.key,
-      request: (send) => this.#request((_, options) => send(options)),
+      request: this.#context.request,
     })
     this.#forgetIdle().catch(() => {
       // The next client tries again, and a storage that cannot be read is reported when a document is opened.
@@ -183,30 +183,11 @@ class LiveClient implements Client {
   }
 
   /** Sends a request beside the sessions. Every HTTP request of the client and its features goes through here. */
-  async #request<A>(send: (requests: DocumentRequests, options: DocumentRequestOptions) => Promise<A>): Promise<A> {
-    const { url, tenant, nodeId, fetch = systemFetch } = this.#options
-    const { host, limits } = this.#context
-    const { auth, subject } = this.#connections
-    const requests = await loadLater(() => import('@joinery/http-client/document-requests'))
-    const attempt = (): Promise<A> =>
-      send(requests, {
-        url,
-        tenant,
-        nodeId,
-        apiKey: this.#connections.key === '' ? undefined : this.#connections.key,
-        fetch: subject ? onlyAs(subject, fetch) : fetch,
-        host,
-        requestTimeoutMs: limits.deleteTimeoutMs,
-      })
-    try {
-      return await attempt()
-    } catch (error) {
-      // The key may have expired since the connection was opened.
-      const isRefused = error instanceof ClientError && error.problem?.code === 'UNAUTHENTICATED'
-      if (!isRefused || typeof auth !== 'function') throw error
-      this.#connections.key = await auth()
-      return attempt()
-    }
+  async #request<A>(send: (requests: typeof Requests, options: DocumentRequestOptions) => Promise<A>): Promise<A> {
+    const connections = this.#connections
+    const sender = { options: this.#options, context: this.#context, connections, subject: connections.subject }
+    const requests = await loadLater(() => import('./connection/requests.ts'))
+    return requests.request((options) => send(requests, options), sender)
   }
 
   async forget(id: string, options?: ForgetOptions): Promise<void> {

@@ -13,8 +13,6 @@ import type { LiveLimits } from './limits.ts'
 import type { LocalChange } from './local/pending-changes.ts'
 import type { OpenStorage, Shelf, Tabs, WriteAhead } from './storage-provider.ts'
 
-export type DocumentRequests = typeof import('@joinery/http-client/document-requests')
-
 /** Sees what becomes of changes at the server. */
 export interface EditObserver {
   /** The server has stored changes that were made here. */
@@ -43,8 +41,8 @@ export interface ClientContext {
   readonly readHistory: (id: string, query: HistoryQuery) => Promise<HistoryPage>
   /** Resolves when a document has taken a migration: this one, or another of its name. */
   readonly migrate: (id: string, change: Uint8Array) => Promise<void>
-  /** Sends a request beside the sessions. The module with the requests is loaded on first use. */
-  readonly request: <A>(send: (requests: DocumentRequests, options: DocumentRequestOptions) => Promise<A>) => Promise<A>
+  /** Sends a request beside the sessions. */
+  readonly request: <A>(send: (options: DocumentRequestOptions) => Promise<A>) => Promise<A>
   readonly randomBytes: ClientOptions['randomBytes']
   readonly undoGrouping?: ClientOptions['undoGrouping']
   /** An actor that no other replica has. */

@@ -1,0 +1,50 @@
+/** The HTTP requests of a client, beside its sessions. Pages load this when they need it. */
+import { ClientError, systemFetch } from '@joinery/http-client/common'
+import {
+  type DocumentRequestOptions,
+  deleteDocument,
+  migrateDocument,
+  readHistory,
+} from '@joinery/http-client/document-requests'
+import type { ClientOptions } from '../client-types.ts'
+import type { ClientContext } from '../context.ts'
+import type { Connections } from './connections.ts'
+import { onlyAs } from './only-as.ts'
+
+export { deleteDocument, migrateDocument, readHistory }
+
+interface Sender {
+  readonly options: ClientOptions
+  readonly context: ClientContext
+  readonly connections: Connections
+  /** Who was signed in when the request was made. */
+  readonly subject: string | undefined
+}
+
+/** Calls `send` with the client's address and credential, and once more with a new credential if that has expired. */
+export async function request<A>(
+  send: (options: DocumentRequestOptions) => Promise<A>,
+  { options, context, connections, subject }: Sender,
+): Promise<A> {
+  const { url, tenant, nodeId, fetch = systemFetch } = options
+  const attempt = (): Promise<A> =>
+    send({
+      url,
+      tenant,
+      nodeId,
+      apiKey: connections.key === '' ? undefined : connections.key,
+      fetch: subject ? onlyAs(subject, fetch) : fetch,
+      host: context.host,
+      requestTimeoutMs: context.limits.deleteTimeoutMs,
+    })
+  try {
+    return await attempt()
+  } catch (error) {
+    // The key may have expired since the connection was opened.
+    const isRefused = error instanceof ClientError && error.problem?.code === 'UNAUTHENTICATED'
+    const { auth } = connections
+    if (!isRefused || typeof auth !== 'function') throw error
+    connections.key = await auth()
+    return attempt()
+  }
+}
