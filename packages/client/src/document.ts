@@ -1,16 +1,16 @@
 /** The handle of a document that the application uses. */
 
 import type { FieldSpecs, Fields, JsonOf, Migration, Path, RootFields, Seed } from '@joinery/core'
-import { ClientError, quotaError } from '@joinery/http-client/common'
+import { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import { facadeOf } from '@joinery/http-client/internal'
 import { DocumentAccess } from './access.ts'
 import type { Turn } from './connection/device-user.ts'
 import type { ReplicaOptions } from './context.ts'
 import { refusedEditsOf, undoOf } from './document-members.ts'
+import { type ClientConnection, StatusReader } from './document-status.ts'
 import type {
   DocAccess,
-  DocConnection,
   DocStatus,
   DocUndo,
   EditOptions,
@@ -22,13 +22,11 @@ import { onHide } from './host.ts'
 import { Listeners, Watched } from './listeners.ts'
 import { Loaded } from './loaded.ts'
 import { undoName } from './local/records.ts'
-import { showsOnlySeed } from './local/replica-state.ts'
 import { loadMigrator, type MigrationState, typesOfMigrations } from './migrations.ts'
 import { type DocumentParts, exposeDocument } from './parts.ts'
 import { PresenceState } from './presence.ts'
 import type { DocPresence } from './presence-types.ts'
 import { Readers } from './readers.ts'
-import { refusedError } from './recovery/refused-error.ts'
 import { Replicas } from './replicas.ts'
 import { selectPath, selectWith } from './select.ts'
 import type { DocReplica, OpenStorage } from './storage-provider.ts'
@@ -40,7 +38,7 @@ export interface LiveDocumentOptions<S extends FieldSpecs>
     'id' | 'schema' | 'type' | 'types' | 'seed' | 'incarnationSuffix' | 'context' | 'after'
   > {
   /** Whether the client is connected. */
-  readonly connection: () => 'connecting' | 'online' | 'offline'
+  readonly connection: () => ClientConnection
   readonly onStatus: () => void
   /** The handle was closed once more. Resolves when that is done. */
   readonly release: () => Promise<void>
@@ -83,6 +81,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   readonly #events = new Listeners<[LiveDocEvent]>()
   #readers: Readers<S> | undefined
   readonly #status: Watched<DocStatus>
+  readonly #statusReader = new StatusReader<S>()
   readonly #presence: PresenceState
   readonly #undoHistory: UndoHistory
   readonly #undo: DocUndo
@@ -91,8 +90,6 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   #migrator: MigrationState | undefined
   #migrations: readonly Migration[] | undefined
   #loadError: ClientError | undefined
-  #known = false
-  #error: { readonly of: unknown; readonly is: ClientError } | undefined
 
   constructor(options: LiveDocumentOptions<S>) {
     this.#options = options
@@ -115,7 +112,9 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#access = new DocumentAccess(() => this.#replica.access)
     this.access = facadeOf(this.#access, ['role', 'reason', 'mayWrite', 'subscribe'])
     this.presence = this.#presence.facade
-    this.#status = new Watched(() => this.#read())
+    this.#status = new Watched(() =>
+      this.#statusReader.read(this.#replica, options.connection(), this.#loadError, this.#migrator),
+    )
     const { context, id } = options
     const { shelf } = context
     const doc = (): DocReplica<S>['doc'] => this.#replica.doc
@@ -321,48 +320,12 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     const { contact } = this.#replica
     // `loaded` includes `ready`, which also waits for the saved undo steps.
     const isReady = this.isReady && this.#undoHistory.isResumed
-    const error = this.#loadError ?? this.#migrator?.error ?? (contact === 'refused' ? this.#refusalError() : undefined)
+    const error =
+      this.#loadError ??
+      this.#migrator?.error ??
+      (contact === 'refused' ? this.#statusReader.refusalError(this.#replica) : undefined)
     // Without a connection, the document is shown in its old form.
     const isWaiting = this.#options.connection() !== 'offline' && this.#migrator?.isWaiting
     if (error !== undefined || (isReady && contact === 'seen' && !isWaiting)) this.#loaded.settle(error)
-  }
-
-  #read(): DocStatus {
-    const replica = this.#replica
-    return {
-      connection: this.#connection(),
-      known: this.#isKnown(),
-      pending: replica.unsaved ?? replica.pending,
-      storedAtMs: replica.storedAtMs,
-      durable: replica.undurable,
-      lastError: this.#loadError ?? this.#migrator?.error ?? this.#refusalError() ?? this.#migrator?.failure,
-      ...(this.#migrator && { needsMigration: this.#migrator.isBehind }),
-      refused: replica.refusedCount,
-    }
-  }
-
-  /** Once known, it stays so. */
-  #isKnown(): boolean {
-    this.#known ||= this.#replica.isLive || (this.isReady && !showsOnlySeed(this.#replica.doc))
-    return this.#known
-  }
-
-  #connection(): DocConnection {
-    const connection = this.#options.connection()
-    if (this.#loadError !== undefined || this.#replica.refusal !== undefined) return 'refused'
-    if (connection !== 'online') return connection
-    return this.#replica.isLive ? 'live' : 'connecting'
-  }
-
-  /** The same object for the same refusal. */
-  #refusalError(): ClientError | undefined {
-    const { refusal, refusedCount, held, access } = this.#replica
-    const of = refusal ?? (refusedCount > 0 ? this.#replica.refused[0] : (held ?? access?.lacking))
-    if (of === undefined) return undefined
-    if (this.#error?.of !== of) {
-      const reason = typeof of === 'string' ? { code: 'missing_dependencies', message: of } : of
-      this.#error = { of, is: of === held ? quotaError(held) : refusedError(reason) }
-    }
-    return this.#error.is
   }
 }
