@@ -2,6 +2,7 @@
  * One connection for the sessions of several tabs. It reads of a frame only which session it belongs to: the first session's greeting goes to the
  * server, and the answer to all sessions; requests get new numbers; documents go to the session that asked for them.
  */
+import { Writer } from '@joinery/core'
 import { decodeServerFrame, encodeFrame, features, kinds } from '@joinery/sync'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 
@@ -294,14 +295,11 @@ function varint(bytes: Uint8Array, from: number): readonly [value: number, at: n
 
 /** The frame with another first number; the rest of it begins at `at`. */
 function renumbered(bytes: Uint8Array, number: number, at: number): Uint8Array {
-  const head = [bytes[0] as number]
-  let rest = number
-  for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) head.push((rest % 0x80) | 0x80)
-  head.push(rest)
-  const out = new Uint8Array(head.length + bytes.length - at)
-  out.set(head)
-  out.set(bytes.subarray(at), head.length)
-  return out
+  const writer = new Writer(bytes.length + 8)
+  writer.byte(bytes[0] as number)
+  writer.varint(number)
+  writer.append(bytes.subarray(at))
+  return writer.finish()
 }
 
 /** The server's greeting with its present time, by which a session sets its clock. */

@@ -10,22 +10,8 @@
  * the height is limited by the largest number of spans there ever was.
  */
 import { added, NOTHING_YET } from '../lists.ts'
+import { FEW, FILL, KIDS, NODE, NOTHING, SUM, UP, WIDTH } from './order-nodes.ts'
 import { doubled, LEAF, NEXT, PREV, ROOT, type Spans, WEIGHT } from './spans.ts'
-
-/** Kids per node: 128 bytes, two cache lines to scan. */
-const WIDTH = 32
-
-/** The numbers of a node before its kids. */
-const FILL = 0
-const UP = 1
-const SUM = 2
-const KIDS = 3
-const NODE = KIDS + WIDTH
-/** Kids that the first node has room for: engines keep arrays of 64 bytes with their object. */
-const FEW = 13
-
-/** The parent of the topmost node. */
-const NOTHING = -1
 
 export class OrderTree {
   /** Number of visible ids before the span that `find` returned last. */

@@ -10,7 +10,7 @@ import type { Store } from './store.ts'
 export const ownValuePrefix = 'own/'
 
 /** Set while a store is being filled from another one or from a file; names the source. */
-export const unfinishedValue: string = `${ownValuePrefix}unfinished`
+export const unfinishedValue: string = 'own/unfinished'
 
 /** Holds `identity.missingSteps` from one opening of a store to the next. Removing it accepts the loss. */
 export const missingStepsValue = 'own/missing-steps'

@@ -34,13 +34,10 @@ type Layouts = { readonly [K in Frame['kind']]: Layout<Omit<FrameOf<K>, 'kind'>>
 
 const number: Field<number> = numberUpTo(Number.MAX_SAFE_INTEGER)
 
-const text: Field<string> = {
-  read: (reader) => reader.string(textBytesMax),
-  write: (writer, value) => writer.string(value),
-}
+const text = textUpTo(textBytesMax)
 
 function textUpTo(bytesMax: number): Field<string> {
-  return { ...text, read: (reader) => reader.string(bytesMax) }
+  return { read: (reader) => reader.string(bytesMax), write: (writer, value) => writer.string(value) }
 }
 
 const flag: Field<boolean> = {
@@ -62,18 +59,14 @@ function later<T>(field: Field<T>): Field<T | undefined> {
 /** Bytes up to the end of the frame. */
 const rest: Field<Uint8Array> = {
   read: (reader) => reader.view(reader.remaining),
-  write(writer, bytes) {
-    writer.reserve(bytes.length)
-    writer.bytes.set(bytes, writer.length)
-    writer.length += bytes.length
-  },
+  write: (writer, bytes) => writer.append(bytes),
 }
 
 const state: Field<Uint8Array> = {
   read: (reader) => reader.view(reader.varint()),
-  write(writer, bytes, frame) {
+  write(writer, bytes) {
     writer.varint(bytes.length)
-    rest.write(writer, bytes, frame)
+    writer.append(bytes)
   },
 }
 
@@ -170,16 +163,16 @@ const resume: Layouts['subscribe']['resume'] = {
   },
 }
 
-const levels: readonly (AckLevel | undefined)[] = [undefined, 'received', 'stored']
-const level: Field<AckLevel> = {
-  read: (reader) => levels[reader.byte()] ?? reader.invalid('no such level'),
-  write: (writer, value) => writer.byte(levels.indexOf(value)),
+/** One of these values, as a byte with its index. */
+function oneOf<T>(values: readonly (T | undefined)[], name: string): Field<T> {
+  return {
+    read: (reader) => values[reader.byte()] ?? reader.invalid(`no such ${name}`),
+    write: (writer, value) => writer.byte(values.indexOf(value)),
+  }
 }
 
-const role: Field<Role> = {
-  read: (reader) => roles[reader.byte()] ?? reader.invalid('no such role'),
-  write: (writer, value) => writer.byte(roles.indexOf(value)),
-}
+const level = oneOf<AckLevel>([undefined, 'received', 'stored'], 'level')
+const role = oneOf<Role>(roles, 'role')
 
 /** Both flags of a batch are one number. */
 const batch = {

@@ -1,3 +1,41 @@
+// These constants come first: esbuild does not inline those that follow another statement.
+
+/** A connection that has opened and brings no `welcome` by then is given up by the client: some proxies accept a connection and carry nothing over it. */
+export const welcomeMsMax = 10_000
+/** Ids, codes and messages inside frames. */
+export const textBytesMax = 512
+/** API keys and tokens in `auth` of protocol version 4, and queries of lists in `subscribe`. */
+export const credentialBytesMax = 8_192
+/** API keys and tokens in `auth` from version 5 on: as much as the headers of a request, and room for 200 groups. */
+export const longCredentialBytesMax = 16_384
+/** Lists of documents that one connection may follow beside its documents: a client with many documents open has room for them. */
+export const listChannelsMax = 100
+/** Frames that a new credential counts as, in the rate of the connection: checking a signature takes a millisecond. */
+export const renewalFrames = 1_000
+/** Frames that asking for the list of documents counts as, in the rate of the connection: the server looks through all documents of the tenant. */
+export const listFrames = 1_000
+/** One-off events that one connection may send at once. Each has at most `presenceBytesMax` bytes. */
+export const eventsBurstMax = 200
+/**
+ * The same in the long run: more than people click, and room for a pointer. Beyond it an event is refused with
+ * `rate_limited`.
+ */
+export const eventsPerSecondMax = 100
+/** Payloads shorter than this travel as they are: deflating them costs both sides more than it saves. */
+export const deflateBytesMin = 1_024
+/** Payloads longer than this travel as they are: deflating blocks all other work for its duration. */
+export const deflateBytesMax = 4_194_304
+/** Inflated bytes of a batch that count as one frame of the connection's rate. */
+export const inflatedFrameBytes = 16_384
+/** What a client brings back of a document that a server has lost, in bytes: it travels as one batch. */
+export const recoveryBytesMax = 16_777_216
+/** Entries of a version vector in a frame; a client with more starts from a position of the log, or from nothing. */
+export const vectorEntriesMax = 8_192
+/** Bytes of a frame beside its payload, at most. */
+export const frameOverheadBytes = 1_024
+/** What a peer takes in a frame beside its state, at most. */
+export const peerBytes = 256
+
 /** Limits of live sync: name with its unit last, default, reason. */
 export interface SessionLimits {
   /** One frame. Larger payloads travel in chunks, so that no document keeps the others of its socket waiting. */
@@ -106,39 +144,3 @@ export const sessionLimits: SessionLimits = {
   transferBytesMax: 67_108_864,
   transferIdleMsMax: 30_000,
 }
-
-/** A connection that has opened and brings no `welcome` by then is given up by the client: some proxies accept a connection and carry nothing over it. */
-export const welcomeMsMax = 10_000
-/** Ids, codes and messages inside frames. */
-export const textBytesMax = 512
-/** API keys and tokens in `auth` of protocol version 4, and queries of lists in `subscribe`. */
-export const credentialBytesMax = 8_192
-/** API keys and tokens in `auth` from version 5 on: as much as the headers of a request, and room for 200 groups. */
-export const longCredentialBytesMax = 16_384
-/** Lists of documents that one connection may follow beside its documents: a client with many documents open has room for them. */
-export const listChannelsMax = 100
-/** Frames that a new credential counts as, in the rate of the connection: checking a signature takes a millisecond. */
-export const renewalFrames = 1_000
-/** Frames that asking for the list of documents counts as, in the rate of the connection: the server looks through all documents of the tenant. */
-export const listFrames = 1_000
-/** One-off events that one connection may send at once. Each has at most `presenceBytesMax` bytes. */
-export const eventsBurstMax = 200
-/**
- * The same in the long run: more than people click, and room for a pointer. Beyond it an event is refused with
- * `rate_limited`.
- */
-export const eventsPerSecondMax = 100
-/** Payloads shorter than this travel as they are: deflating them costs both sides more than it saves. */
-export const deflateBytesMin = 1_024
-/** Payloads longer than this travel as they are: deflating blocks all other work for its duration. */
-export const deflateBytesMax = 4_194_304
-/** Inflated bytes of a batch that count as one frame of the connection's rate. */
-export const inflatedFrameBytes = 16_384
-/** What a client brings back of a document that a server has lost, in bytes: it travels as one batch. */
-export const recoveryBytesMax = 16_777_216
-/** Entries of a version vector in a frame; a client with more starts from a position of the log, or from nothing. */
-export const vectorEntriesMax = 8_192
-/** Bytes of a frame beside its payload, at most. */
-export const frameOverheadBytes = 1_024
-/** What a peer takes in a frame beside its state, at most. */
-export const peerBytes = 256
