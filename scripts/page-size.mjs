@@ -19,7 +19,7 @@ const pages = [
   },
 ]
 
-const TYPICAL_LIMIT_BYTES = 130_900
+const TYPICAL_LIMIT_BYTES = 130_850
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from '../packages/core/dist/index.js'
   export { createClient } from '../packages/client/dist/index.js'
