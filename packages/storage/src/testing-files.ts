@@ -27,6 +27,7 @@ export function testFileStore({ name, runner, open, isShared }: TestFileStoreOpt
         const openPlace = async (): Promise<FileStore> => {
           const store = await open(`place-${i}`)
           opened.push(store)
+          await store.prepare?.()
           return store
         }
         try {

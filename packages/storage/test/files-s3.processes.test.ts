@@ -10,11 +10,7 @@ beforeAll(() => {
 })
 afterAll(() => server.remove())
 
-async function open(place: string) {
-  const files = await openFileStore(parseFilesUrl(server.url.replace('/test', `/${place}`)))
-  await files.prepare?.()
-  return files
-}
+const open = async (place: string) => openFileStore(parseFilesUrl(server.url.replace('/test', `/${place}`)))
 
 testFileStore({ name: 's3', runner: { describe, test }, open, isShared: true })
 
