@@ -126,5 +126,31 @@ export const differences = {
       reason: 'Credentials may be larger.',
       tests: { 'server/test/live/renewal.sockets': /may have up to 8 KiB/ },
     },
+    {
+      reason: 'Additions: recursive JSON Schemas are accepted, and there are further metrics.',
+      tests: {
+        'core/test/json-schema': /^an endless one is refused/,
+        'server/test/live/metrics-page': /^docs\/reference\/metrics\.md has all of them/,
+      },
+    },
+    {
+      reason: 'Records have checksums: LevelDB has format 2, and IndexedDB format 3.',
+      tests: {
+        'storage/test/leveldb-directory': /for the owner only$|a store of a newer format is refused/,
+        'storage/test/indexeddb-database.browser': /^format 2 is written as it always was/,
+      },
+    },
+    {
+      reason: 'The identity of a store that was set back also says how many writes it lacks.',
+      tests: { 'storage/test/leveldb-directory': /put back to an earlier state beside its fence/ },
+    },
+    {
+      reason: 'Undoing the addition of an item keeps it if somebody else has edited it, also by removing something.',
+      tests: { 'apps/todo/test/model': /somebody else has untagged/ },
+    },
+    {
+      reason: 'A refused import creates no store. It left an empty one behind.',
+      tests: { 'cli/test/export.processes': /reports the number of a damaged line/ },
+    },
   ],
 }

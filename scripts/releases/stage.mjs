@@ -5,6 +5,7 @@
 import { cpSync, mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { readManifest, root } from '../package/packages.mjs'
+import { amendTests } from './amendments.mjs'
 import { extractRelease } from './history.mjs'
 import { entriesOf, reexportsOf } from './public-names.mjs'
 
@@ -18,6 +19,7 @@ const TEST_SERVERS = 'test-servers'
  */
 export function stageRelease(commit, folder) {
   extractRelease(commit, folder)
+  amendTests(commit, folder)
   install(folder)
   const packages = readdirSync(join(folder, 'packages')).filter((name) => name !== TEST_SERVERS)
   const modules = packages.flatMap((name) => replaceSources(join(folder, 'packages', name)))
