@@ -56,6 +56,18 @@ const amendments = {
       ],
     },
     {
+      reason:
+        'The test kills the server without waiting for a background compaction, which now saves a checkpoint first.',
+      edits: [
+        [
+          'packages/cli/test/compact.processes.test.ts',
+          "await write(killed, 'a', 50)",
+          "$&\nconst first = () => fetch(killed.url + '/v1/docs/a?version=1', { headers })\n" +
+            'await expect.poll(async () => (await first()).status, { timeout: 20_000 }).toBe(410)',
+        ],
+      ],
+    },
+    {
       reason: 'A store may have several listeners. The wrapper of this test keeps only the last one.',
       edits: [
         [
