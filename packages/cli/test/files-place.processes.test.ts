@@ -182,7 +182,7 @@ test.each([
   expect(await joineryHere(['backup', '--store', store, at('night.jsonl')])).toMatchObject({ code: 3 })
   const named = `Left out the ${reason} file ${hash} of "plan" of "acme".`
   for (const [command, code, said] of [
-    [['restore', at('night.jsonl'), '--store'], 3, named],
+    [['restore', at('night.jsonl'), '--store'], 0, named],
     [['import', at('night.jsonl'), '--store'], 0, named],
     [['migrate', '--from', store, '--to'], 3, hash],
   ] as const) {

@@ -13,9 +13,7 @@ export const MISSING_ADVICE =
 export const nameOfFile = ({ tenant, document, hash }: DamagedFile): string =>
   `${hash} of ${JSON.stringify(document)} of ${JSON.stringify(tenant)}`
 
-/** For the restore of a backup that has left out files. */
-export const lacksFiles = (): DamagedDataError =>
-  new DamagedDataError('the backup lacks files that were damaged or missing', ADVICE)
+export const LACKS_FILES_WARNING: string = `Warning: the archive lacks files that were damaged or missing. ${ADVICE}\n`
 
 function named(what: string, files: readonly DamagedFile[]): string[] {
   const names = files.slice(0, NAMED_MAX).map(nameOfFile)

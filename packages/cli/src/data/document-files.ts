@@ -31,7 +31,7 @@ import type { StoreUrl } from '@joinery/storage/url'
 import type { DocumentKey, FileStore, Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { printable } from '../printable.ts'
-import { nameOfFile, requireIntact } from './damaged-files.ts'
+import { LACKS_FILES_WARNING, nameOfFile, requireIntact } from './damaged-files.ts'
 import { type KnownFiles, openPlace, placeOfFiles, requireFilesOf } from './files-source.ts'
 import { interrupted } from './interruption.ts'
 import {
@@ -241,12 +241,13 @@ export class DocumentFiles {
     await withdrawAnnouncedFiles(this.#target, this.#coming)
   }
 
-  /** Names the files that the archive lacks. Returns whether there are any. */
-  reportLost(): boolean {
+  /** Names the files that the archive lacks. */
+  reportLost(): void {
+    const { stderr } = this.#work.environment
     for (const file of this.#lost) {
-      this.#work.environment.stderr.write(`${printable(`Left out the ${file.reason} file ${nameOfFile(file)}.`)}\n`)
+      stderr.write(`${printable(`Left out the ${file.reason} file ${nameOfFile(file)}.`)}\n`)
     }
-    return this.#lost.length > 0
+    if (this.#lost.length > 0) stderr.write(LACKS_FILES_WARNING)
   }
 
   #proceed(phase: string): void {

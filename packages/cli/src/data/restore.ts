@@ -17,7 +17,6 @@ import { printLine } from '../output.ts'
 import { warnIfIncomplete } from '../running.ts'
 import { fileBytes } from './archive-file.ts'
 import { DamagedDataError } from './damage.ts'
-import { lacksFiles } from './damaged-files.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
 import { interruption } from './interruption.ts'
 import { leftOutAdvice, printGuarded, printLeftOut } from './left-out.ts'
@@ -68,9 +67,8 @@ export async function restoreStore(
     said.end(restored, files.count)
     environment.stderr.write(NO_WEBHOOKS_IN_BACKUPS)
     files.reportLeftOut(options.file)
-    const hasLost = files.reportLost()
+    files.reportLost()
     await requireWhole(to!, environment)
-    if (hasLost) throw lacksFiles()
   } finally {
     await (to?.close() ?? Promise.resolve()).finally(() => files.close())
   }
