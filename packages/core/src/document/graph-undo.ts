@@ -5,11 +5,11 @@
  * undone, it adds a *pin*: a write beside the present ones, which undo removes again.
  */
 import { dotActor } from '../causality/dot.ts'
-import { type Container, type Inverse, isShared, noteInverse } from '../kernel/container.ts'
+import { type Container, type Inverse, noteInverse } from '../kernel/container.ts'
 import { findElementId, formatElementId } from '../kernel/element-id.ts'
 import * as $ from '../kernel/members.ts'
 import { isPending } from '../kernel/seen.ts'
-import { isKeptByUndo } from '../kernel/shared-edit-marks.ts'
+import { isEditedByOthers } from '../map/last-editor.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 
@@ -60,5 +60,5 @@ function unpin(nodes: OrMap, id: string, name: string): void {
 export function isOthersEdge(edges: OrMap, id: string): boolean {
   const content = edges[$.find](id) as Container
   const author = dotActor(edges.presence(id)?.dot ?? 0)
-  return !edges[$.place].site.selves.has(author) || isShared(content) || isKeptByUndo(content)
+  return !edges[$.place].site.selves.has(author) || isEditedByOthers(content, edges.slots.get(id, tags.struct))
 }

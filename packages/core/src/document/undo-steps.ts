@@ -26,8 +26,8 @@ export interface Steps {
   readonly undone: readonly Step[]
 }
 
-/** Version of this format. Format 2 differs only in having fewer kinds of inverses, and is read, too. */
-const FORMAT = 3
+/** Version of this format. Formats 2 and 3 are read, too: they lack some kinds of inverses, and the times of values. */
+const FORMAT = 4
 
 /** The first of some elements, the first of their copies, and their number. */
 type WrittenCopies = readonly [element: string, copy: string, size: number]
@@ -95,7 +95,7 @@ export function readSteps(steps: JsonValue, site: Site): { done: Step[]; undone:
 function checked(steps: JsonValue): Written {
   const { format, done, undone, copies, joint, actors } = (steps ?? {}) as Partial<Record<keyof Written, JsonValue>>
   const isWell =
-    (format === FORMAT || format === 2) &&
+    [2, 3, FORMAT].includes(format as number) &&
     Array.isArray(done) &&
     Array.isArray(undone) &&
     [...done, ...undone].every(isStep) &&

@@ -284,11 +284,11 @@ export function isTakenBack(container: Container): boolean {
 }
 
 /** Whether other users wrote any of what a container shows. */
-export function isShared(container: Container): boolean {
+export function isShared(container: Container, isIgnored?: (actor: number) => boolean | undefined): boolean {
   const { selves } = container[$.place].site
   let shared = false
   container[$.visitAuthors]((actor) => {
-    shared ||= !selves.has(actor)
+    shared ||= !selves.has(actor) && !isIgnored?.(actor)
   })
   return shared
 }

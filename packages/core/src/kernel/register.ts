@@ -32,6 +32,13 @@ export function isUnwritten({ dot, by, value }: Write): boolean {
   return dot === 0 || (by === UNWRITTEN && value === null)
 }
 
+/** The values of concurrent writes, the winner first. Where a removal can race with a write, also the winner's time. */
+export type CopiedWrites = readonly JsonValue[] | { readonly values: readonly JsonValue[]; readonly time: number }
+
+export function withTime(copied: CopiedWrites): { readonly values: readonly JsonValue[]; readonly time?: number } {
+  return 'time' in copied ? copied : { values: copied }
+}
+
 export abstract class Register extends CausalContainer {
   readonly #state: RegisterState
   readonly #keep: Keep
@@ -74,7 +81,7 @@ export abstract class Register extends CausalContainer {
    * @internal
    */
   [$.noteWrite](written: JsonValue, ...beside: number[]): void {
-    const former = this[$.copy]()
+    const former = this.#values()
     if (former.length === 0) unmarkSharedEdit(this)
     const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !this.#isOwn(dot))
     noteInverse(this, 'write', written, former, shared, ...beside)
@@ -88,7 +95,8 @@ export abstract class Register extends CausalContainer {
   override [$.revert]([does, value, ...needs]: Inverse): void {
     if (does === 'write') this.#takeBack(value as JsonValue, ...(needs as [JsonValue[], boolean, number?]))
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
-    else this.#seeing(0, () => this[$.write](value as JsonValue))
+    else
+      this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, needs[0] as number | undefined)))
   }
 
   /**
@@ -103,7 +111,7 @@ export abstract class Register extends CausalContainer {
     if (own === undefined) return
     if (live.some((write) => write !== own && !this.#isOwn(write.dot))) {
       this[$.touch]()
-      noteInverse(this, 'write beside', written)
+      noteInverse(this, 'write beside', written, own.time)
       const { site, parent, step } = this[$.place]
       this.#seeing(own.dot, () => this.#state.remove(site))
       // Under a key, a value of another type may show now.
@@ -140,33 +148,44 @@ export abstract class Register extends CausalContainer {
   /**
    * Writes values that were concurrent, the winner first.
    * @param mayBeOthers whether another user may have written the winner, and may want to undo that.
+   * @param time of the winner, if it is not the present one.
    */
-  #writeAll([winner, ...others]: readonly JsonValue[], mayBeOthers = false): void {
+  #writeAll([winner, ...others]: readonly JsonValue[], mayBeOthers = false, time?: number): void {
     if (winner === undefined) return
     this[$.touch]()
     if (this[$.place].site.inverses !== undefined) this[$.noteWrite](winner, others.length)
-    unrecorded(this, () => this[$.write](winner, this.#stampBy(mayBeOthers ? RESTORED : undefined)))
+    unrecorded(this, () => this[$.write](winner, this.#stampBy(mayBeOthers ? RESTORED : undefined, time)))
     for (const value of others) this.#state.add(this[$.place].site, value)
     if (others.length > 0) emitValue(this)
   }
 
   /** Among writes of one time the name of the replica decides, so one that follows in the same change is later. */
-  #stampBy(replica: string | undefined): Stamp | undefined {
+  #stampBy(replica: string | undefined, former?: number): Stamp | undefined {
     const { time, by } = this.#state
+    const now = this[$.place].site.time()
     const named = replica === undefined ? undefined : { replica }
-    const isTied = this.#keep === 'winner' && (replica ?? by) !== undefined && time === this[$.place].site.time()
+    // Correcting a wrong clock shifts this time with that of the change, which must not make it negative.
+    if (former !== undefined) return { ...named, timeMicros: Math.min(now, Math.max(former, Math.floor(now / 2))) }
+    const isTied = this.#keep === 'winner' && (replica ?? by) !== undefined && time === now
     return isTied ? { ...named, timeMicros: after(time) } : named
   }
 
-  /** The values of all concurrent writes, the winner first. @internal */
-  [$.copy](): JsonValue[] {
+  /** The values of all concurrent writes, the winner first. */
+  #values(): JsonValue[] {
     return isUnwritten(this.#state) ? [] : this.#state.live().map(({ value }) => value)
   }
 
   /** @internal */
+  [$.copy](): CopiedWrites {
+    const values = this.#values()
+    return this.#keep === 'younger' ? { values, time: this.#state.time } : values
+  }
+
+  /** A value keeps its time, so that it loses to a write that has replaced it elsewhere and is yet to arrive. @internal */
   [$.paste](copied: JsonValue): void {
     const { actors, selves } = this[$.place].site
-    if (isUnwritten(this.#state)) this.#writeAll(copied as JsonValue[], actors.ids.length > selves.size)
+    const { values, time } = withTime(copied as CopiedWrites)
+    if (isUnwritten(this.#state)) this.#writeAll(values, actors.ids.length > selves.size, time)
   }
 
   /** @deprecated Not part of the public API. */

@@ -1,13 +1,12 @@
 /** Local edits of the keys of a map, and their undo. A key may have values of several types, of which one shows. */
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { type Container, type Inverse, isShared, noteInverse, unrecorded } from '../kernel/container.ts'
+import { type Container, type Inverse, noteInverse, unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import {
   type ContainerCopy,
   copyOf,
-  isKeptByUndo,
   markSharedEdit,
   persistOthersEdit,
   unmarkSharedEdit,
@@ -18,7 +17,7 @@ import { KeyedValues } from '../types/keyed-values.ts'
 import { NOTHING } from '../types/presences.ts'
 import type { Slot } from '../types/slots.ts'
 import * as tags from '../types/tag-numbers.ts'
-import { beforeOwnEdit, noteLastEditor } from './last-editor.ts'
+import { beforeOwnEdit, isEditedByOthers, noteLastEditor } from './last-editor.ts'
 
 /** A key, a copy of the value that shows, and copies of its values of other types. */
 type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...hidden: ContainerCopy[]]
@@ -207,8 +206,9 @@ export abstract class KeyedEdits extends KeyedValues {
   }
 
   #isKept(container: Container): boolean {
-    noteLastEditor(this.slots.get(container[$.place].step as string, container[$.tag]))
-    return isShared(container) || isKeptByUndo(container)
+    const slot = this.slots.get(container[$.place].step as string, container[$.tag])
+    noteLastEditor(slot)
+    return isEditedByOthers(container, slot)
   }
 
   /** @internal */

@@ -1,7 +1,9 @@
 /** Every edit in the value of a key, or in a node, replaces the writes that make it present, so those tell its author. */
 import { dotActor } from '../causality/dot.ts'
+import { isMigrationActor } from '../causality/reserved-actors.ts'
+import { type Container, isShared } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import { noteOthersEdit, settleOthersEdit } from '../kernel/shared-edit-marks.ts'
+import { isKeptByUndo, noteOthersEdit, settleOthersEdit } from '../kernel/shared-edit-marks.ts'
 import { SELF } from '../kernel/site.ts'
 import type { Slot } from '../types/slots.ts'
 
@@ -12,6 +14,16 @@ export function noteLastEditor(slot: Slot | undefined): void {
   if (selves.has(dotActor(slot.state.dot))) return
   // A write of this user beside those of others is from a concurrent creation, or from before a graph's pin.
   if (!slot.state.rest?.some(({ dot }) => selves.has(dotActor(dot)))) noteOthersEdit(slot.child)
+}
+
+/**
+ * Whether undo must keep the value of a key because others have edited it. Redo does not count a migration among them,
+ * unless another user has edited the value last: the migration may have converted that edit.
+ */
+export function isEditedByOthers(value: Container, slot: Slot | undefined): boolean {
+  const { actors, joint, selves } = value[$.place].site
+  const isOwnRedo = joint?.isRedoing && slot?.state.live().every(({ dot }) => selves.has(dotActor(dot)))
+  return isShared(value, (actor) => isOwnRedo && isMigrationActor(actors.id(actor))) || isKeptByUndo(value)
 }
 
 /** To be called before a local edit hides who made the last one. */

@@ -6,6 +6,7 @@ import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Anchoring, Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
+import { type CopiedWrites, withTime } from '../kernel/register.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
@@ -34,7 +35,9 @@ export const anchoring: Anchoring = {
     const all = (key: string, formats: JsonValue | undefined): JsonValue[] =>
       (formats as JsonValue[]).map((format) => rewritten(text, key, format))
     if (does === 'write') return [does, ...all(`${step}`, [first]), all(`${step}`, second), third as JsonValue, ...rest]
-    return does === 'restore' && second === tags.lww ? [does, first, second, all(`${first}`, third), ...rest] : inverse
+    if (does !== 'restore' || second !== tags.lww) return inverse
+    // Without its time, as a format that undo writes again shows over those that are there.
+    return [does, first, second, all(`${first}`, withTime(third as CopiedWrites).values), ...rest]
   },
 }
 

@@ -6,6 +6,7 @@ import {
   defineSchema,
   type FieldSpecs,
   type Fields,
+  graph,
   json,
   list,
   lww,
@@ -99,6 +100,36 @@ describe.each(cases)('a migration to $name in a $where', ({ where, kind }) => {
     )
   })
 
+  it.each(['before', 'after'])('does not keep a record from redo if it arrives %s the undo', (when) => {
+    const snapshot = start()
+    const doc = openBoard('ann', kind, snapshot)
+    const undo = doc.undoManager({ groupMs: 0 })
+    const migrated = migration.change(snapshot, allTypes)
+    doc.change((root) => remove(root, where, 'a'))
+    if (when === 'before') doc.apply(migrated)
+    undo.undo()
+    doc.apply(migrated)
+    const restored = shapesIn(doc.root, where)
+    undo.redo()
+    expect(Object.keys(shapesIn(doc.root, where))).toEqual(['b', 'c', 'd'])
+    undo.undo()
+    expect(shapesIn(doc.root, where)).toEqual(restored)
+  })
+
+  it('leaves a record to another user who has edited it since the undo, also if it overwrites their value', () => {
+    const doc = openBoard('ann', undefined, start())
+    const undo = doc.undoManager({ groupMs: 0 })
+    doc.change((root) => remove(root, where, 'a'))
+    undo.undo()
+    doc.apply(
+      openBoard('ben', undefined, doc.snapshot()).change((root) => write(root, where, 'a', { x: 7 })) as Uint8Array,
+    )
+    doc.apply(migration.change(doc.snapshot(), allTypes))
+    const edited = shapesIn(doc.root, where)
+    undo.redo()
+    expect(shapesIn(doc.root, where)).toEqual(edited)
+  })
+
   it('leaves nothing in a new record with the name of a deleted one', () => {
     const snapshot = start()
     const doc = openBoard('ann', kind, snapshot)
@@ -181,6 +212,24 @@ describe('deleted nodes of a tree', () => {
     })
     expect(doc.root.count.value).toBe(1)
   })
+})
+
+it('redo deletes a node of a graph although a concurrent migration has converted its edge', () => {
+  const schema = defineSchema({ net: graph({ node: struct({ x: lww() }), edge: struct({ label: text() }) }) })
+  const doc = open(schema, 'ann')
+  doc.change(({ net }) => {
+    for (const id of ['a', 'b']) net.create({ x: 1 }, { id })
+    net.connect('a', 'b', { label: 'old' })
+  })
+  const migration = defineMigration({ name: 'm', from: schema, to: schema }, ({ net }) => {
+    for (const { value } of net.edges()) value.label.append('!')
+  }).change(doc.snapshot())
+  const undo = doc.undoManager()
+  doc.change(({ net }) => net.delete('a'))
+  doc.apply(migration)
+  undo.undo()
+  undo.redo()
+  expect([doc.root.net.has('a'), doc.root.net.edges()]).toEqual([false, []])
 })
 
 describe('the limits that the guide states', () => {

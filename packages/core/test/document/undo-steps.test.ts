@@ -16,6 +16,7 @@ import {
   text,
   type UndoManager,
 } from '../../src/index.ts'
+import * as tagNumbers from '../../src/types/tag-numbers.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { refusal } from '../fuzz/harness.ts'
 
@@ -161,6 +162,16 @@ describe('stored steps', () => {
     const later = reopened(session)
     later.undo.undo()
     expect(later.doc.root.body.toString()).toBe('')
+  })
+
+  it('are read in format 3, which has no times of values', () => {
+    const doc = open('a')
+    const restore = [
+      ['cells', tagNumbers.ormap],
+      ['restore', 'k', tagNumbers.lww, [{ time: 5 }], false],
+    ]
+    begin(doc, { format: 3, done: [[1, [restore]]], undone: [], copies: [], joint: [], actors: [] }).undo.undo()
+    expect(doc.root.cells.toJSON()).toEqual({ k: { time: 5 } })
   })
 
   it.each([

@@ -1,23 +1,25 @@
 /** Random histories of every type, nested in each other: undo is exact for one user, and respects a second one. */
 import { historyRuns, historySeed, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
-import { Doc, defineSchema, type JsonValue, list, orMap, type UndoManager } from '../../src/index.ts'
+import { Doc, defineSchema, type JsonValue, list, type OrMap, orMap, type UndoManager } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { bounded, type Editor, holders, type Kind, leaves } from './kinds.ts'
 
 /** Tokens are characters from here on: even ones are Ann's, odd ones Bob's. */
 const FIRST_TOKEN = 0x4e00
+const FIRST_OF = { ann: 0, bob: 1, cem: 4000 }
+type Name = keyof typeof FIRST_OF
 const isBobs = (token: string): boolean => token.charCodeAt(0) % 2 === 1
 
 class User {
   readonly #kind: Kind
-  readonly #name: 'ann' | 'bob'
+  readonly #name: Name
   #epoch = 0
   #tokens = 0
   doc: Doc
   undo: UndoManager
 
-  constructor(kind: Kind, name: 'ann' | 'bob') {
+  constructor(kind: Kind, name: Name) {
     this.#kind = kind
     this.#name = name
     this.doc = new Doc({ ...this.#options(), incarnation: 'first' })
@@ -45,7 +47,7 @@ class User {
   edit(seed: number): boolean {
     const token = (): string => {
       this.#tokens += 1
-      return String.fromCharCode(FIRST_TOKEN + 2 * this.#tokens + (this.#name === 'bob' ? 1 : 0))
+      return String.fromCharCode(FIRST_TOKEN + 2 * this.#tokens + FIRST_OF[this.#name])
     }
     const editor: Editor = { ...seededRandom(seed), token }
     const size = editor.below(8)
@@ -108,6 +110,28 @@ const alone: Play = (kind, seeds, log) => {
     if (ann.stepCount() !== at || ann.undo.canRedo !== at < states.length - 1 || states[at] === states[at - 1]) break
   }
   must(witness.read() === ann.read(), `another replica has ${witness.read()}`)
+}
+
+/** Ann edits what Bob and Cem have written. Undoing all of her steps gives that back. */
+const backToStart: Play = (kind, [seed = 0, ...seeds], log) => {
+  const [ann, bob, cem] = [new User(kind, 'ann'), new User(kind, 'bob'), new User(kind, 'cem')]
+  for (const [i, each] of seeds.slice(0, 8).entries()) {
+    const author = seed % 2 === 0 && i >= 4 ? cem : bob
+    send(ann, author, log, 'sent')
+    author.edit(each)
+    send(author, ann, log, 'added')
+  }
+  const start = ann.read()
+  for (const each of seeds.slice(8)) {
+    const action = each % 20
+    if (action < 11) ann.edit(each)
+    else if (action < 16) ann.undo.undo()
+    else if (action < 19) ann.undo.redo()
+    else ann.restart()
+    log.push(`${nameOf(action)} ${ann.read()}`)
+  }
+  while (ann.undo.canUndo) ann.undo.undo()
+  must(ann.read() === start, `expected ${start}, got ${ann.read()}`)
 }
 
 const nameOf = (action: number): string =>
@@ -198,6 +222,49 @@ const editedByBob: Play = (kind, [seed = 0, ...seeds], log) => {
   must(read() === before, `expected ${before}, got ${read()}`)
 }
 
+/**
+ * Ann, and in some histories Cem, delete the value of a key and undo that, while Bob edits it offline. All that he has
+ * written shows afterwards, whether it arrives before, between or after their steps.
+ */
+const offline: Play = (kind, [seed = 0, ...seeds], log) => {
+  const random = seededRandom(seed)
+  const users = (['bob', 'ann', 'cem'] as const)
+    .slice(0, 2 + random.below(2))
+    .map((name) => new User(holding(kind), name))
+  const [bob, ann] = users as [User, User]
+  const valuesOf = (user: User) => user.doc.root.value as OrMap
+  const token = (): string => String.fromCharCode(FIRST_TOKEN + 2 * log.push('token'))
+  for (let i = 0; i < 6; i += 1) ann.doc.change(() => kind.edit(valuesOf(ann).open('k'), { ...random, token }))
+  for (const user of users) send(ann, user, log, 'added')
+  for (const each of seeds.slice(0, 3)) bob.edit(each)
+  const written = [...bob.tokens()].filter(isBobs)
+  const steps = [(user: User) => user.doc.change(() => valuesOf(user).remove('k')), (user: User) => user.undo.undo()]
+  for (const step of steps) {
+    for (const user of users.slice(1)) {
+      if (random.below(4) === 0 && step !== steps[0]) send(bob, user, log, 'bob')
+      // Also sets the clock of this user ahead of Bob's.
+      user.restart()
+      step(user)
+    }
+  }
+  for (const author of users) for (const other of users) send(author, other, log, 'sent')
+  for (const user of users) must(user.read() === ann.read(), `another replica has ${user.read()}`)
+  // Redo keeps what Bob has edited, and undoing that must not hide it.
+  if (random.below(2) === 0 && ann.undo.redo() !== undefined) ann.undo.undo()
+  must(
+    written.every((each) => ann.tokens().has(each)),
+    `${ann.read()} lacks some of ${written}`,
+  )
+}
+
+/** A type as the value of the key `k`. */
+const holding = (kind: Kind): Kind => ({
+  name: kind.name,
+  spec: orMap(kind.spec),
+  edit: (values, editor) => kind.edit((values as OrMap).open('k'), editor),
+  read: (values) => kind.read((values as OrMap).open('k')),
+})
+
 /** What is wrong in a history, with its steps; undefined if nothing is. */
 function faultOf(play: Play, kind: Kind, seeds: readonly number[]): string | undefined {
   const log: string[] = []
@@ -225,6 +292,7 @@ const groups = {
 test.each(
   Object.entries(groups).flatMap(([name, kinds]) => [
     { name, kinds, play: alone, rule: 'undo and redo give back exactly the earlier and the later value' },
+    { name, kinds, play: backToStart, rule: 'undoing everything gives back what others had written' },
     { name, kinds, play: withBob, rule: 'undo neither removes nor revives what belongs to another user' },
     { name, kinds, play: apart, rule: 'replicas agree when edits arrive after an undo' },
     {
@@ -232,6 +300,13 @@ test.each(
       kinds: kinds.filter((kind) => kind !== bounded),
       play: editedByBob,
       rule: 'undo keeps an item that another user has edited',
+    },
+    {
+      name,
+      // Edits inside a deleted element of a list are lost, which DESIGN.md lists as a gap.
+      kinds: kinds.filter((kind) => kind !== bounded && !/list|json/.test(kind.name)),
+      play: offline,
+      rule: 'an offline edit survives the deletion of its key and the undo of that',
     },
   ]),
 )('$name: $rule', ({ kinds, play }) => {

@@ -1,5 +1,6 @@
 /** Undo of an item that another user has deleted in, or has deleted and restored. */
 import { describe, expect, test } from 'vitest'
+import { restampChanges } from '../../src/document/restamp.ts'
 import { Doc, defineSchema, graph, json, list, lww, orMap, orSet, struct, text, tree } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 
@@ -118,6 +119,7 @@ describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) =
     ann.change((root) => {
       at(root).label.append('!')
       at(root).tags.add('b')
+      at(root).points.push(3)
     })
     sync(ann, ben)
     ben.change(remove)
@@ -125,7 +127,8 @@ describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) =
     sync(ann, ben)
     ann.undoManager().undo()
     const [label, tags] = [name === 'list' ? 'helllo!' : 'helllo', name === 'tree' ? ['a'] : ['a', 'b']]
-    expect(at(ann.root).toJSON()).toEqual({ ...values, label, tags })
+    const points = name === 'tree' ? [1, 2] : [1, 2, 3]
+    expect(at(ann.root).toJSON()).toEqual({ ...values, label, tags, points })
   })
 
   test('undo leaves a value that another user has written again on purpose', () => {
@@ -142,11 +145,18 @@ describe.each(Object.entries(holders))('in a %s', (name, { add, get, remove }) =
   // In a list the edit names the deleted element, and the format cannot say that it belongs to the copy.
   test(`an edit that arrives after a deletion and its undo is ${name === 'list' ? 'lost' : 'kept'}`, () => {
     const [ann, ben] = shared()
-    ben.change((root) => at(root).label.append('!'))
+    ben.change((root) => {
+      at(root).label.append('!')
+      at(root).x.set(7)
+      at(root).more.set(['a'], 8)
+    })
+    for (let i = 1; i <= 9; i += 1) ann.change(() => ann.field('later', lww()).set(i))
     ann.change(remove)
     ann.undoManager().undo()
     sync(ann, ben)
-    expect(at(ann.root).label.toString()).toBe(name === 'list' ? 'helllo' : 'helllo!')
+    expect(at(ann.root).toJSON()).toEqual(
+      name === 'list' ? values : { ...values, label: 'helllo!', x: 7, more: { a: 8 } },
+    )
   })
 })
 
@@ -202,6 +212,29 @@ test('a restored value names the replica that restored it', () => {
   ben.change(() => plain(ben).set('k', 2))
   ben.undoManager().undo()
   expect(plain(ben).writes('k')).toMatchObject([{ value: 1, replica: 'ben' }])
+})
+
+test('a restored value keeps its time', () => {
+  const [ann] = users()
+  ann.change(({ map }) => map.set('s', values))
+  const before = ann.root.map.open('s').x.timeMicros
+  ann.change(({ map }) => map.delete('s'))
+  ann.undoManager().undo()
+  expect(ann.root.map.open('s').x.timeMicros).toBe(before)
+})
+
+test('a very old value that is restored under a fast clock can be sent with corrected times', () => {
+  const [ann, ben] = users()
+  const plain = (doc: Board) => doc.field('plain', orMap())
+  const changes = [
+    ann.change(() => plain(ann).setLww('k', 1, { timeMicros: 1 })),
+    ann.change(() => plain(ann).delete('k')),
+    ann.undoManager().undo(),
+  ] as Uint8Array[]
+  ben.apply(changes[0] as Uint8Array)
+  for (const change of restampChanges(changes.slice(1), { timeMicros: (time) => time - 3_600_000_000 }))
+    ben.apply(change)
+  expect(plain(ben).toJSON()).toEqual({ k: 1 })
 })
 
 test('a move is undone after its list was deleted and restored, and another move in it was undone', () => {
