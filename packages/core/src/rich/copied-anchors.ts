@@ -21,9 +21,12 @@ export const anchoring: Anchoring = {
   copied(text) {
     const formats = text[$.place].parent?.[$.find]?.('formats', tags.ormap) as OrMap | undefined
     for (const key of formats?.keys() ?? []) {
-      const format = formats?.getLww(key) as JsonValue
-      const now = rewritten(text as Text, key, format)
-      if (now !== format) formats?.setLww(key, now)
+      const { value = null, timeMicros = 0 } = formats?.writes(key)[0] ?? {}
+      const now = rewritten(text as Text, key, value)
+      if (now === value) continue
+      // It keeps its time, which decides between overlapping formats. A write of the same time may not replace it.
+      formats?.remove(key)
+      formats?.setLww(key, now, { timeMicros })
     }
   },
 
@@ -36,8 +39,9 @@ export const anchoring: Anchoring = {
       (formats as JsonValue[]).map((format) => rewritten(text, key, format))
     if (does === 'write') return [does, ...all(`${step}`, [first]), all(`${step}`, second), third as JsonValue, ...rest]
     if (does !== 'restore' || second !== tags.lww) return inverse
-    // Without its time, as a format that undo writes again shows over those that are there.
-    return [does, first, second, all(`${first}`, withTime(third as CopiedWrites).values), ...rest]
+    const { values, time } = withTime(third as CopiedWrites)
+    const formats = all(`${first}`, values)
+    return [does, first, second, time === undefined ? formats : { values: formats, time }, ...rest]
   },
 }
 

@@ -134,11 +134,12 @@ export class FormatIndex {
   #move(): void {
     const beside = new Set<Format>()
     for (const edit of this.#edits) for (const format of this.#formats.shift(edit)) beside.add(format)
+    // A format that follows a copy may jump over lines, which then have to be read again.
+    if (this.#hasCopies) for (const format of this.#formats.all()) this.#placeAgain(format)
     for (const format of beside) {
       place(format, this.text)
       this.#formats.set(format)
     }
-    if (this.#hasCopies) for (const format of this.#formats.all()) this.#placeAgain(format)
   }
 
   #placeAgain(format: Format): void {

@@ -303,8 +303,8 @@ test.each(
     },
     {
       name,
-      // Edits inside a deleted element of a list are lost, which DESIGN.md lists as a gap.
-      kinds: kinds.filter((kind) => kind !== bounded && !/list|json/.test(kind.name)),
+      // DESIGN.md lists these gaps: edits inside a deleted element of a list, and keys with values of several types.
+      kinds: kinds.filter((kind) => kind !== bounded && !/list|json|mixedMap/.test(kind.name)),
       play: offline,
       rule: 'an offline edit survives the deletion of its key and the undo of that',
     },
