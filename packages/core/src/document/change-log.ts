@@ -2,24 +2,22 @@
  * The changes of a document in the order in which they were applied, which is a causal order. Their bytes share buffers, the slabs, because a
  * buffer each would cost more than most changes. The log answers views of them.
  */
+
 import { checksumOf, type HashedStart, viewOf } from '../codec/checksum.ts'
 import { Writer } from '../codec/writer.ts'
 import { firstWhere } from '../search.ts'
-
-/** Slabs grow with the document, up to a size that an application may keep in memory by holding a view. */
-const SLAB_BYTES_MIN = 256
-const SLAB_BYTES_MAX = 65_536
-/** Room for so many entries at first: V8 keeps arrays up to 64 bytes on its heap, where they cost far less. */
-const ENTRIES_MIN = 3
-const ENTRIES_NEXT = 16
-
-/** The numbers of an entry: where the bytes of the change are, its actor, and its last counter, which uses all 32 bits. */
-const SLAB = 0
-const START = 1
-const END = 2
-const ACTOR = 3
-const LAST = 4
-const ENTRY = 5
+import {
+  ACTOR,
+  END,
+  ENTRIES_MIN,
+  ENTRIES_NEXT,
+  ENTRY,
+  LAST,
+  SLAB,
+  SLAB_BYTES_MAX,
+  SLAB_BYTES_MIN,
+  START,
+} from './change-log-layout.ts'
 
 export class ChangeLog {
   /** The next change is written here, between `begin` and `append` or `abandon`. */

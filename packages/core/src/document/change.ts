@@ -20,6 +20,7 @@ import { KIND_CHANGE, readActors, readKind, writeActors } from '../kernel/frame.
 import { SELF, type Site } from '../kernel/site.ts'
 import { checkMicros } from '../kernel/writes.ts'
 import * as limits from '../limits.ts'
+import { AUTHOR, MESSAGE, REQUIRED_FEATURES, SCHEMA_VERSION, SIGNATURE } from './change-flags.ts'
 
 /** A point in the history of one actor. */
 export interface Head {
@@ -63,13 +64,6 @@ export interface Change {
   /** How many of its first bytes are the same in the next change of its author; 0 for a change with a note. */
   readonly beginning: number
 }
-
-const AUTHOR = 1
-const MESSAGE = 2
-const SCHEMA_VERSION = 4
-const SIGNATURE = 8
-/** A reader may ignore lower bits that it does not know. From this bit on it must know the feature. */
-const REQUIRED_FEATURES = 256
 
 /** Refuses an incarnation's name that no change could carry. Throws `CORE_ID_INVALID`. */
 export function checkIncarnation(name: string): void {

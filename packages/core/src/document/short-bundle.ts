@@ -7,6 +7,7 @@
  *
  * Each change has a number, its place in the channel. `back` leads to the last change of its author, `table` to one with the same actors.
  */
+
 import type { ActorId } from '../causality/actor.ts'
 import { plainBytes, Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
@@ -15,17 +16,7 @@ import * as limits from '../limits.ts'
 import { encodeBundle } from './bundle.ts'
 import { DEPS, fieldsOf, LENGTH, restoreFollowing, writeFollowing } from './following-change.ts'
 import { REACH_MAX, type RecentChange, RecentChanges } from './recent-changes.ts'
-
-const KIND_SHORT_BUNDLE = 0x16
-
-/** A whole change follows. */
-const WHOLE = 1
-const TABLE = 2
-
-const SLAB_BYTES = 4096
-
-/** What stands before a bundle, and before each of its changes. */
-const PREFIX_BYTES_MAX = 8
+import { KIND_SHORT_BUNDLE, PREFIX_BYTES_MAX, SLAB_BYTES, TABLE, WHOLE } from './short-bundle-layout.ts'
 
 const NOBODY: readonly ActorId[] = []
 

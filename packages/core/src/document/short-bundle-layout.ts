@@ -1,0 +1,12 @@
+/** The flags and sizes of `short-bundle.ts`. Bundlers inline constants only from modules without imports. */
+
+export const KIND_SHORT_BUNDLE = 0x16
+
+/** A whole change follows. */
+export const WHOLE = 1
+export const TABLE = 2
+
+export const SLAB_BYTES = 4096
+
+/** What stands before a bundle, and before each of its changes. */
+export const PREFIX_BYTES_MAX = 8
