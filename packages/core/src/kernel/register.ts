@@ -33,11 +33,11 @@ export function isUnwritten({ dot, by, value }: Write): boolean {
 }
 
 /** The values of concurrent writes, the winner first. Where a removal can race with a write, also the winner's time. */
-export type CopiedWrites = readonly JsonValue[] | { readonly values: readonly JsonValue[]; readonly time: number }
+export type CopiedWrites = readonly JsonValue[] | TimedValues
+type TimedValues = { readonly values: readonly JsonValue[]; readonly time?: number }
 
-export function withTime(copied: CopiedWrites): { readonly values: readonly JsonValue[]; readonly time?: number } {
-  return 'time' in copied ? copied : { values: copied }
-}
+export const withTime = (copied: CopiedWrites): TimedValues =>
+  Array.isArray(copied) ? { values: copied } : (copied as TimedValues)
 
 export abstract class Register extends CausalContainer {
   readonly #state: RegisterState

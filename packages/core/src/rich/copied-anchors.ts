@@ -39,9 +39,8 @@ export const anchoring: Anchoring = {
       (formats as JsonValue[]).map((format) => rewritten(text, key, format))
     if (does === 'write') return [does, ...all(`${step}`, [first]), all(`${step}`, second), third as JsonValue, ...rest]
     if (does !== 'restore' || second !== tags.lww) return inverse
-    const { values, time } = withTime(third as CopiedWrites)
-    const formats = all(`${first}`, values)
-    return [does, first, second, time === undefined ? formats : { values: formats, time }, ...rest]
+    const copied = withTime(third as CopiedWrites)
+    return [does, first, second, { ...copied, values: all(`${first}`, copied.values) }, ...rest]
   },
 }
 
