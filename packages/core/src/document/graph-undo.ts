@@ -60,5 +60,5 @@ function unpin(nodes: OrMap, id: string, name: string): void {
 export function isOthersEdge(edges: OrMap, id: string): boolean {
   const content = edges[$.find](id) as Container
   const author = dotActor(edges.presence(id)?.dot ?? 0)
-  return !edges[$.place].site.selves.has(author) || isEditedByOthers(content, edges.slots.get(id, tags.struct))
+  return !edges[$.place].site.selves.has(author) || isEditedByOthers(content, edges.slots.get(id, content[$.tag]))
 }

@@ -4,6 +4,7 @@
  *
  *     flags  [last]  [table]  [length]  time  [deps]  payload
  */
+
 import { hashStart } from '../codec/checksum.ts'
 import { readUint32, writeUint32 } from '../codec/numbers.ts'
 import { Reader } from '../codec/reader.ts'
@@ -11,16 +12,8 @@ import type { Writer } from '../codec/writer.ts'
 import { startsWith } from './beginnings.ts'
 import { openChange } from './change.ts'
 import { DEPS, fieldsOf, LENGTH, restoreFollowing, writeFollowing } from './following-change.ts'
+import { KNOWN_MAX, NEXT, TABLE, TABLE_REACH_MAX } from './known-changes-layout.ts'
 import { BEGINNING_BYTES_MAX, RecentChange, type SharedBeginning } from './recent-changes.ts'
-
-const TABLE = 2
-/** It follows the change before it in the message. Otherwise the check of its author's last change says which one. */
-const NEXT = 16
-
-/** Changes that are remembered. Each takes some 300 bytes. */
-const KNOWN_MAX = 1_024
-/** How far back in the history of an author a change with the same actors is looked for. */
-const TABLE_REACH_MAX = 32
 
 /** Most changes are read from here: a copy costs less than a view of their own buffer. */
 const scratch = new Uint8Array(512)

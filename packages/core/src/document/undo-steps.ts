@@ -95,7 +95,7 @@ export function readSteps(steps: JsonValue, site: Site): { done: Step[]; undone:
 function checked(steps: JsonValue): Written {
   const { format, done, undone, copies, joint, actors } = (steps ?? {}) as Partial<Record<keyof Written, JsonValue>>
   const isWell =
-    [2, 3, FORMAT].includes(format as number) &&
+    (format === FORMAT || format === 3 || format === 2) &&
     Array.isArray(done) &&
     Array.isArray(undone) &&
     [...done, ...undone].every(isStep) &&

@@ -20,13 +20,14 @@ export const anchoring: Anchoring = {
 
   copied(text) {
     const formats = text[$.place].parent?.[$.find]?.('formats', tags.ormap) as OrMap | undefined
-    for (const key of formats?.keys() ?? []) {
-      const { value = null, timeMicros = 0 } = formats?.writes(key)[0] ?? {}
+    if (formats === undefined) return
+    for (const key of formats.keys()) {
+      const { value = null, timeMicros = 0 } = formats.writes(key)[0] ?? {}
       const now = rewritten(text as Text, key, value)
       if (now === value) continue
       // It keeps its time, which decides between overlapping formats. A write of the same time may not replace it.
-      formats?.remove(key)
-      formats?.setLww(key, now, { timeMicros })
+      formats.remove(key)
+      formats.setLww(key, now, { timeMicros })
     }
   },
 
