@@ -2,14 +2,12 @@
  * Appends binary pieces to a growing block. Integers are LEB128 varints in their shortest form, so that equal values have
  * equal bytes.
  */
+
 import { writeAscii, writeUtf8 } from './utf8.ts'
+import { LONG_UNITS_MIN, RESTING_BYTES_MAX, RESTING_MAX } from './writer-sizes.ts'
 
 /** Writers to be reused: most blocks are small, and a new buffer would cost more than writing them. */
 const resting: Writer[] = []
-const RESTING_MAX = 4
-const RESTING_BYTES_MAX = 65_536
-/** From this length on the platform encodes text faster than a loop. */
-const LONG_UNITS_MIN = 256
 
 /** Writes a varint. The caller has reserved 8 bytes. Answers the offset after it. */
 export function putVarint(bytes: Uint8Array, from: number, value: number): number {

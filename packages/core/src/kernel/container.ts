@@ -283,6 +283,11 @@ export function isTakenBack(container: Container): boolean {
   return container[$.born] >= container[$.place].site.madeMax
 }
 
+/** Whether this user has made a dot in the document of a container. */
+export function isOwn(container: Container, dot: number): boolean {
+  return container[$.place].site.selves.has(dotActor(dot))
+}
+
 /** Whether other users wrote any of what a container shows. */
 export function isShared(container: Container, isIgnored?: (actor: number) => boolean | undefined): boolean {
   const { selves } = container[$.place].site

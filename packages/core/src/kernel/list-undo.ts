@@ -1,7 +1,6 @@
 /** What undo must know of lists beyond what they share with texts: which elements others have edited. */
-import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { type Inverse, isShared } from './container.ts'
+import { type Inverse, isOwn, isShared } from './container.ts'
 import { findElementId, formatElementId } from './element-id.ts'
 import type { ListContent } from './list-content.ts'
 import type { Content, Deleted } from './local-edits.ts'
@@ -15,22 +14,22 @@ type List = ListContent<unknown, JsonValue>
  * @param inserted the element that this user inserted, of which the one at the position may be a copy.
  */
 export function isOthersAt(list: List, position: number, inserted?: number): boolean {
-  const { joint, selves } = list[$.place].site
+  const { joint } = list[$.place].site
   const isRedoing = joint?.isRedoing === true
   // A copy by another user may be a value that they have assigned.
   if (!isRedoing && inserted !== undefined && isReplacedByOthers(list, inserted)) return true
   const child = list[$.find](position)
   if (child === undefined) return false
   // Redo deletes what undo restored, even where the copy of another user replaces one's own.
-  if (isRedoing && !selves.has(dotActor(child[$.place].step as number))) return false
+  if (isRedoing && !isOwn(list, child[$.place].step as number)) return false
   return isShared(child) || isKeptByUndo(child)
 }
 
 /** Whether another user has made one of the copies that lead from an element to its stand-in. */
 function isReplacedByOthers(list: List, element: number): boolean {
-  const { selves, copies } = list[$.place].site
+  const { copies } = list[$.place].site
   const copyOf = (dot: number): number | undefined => list[$.restored].get(dot) ?? copies?.get(dot)
-  for (let at = copyOf(element); at !== undefined; at = copyOf(at)) if (!selves.has(dotActor(at))) return true
+  for (let at = copyOf(element); at !== undefined; at = copyOf(at)) if (!isOwn(list, at)) return true
   return false
 }
 

@@ -1,6 +1,5 @@
 /** What the four registers share. They differ only in what they read from their state. */
 import type { Actor } from '../causality/actor.ts'
-import { dotActor } from '../causality/dot.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { valueKey } from '../codec/value-key.ts'
 import { refuse } from '../errors.ts'
@@ -10,6 +9,7 @@ import {
   type Encoder,
   emitValue,
   type Inverse,
+  isOwn,
   noteInverse,
   type Place,
   unrecorded,
@@ -83,12 +83,8 @@ export abstract class Register extends CausalContainer {
   [$.noteWrite](written: JsonValue, ...beside: number[]): void {
     const former = this.#values()
     if (former.length === 0) unmarkSharedEdit(this)
-    const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !this.#isOwn(dot))
+    const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !isOwn(this, dot))
     noteInverse(this, 'write', written, former, shared, ...beside)
-  }
-
-  #isOwn(dot: number): boolean {
-    return this[$.place].site.selves.has(dotActor(dot))
   }
 
   /** @internal */
@@ -106,10 +102,10 @@ export abstract class Register extends CausalContainer {
   #takeBack(written: JsonValue, former: readonly JsonValue[], shared: boolean, beside = 0): void {
     const live = this.#state.live()
     const own = live.find(
-      ({ dot, by, value }) => (this.#isOwn(dot) || by === RESTORED) && valueKey(value) === valueKey(written),
+      ({ dot, by, value }) => (isOwn(this, dot) || by === RESTORED) && valueKey(value) === valueKey(written),
     )
     if (own === undefined) return
-    if (live.some((write) => write !== own && !this.#isOwn(write.dot))) {
+    if (live.some((write) => write !== own && !isOwn(this, write.dot))) {
       this[$.touch]()
       noteInverse(this, 'write beside', written, own.time)
       const { site, parent, step } = this[$.place]

@@ -2,7 +2,7 @@
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { added, NOTHING_YET } from '../lists.ts'
-import type { Inverse } from './container.ts'
+import { type Inverse, isOwn } from './container.ts'
 import { Copies } from './copies.ts'
 import { findElementId, formatElementId } from './element-id.ts'
 import { type Content, type Deleted, type IdRun, LocalEdits } from './local-edits.ts'
@@ -202,7 +202,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   }
 
   #markOthers(element: number | undefined): void {
-    if (element !== undefined && !this[$.place].site.selves.has(dotActor(element))) markSharedEdit(this)
+    if (element !== undefined && !isOwn(this, element)) markSharedEdit(this)
   }
 
   #hasAll(first: number, size: number): boolean {

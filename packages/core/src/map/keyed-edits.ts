@@ -1,7 +1,6 @@
 /** Local edits of the keys of a map, and their undo. A key may have values of several types, of which one shows. */
-import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { type Container, type Inverse, noteInverse, unrecorded } from '../kernel/container.ts'
+import { type Container, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import {
@@ -52,11 +51,7 @@ export abstract class KeyedEdits extends KeyedValues {
 
   /** Whether a value has no content, and another user made its key present: that is all that they wrote. */
   #isOthersEmpty(slot: Slot | undefined): boolean {
-    return slot?.child !== undefined && !this.#isOwn(slot.state) && slot.child.isBottom()
-  }
-
-  #isOwn({ dot }: Pick<Write, 'dot'>): boolean {
-    return this[$.place].site.selves.has(dotActor(dot))
+    return slot?.child !== undefined && !isOwn(this, slot.state.dot) && slot.child.isBottom()
   }
 
   /** Removes one value, for undo. Values of other types under the key stay. @internal */
@@ -156,7 +151,7 @@ export abstract class KeyedEdits extends KeyedValues {
   #reorder(key: string, order: readonly number[]): void {
     const { site } = this[$.place]
     const present = this[$.presences].of(key)
-    if (present[0] === undefined || !this.#isOwn(present[0].write)) return
+    if (present[0] === undefined || !isOwn(this, present[0].write.dot)) return
     this[$.noteOrder](key)
     let behind: Omit<Write, 'value'> | undefined
     for (const tag of order.toReversed()) {
@@ -202,7 +197,7 @@ export abstract class KeyedEdits extends KeyedValues {
     if (!this.#isKept(container)) return []
     // If two users have made the value concurrently, each can undo their own part.
     const made = this.slots.get(key, container[$.tag])?.state.live() ?? []
-    return new Set(made.map((write) => this.#isOwn(write))).size > 1 ? [] : [key]
+    return new Set(made.map((write) => isOwn(this, write.dot))).size > 1 ? [] : [key]
   }
 
   #isKept(container: Container): boolean {

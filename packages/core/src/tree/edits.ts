@@ -4,11 +4,11 @@
  * An edit records how many deleted nodes stand directly above what its undo may bring back. If there are more by then,
  * somebody has deleted a folder since, and undo does not revive it by putting a node into it.
  */
-import { dotActor } from '../causality/dot.ts'
 import {
   type Container,
   type ContainerSite,
   type Inverse,
+  isOwn,
   isShared,
   noteInverse,
   unrecorded,
@@ -217,7 +217,7 @@ export class TreeEdits {
     return last !== undefined && this.#isOthers(last.write)
   }
 
-  readonly #isOthers = ({ dot }: { readonly dot: number }): boolean => !this.#site.selves.has(dotActor(dot))
+  readonly #isOthers = ({ dot }: { readonly dot: number }): boolean => !isOwn(this.#tree, dot)
 
   /** Puts a node back where it stood, unless it was moved again. */
   #moveBack(note: MoveNote): void {

@@ -19,7 +19,7 @@ import { type JsonValue, normalizeJson, readJson, writeJson } from '../codec/jso
 import { type ValueKey, valueKey } from '../codec/value-key.ts'
 import { type Additions, readAdditions, writeAdditions } from '../kernel/additions.ts'
 import { CausalContainer } from '../kernel/causal-container.ts'
-import { type Decoder, type Encoder, emit, type Inverse, noteInverse } from '../kernel/container.ts'
+import { type Decoder, type Encoder, emit, type Inverse, isOwn, noteInverse } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import { dotOrder, readDots, readOwnDot, writeDot, writeDots } from '../kernel/dots.ts'
 import { ElementTable } from '../kernel/element-table.ts'
@@ -133,8 +133,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 
   #isByOthers(row: number): boolean {
-    const { selves } = this[$.place].site
-    return this.#table.dotsOf(row).some((dot) => !selves.has(dotActor(dot)))
+    return this.#table.dotsOf(row).some((dot) => !isOwn(this, dot))
   }
 
   #isShared(row: number): boolean {

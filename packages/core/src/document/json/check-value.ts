@@ -1,4 +1,5 @@
 /** Checks a value before any of it is written, so that a refusal is quick and names the path. */
+
 import { type JsonValue, jsonKind, normalizeJson } from '../../codec/json.ts'
 import * as JsonKind from '../../codec/json-kinds.ts'
 import { isArray, isObject } from '../../codec/json-shapes.ts'
@@ -6,14 +7,7 @@ import { isWellFormed } from '../../codec/utf8.ts'
 import { CoreError, refuse } from '../../errors.ts'
 import type { Path } from '../../kernel/patch.ts'
 import * as limits from '../../limits.ts'
-
-/** Longest path in an error message. */
-const PATH_UNITS_MAX = 200
-
-/** The least that a change takes for a container with content, besides the two counters that name and order it. */
-const ARRAY_IN_ARRAY_BYTES = 18
-const ARRAY_IN_OBJECT_BYTES = 12
-const OBJECT_BYTES = 6
+import { ARRAY_IN_ARRAY_BYTES, ARRAY_IN_OBJECT_BYTES, OBJECT_BYTES, PATH_UNITS_MAX } from './sizes.ts'
 
 /** A path as it is written in JavaScript, such as `cells[1].outputs`. */
 export function formatPath(path: Path): string {
