@@ -91,8 +91,11 @@ export abstract class Register extends CausalContainer {
   override [$.revert]([does, value, ...needs]: Inverse): void {
     if (does === 'write') this.#takeBack(value as JsonValue, ...(needs as [JsonValue[], boolean, number?]))
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
-    else
-      this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, needs[0] as number | undefined)))
+    else {
+      // Redo writes anew. Undo restores, and must not hide the write of another user.
+      const time = this[$.place].site.joint?.isRedoing ? undefined : (needs[0] as number | undefined)
+      this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, time)))
+    }
   }
 
   /**
