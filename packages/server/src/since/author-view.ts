@@ -10,7 +10,7 @@ import { ServerError } from '../errors.ts'
 import type { Past } from '../records/context.ts'
 import { hasMigrationBeyond } from '../records/restore.ts'
 import type { DocumentType, Operation } from '../types.ts'
-import { namesDeleted, type Parts, splitNewer } from './changed-targets.ts'
+import { namesDeleted, namesMoved, type Parts, splitNewer } from './changed-targets.ts'
 import { OfflineCopy } from './offline-copy.ts'
 import { overwritesRecord, setsRecord, writesDifference } from './whole-values.ts'
 
@@ -18,7 +18,7 @@ export interface AuthorView {
   readonly observed: Observed | undefined
   readonly seenIds: ((sequence: Rga | Text) => SeenIds) | undefined
   readonly past: Past | undefined
-  /** If the request writes whole values, or edits deleted records. The other members then describe the copy. */
+  /** If the request writes whole values, or names deleted or moved records. The other members then describe the copy. */
   readonly copy?: OfflineCopy
   readonly split?: (op: Operation) => Parts
 }
@@ -66,7 +66,10 @@ function copyFor({ type, ops }: Request, present: Doc, past: Doc | undefined): O
   if (past === undefined) return undefined
   const isNeeded = ops.some(
     (op) =>
-      writesDifference(past, type, op) || writesDifference(present, type, op) || namesDeleted(present, past, type, op),
+      writesDifference(past, type, op) ||
+      writesDifference(present, type, op) ||
+      namesDeleted(present, past, type, op) ||
+      namesMoved(present, past, type, op),
   )
   return isNeeded && !hasMigrationBeyond(present, past) ? new OfflineCopy(present, past) : undefined
 }
@@ -100,5 +103,5 @@ function isSequence(container: Container | undefined): container is Rga | Text {
 function needsPast({ type, ops }: Request): boolean {
   if (ops.some(setsRecord)) return true
   if (!['rga', 'text', 'ormap', 'tree', 'doc'].includes(type)) return false
-  return ops.some((op) => /"index":|"remove"|"move"|"path":|"value":\{/.test(JSON.stringify(op)))
+  return ops.some((op) => /"index":|"remove"|"move"|"before":|"path":|"value":\{/.test(JSON.stringify(op)))
 }

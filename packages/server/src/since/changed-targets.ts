@@ -1,8 +1,8 @@
-/** Finds the operations that name a record which others have added or deleted after `since`. */
-import { Container, counterpart, type Doc, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
+/** Finds the operations that name a record which others have added, moved or deleted after `since`. */
+import { Container, counterpart, type Doc, isSameJson, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { type Found, isArray, isObject } from '@joinery/core/internal'
 import type { DocumentType, Operation } from '@joinery/sync'
-import { childAt, innermost, setsRecord, stepsOf, tokensOf } from './whole-values.ts'
+import { childAt, innermost, setsRecord, stepsOf, targetOf, tokensOf } from './whole-values.ts'
 
 /** Whether an operation edits or moves an element of a list that only the earlier document has. */
 export function namesDeleted(present: Doc, past: Doc, type: DocumentType, op: Operation): boolean {
@@ -18,6 +18,18 @@ export function namesDeleted(present: Doc, past: Doc, type: DocumentType, op: Op
     at = element
   }
   return false
+}
+
+/** Whether an operation places a node of a tree at one whose ancestors have changed. */
+export function namesMoved(present: Doc, past: Doc, type: DocumentType, op: Operation): boolean {
+  const { before, parent } = innermost(op)
+  const anchor = before ?? parent
+  if (typeof anchor !== 'string') return false
+  const then = targetOf(past, type, op)
+  if (!(then instanceof Tree) || !then.has(anchor)) return false
+  const now = counterpart(then, present)
+  const pathIn = (tree: Tree): string[] => tree.pathTo(anchor).map(({ id }) => id)
+  return !(now instanceof Tree && now.has(anchor) && isSameJson(pathIn(now), pathIn(then)))
 }
 
 export interface Versions {
