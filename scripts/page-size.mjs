@@ -1,13 +1,14 @@
 /**
  * What pages load first, minified and gzipped, with everything that it imports. Code that loads later, when it is first used, does not count.
- * The last page is the README's: one file, including that code. Fails above the limits.
+ * They import the published package. The last page is the README's: one file, including that code. Fails above the limits.
  */
+import { join } from 'node:path'
 import { weigh } from '../bench/lib/weigh.mjs'
 import { firstLoad } from './first-load.mjs'
 
 const sdk = `
-  import { createClient } from './packages/client/dist/index.js'
-  import { defineSchema, text } from './packages/core/dist/index.js'
+  import { createClient } from 'joinery/client'
+  import { defineSchema, text } from 'joinery'
   console.log(createClient, defineSchema, text)
 `
 const pages = [
@@ -15,15 +16,15 @@ const pages = [
   {
     name: 'client SDK in a page with IndexedDB and tabs, and a document of one text',
     limitBytes: 86_300,
-    contents: `${sdk} import { browserStorage } from './packages/client/dist/browser.js'; console.log(browserStorage)`,
+    contents: `${sdk} import { browserStorage } from 'joinery/client/browser'; console.log(browserStorage)`,
   },
 ]
 
 const TYPICAL_LIMIT_BYTES = 130_850
 const typical = `
-  export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from '../packages/core/dist/index.js'
-  export { createClient } from '../packages/client/dist/index.js'
-  export { browserStorage } from '../packages/client/dist/browser.js'
+  export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
+  export { createClient } from 'joinery/client'
+  export { browserStorage } from 'joinery/client/browser'
 `
 
 /** @param {string} name @param {number} limitBytes @param {number} bytes */
@@ -34,4 +35,8 @@ function report(name, limitBytes, bytes) {
 
 for (const { name, limitBytes, contents } of pages)
   report(`${name}, loaded first`, limitBytes, await firstLoad(contents))
-report('a typical page, without splitting', TYPICAL_LIMIT_BYTES, (await weigh(typical)).gzip)
+report(
+  'a typical page, without splitting',
+  TYPICAL_LIMIT_BYTES,
+  (await weigh(typical, { home: join(import.meta.dirname, '..') })).gzip,
+)
