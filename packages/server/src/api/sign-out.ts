@@ -11,7 +11,7 @@ import type { Gate } from '../policy/gate.ts'
 import { ruling } from '../policy/requests.ts'
 import type { Caller } from '../types.ts'
 
-export interface SignOutOptions extends Pick<ServiceContext, 'permissions'> {
+export interface SignOutOptions extends Pick<ServiceContext, 'permissions' | 'onWarning'> {
   readonly signOuts: SignOuts | undefined
   readonly gate: Gate
   readonly registry: DocumentRegistry
@@ -20,7 +20,7 @@ export interface SignOutOptions extends Pick<ServiceContext, 'permissions'> {
 
 /** @param token the `jti` of the only token that is taken back. */
 export async function signOutPerson(
-  { permissions, signOuts, gate, registry, audit }: SignOutOptions,
+  { permissions, signOuts, gate, registry, audit, onWarning }: SignOutOptions,
   caller: Caller,
   who: string,
   token: string | undefined,
@@ -35,6 +35,8 @@ export async function signOutPerson(
     requireNone(isAllowed ? undefined : 'only owners of all documents of the tenant sign others out')
     await gate.require(ruling(caller, { documents: '*', who, role: 'none' }))
   }
+  if (signOuts === undefined)
+    onWarning?.('the sign-out has revoked no token: that needs createSyncServer or joinery serve', { who })
   const what = { who, ...(token !== undefined && { token }) }
   const entry = entryBy(caller, { event: 'signed out', ...what })
   const atMs = await auditedRevocation(audit, entry, async () => signOuts?.add({ tenant, who, token }))

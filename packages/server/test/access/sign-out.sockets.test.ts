@@ -8,7 +8,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import { openSignOuts } from '../../src/access/sign-outs.ts'
 import { tokenLifeMsMax } from '../../src/access/token-life.ts'
 import type { AuditEntry } from '../../src/audit/audit.ts'
-import { openSocket } from '../live/harness.ts'
+import { openSocket, startServer } from '../live/harness.ts'
 import { type PeopleServer, startPeople } from '../live/people.ts'
 
 const schema = defineSchema({ items: list<string>() })
@@ -167,4 +167,10 @@ describe('a sign-out', () => {
     expect(here.concerns({ ...ben, issuedAtMs: 0 }, 0)).toBe(false)
     expect(await store.values('sign-out/')).toHaveLength(1)
   })
+})
+
+test('a service that keeps no sign-outs warns that it has revoked nothing', async () => {
+  const { service, warnings } = await startServer()
+  await service.people?.signOut({ tenant: 'acme', node: 'curl' }, 'user:ben')
+  expect(warnings).toEqual([expect.stringContaining('revoked no token'), { who: 'user:ben' }])
 })

@@ -24,6 +24,7 @@ import { onTestFinished } from 'vitest'
 import { WebSocket } from 'ws'
 import { until } from '../../../../scripts/vitest/until.ts'
 import type { TokenOptions } from '../../src/access/token-options.ts'
+import { openSignOuts } from '../../src/access/sign-outs.ts'
 import { createDocumentService } from '../../src/api/service.ts'
 import type { DocumentService } from '../../src/document-service.ts'
 import type { ServiceLimits } from '../../src/documents/limits.ts'
@@ -75,6 +76,7 @@ export async function startServer(options: TestServerOptions = {}): Promise<Test
     actor: await serverActor({ store, clock: new HybridClock(nowMs), epoch: () => randomBytes(12) }),
     newIncarnation: () => randomBytes(16).toString('base64url'),
     nowMs,
+    ...(options.tokens === undefined ? {} : { signOuts: await openSignOuts({ store, random, nowMs }) }),
     ...(options.metrics === undefined ? {} : { observer: options.metrics }),
     ...(options.policy === undefined ? {} : { policy: options.policy }),
     ...(options.serviceLimits === undefined ? {} : { limits: options.serviceLimits }),
