@@ -5,7 +5,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { Page, Request } from 'playwright-core'
+import type { BrowserContext, Page } from 'playwright-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { startBrowser } from '../../../../scripts/browser/chromium.ts'
 import { servePage } from '../../../../scripts/browser/page-server.ts'
@@ -43,21 +43,30 @@ async function signIn(page: Page, url: string, name: string): Promise<void> {
   await page.waitForSelector('textarea')
 }
 
-function isRenewal(request: Request): boolean {
-  return request.postData()?.includes('refresh_token') === true
+async function invite(page: Page, name: string): Promise<void> {
+  page.once('dialog', (dialog) => void dialog.accept(name))
+  await page.click('text=Invite')
 }
 
-/** Holds back the page's renewals until the returned function is called. The provider accepts each refresh token once. */
-async function holdRenewals(page: Page, issuer: string): Promise<() => void> {
+/** Holds back renewals until the returned function is called. The provider accepts each refresh token once. */
+async function holdRenewals(context: BrowserContext, issuer: string): Promise<() => void> {
   let release = (): void => {}
   const released = new Promise<void>((resolve) => {
     release = resolve
   })
-  await page.route(`${issuer}/token`, async (route) => {
-    if (isRenewal(route.request())) await released
+  await context.route(`${issuer}/token`, async (route) => {
+    await released
     await route.continue()
   })
   return release
+}
+
+/** Revokes the tokens of the person who has signed in on this page. */
+async function signOut(page: Page, server: string): Promise<void> {
+  const stored = await page.evaluate(() => Object.entries(localStorage).find(([key]) => key.startsWith('oidc.user')))
+  const { access_token: token, profile } = JSON.parse(stored?.[1] ?? '')
+  const headers = { Authorization: `Bearer ${token}`, 'X-Node-ID': 'test' }
+  expect((await fetch(`${server}/v1/people/user:${profile.sub}/tokens`, { method: 'DELETE', headers })).ok).toBe(true)
 }
 
 test('two people sign in, and write one text', async () => {
@@ -79,26 +88,36 @@ test('two people sign in, and write one text', async () => {
   onTestFinished(() => browser.remove())
 
   const [anna, ben] = [await browser.context.newPage(), await (await browser.browser.newContext()).newPage()]
-  const answerRenewals = await holdRenewals(anna, issuer)
-  const renewing = anna.waitForRequest(isRenewal)
   await signIn(anna, origin, 'anna')
-  await renewing
-  // Anna invites while her first token is being renewed, and before the server has her document.
   await anna.fill('textarea', 'Bread')
-  anna.once('dialog', (dialog) => void dialog.accept('ben'))
-  await anna.click('text=Invite')
+  const [secondTab] = await Promise.all([anna.waitForEvent('popup'), anna.evaluate(() => void open(location.href))])
+  await expect.poll(() => secondTab.inputValue('textarea')).toBe('Bread')
+  const answerRenewals = await holdRenewals(browser.context, issuer)
+  await invite(anna, 'ben')
+  await invite(secondTab, 'carla')
   answerRenewals()
   const grants = async () => {
     const log = await store.log({ tenant: 'acme', id: 'plan' }, { after: 0, limit: 100 })
-    return log.map(({ attributes }) => JSON.parse(attributes).op.type)
+    return log.map(({ attributes }) => JSON.parse(attributes).op.type).filter((type) => type === 'access')
   }
-  await expect.poll(grants).toContain('access')
+  await expect.poll(grants).toHaveLength(2)
 
   await signIn(ben, origin, 'ben')
   await expect.poll(() => ben.inputValue('textarea')).toBe('Bread')
+  // Ben still has his session at the provider, so his page gets another token.
+  await signOut(ben, server.url)
   await ben.fill('textarea', 'Bread and milk')
   await expect.poll(() => anna.inputValue('textarea')).toBe('Bread and milk')
   await anna.reload()
   await anna.waitForSelector('textarea')
   expect(await anna.inputValue('textarea')).toBe('Bread and milk')
+
+  const headers = { 'Access-Control-Allow-Origin': origin }
+  await ben.route(`${issuer}/token`, (route) =>
+    route.fulfill({ status: 400, headers, json: { error: 'invalid_grant' } }),
+  )
+  await Promise.all([
+    ben.waitForRequest((request) => request.url().startsWith(`${issuer}/auth?`)),
+    signOut(ben, server.url),
+  ])
 }, 120_000)

@@ -6,8 +6,7 @@ import Provider from 'oidc-provider'
 import { onTestFinished, vi } from 'vitest'
 
 const RESOURCE = 'https://sync.example/'
-/** Less than applications take for fresh, so that they use their refresh token at once. */
-const TOKEN_S = 50
+const TOKEN_S = 3_600
 
 /** Issues access tokens for the audience `joinery`, which name the tenant `acme`. Resolves to its address, which is the issuer. */
 export async function startProvider(redirectUri: string): Promise<string> {
@@ -45,6 +44,8 @@ export async function startProvider(redirectUri: string): Promise<string> {
       },
     },
   })
+  // Its pages would load a font from the internet.
+  server.on('request', (_, response) => response.setHeader('Content-Security-Policy', "style-src 'unsafe-inline'"))
   server.on('request', provider.callback())
   onTestFinished(() => {
     server.closeAllConnections()
