@@ -198,9 +198,13 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     for (const key of this[$.presences].keys()) {
       for (const { tag, write } of this[$.presences].of(key)) {
         const value = this[$.findTyped](key, tag) as Container
+        let isEmpty = true
+        value[$.visitAuthors]((actor) => {
+          isEmpty = false
+          visit(actor)
+        })
         // An empty value is by whoever made its key present.
-        if (value.isBottom()) visit(dotActor(write.dot))
-        else value[$.visitAuthors](visit)
+        if (isEmpty) visit(dotActor(write.dot))
       }
     }
   }

@@ -260,3 +260,18 @@ test.each(['ann', 'zoe'])('two writes of one step are undone and redone on a dev
   undo.redo()
   expect(value.value).toBe(2)
 })
+
+test('undo keeps an item in which another user has set an empty array where one was deleted', () => {
+  const [ann, ben] = users()
+  ann.change((root) => {
+    const { more } = root.list.create()
+    more.set(['k'], [1])
+    more.delete(['k'])
+  })
+  sync(ann, ben)
+  ben.change((root) => root.list.get(0)?.more.set(['k'], []))
+  sync(ann, ben)
+  const again = restarted(ann)
+  again.undoManager().undo()
+  expect(again.toJSON().list).toMatchObject([{ more: { k: [] } }])
+})
