@@ -40,6 +40,8 @@ const CHANGED = 'sign-outs-changed'
 /** Signs out everybody. A backup has it in place of sign-outs that were lost. No hash is as short. */
 const ALL = 'all'
 const LOCK = 'sign-outs'
+/** A sign-out that is dated further ahead is from a wrong clock. Repeating it is the only way to let the person in. */
+const SKEW_MS_MAX = 3_600_000
 
 class StoredSignOuts implements SignOuts {
   readonly #options: SignOutsOptions
@@ -57,9 +59,9 @@ class StoredSignOuts implements SignOuts {
   }
 
   add(signOut: SignOut): Promise<number> {
-    const { store, random, nowMs } = this.#options
+    const { store, random } = this.#options
     return this.#mutex.run(LOCK, async () => {
-      const atMs = nowMs()
+      const atMs = await this.#timeFor(signOut)
       const times = new Map(this.#times)
       for (const name of await this.#namesFor(signOut, atMs)) {
         await store.setValue(PREFIX + name, String(atMs))
@@ -70,6 +72,14 @@ class StoredSignOuts implements SignOuts {
       await this.#forgetOld()
       return atMs
     })
+  }
+
+  /** Now, unless a server whose clock is ahead has stored a later time: an earlier one would make tokens valid again. */
+  async #timeFor(signOut: SignOut): Promise<number> {
+    const { store, nowMs } = this.#options
+    const storedMs = Number(await store.value(PREFIX + nameOf(signOut)))
+    const atMs = nowMs()
+    return storedMs > atMs && storedMs <= atMs + SKEW_MS_MAX ? storedMs : atMs
   }
 
   /** A sign-out of a person also names each of their tokens that its time does not cover, by the token's date. */

@@ -132,12 +132,11 @@ export function addEndpoint<Query, Body = undefined>(to: Endpoints, endpoint: En
 
 /** Authenticates a request, and keeps its caller under review for as long as it takes. */
 async function admit(c: HttpContext, { options, grants }: Endpoints, isForOperators = false): Promise<Caller> {
-  const review = grants.forRequest()
-  const caller = isForOperators ? operatorOf(c, options) : await callerOf(c, options)
+  const caller = await grants.identify(() => (isForOperators ? operatorOf(c, options) : callerOf(c, options)))
   keepUnderReview(caller, () => {
     // The keys of operators count whichever way the server authenticates others.
     if (isForOperators) operatorOf(c, options)
-    return review(caller)
+    return grants.lossOf(caller)
   })
   return caller
 }

@@ -18,6 +18,7 @@ interface Holder {
 export class Grants {
   readonly #options: GrantsOptions
   readonly #holders = new Set<Holder>()
+  readonly #identifiedMs = new WeakMap<Holder['principal'], number>()
   readonly #unwatch: readonly (() => void)[]
 
   constructor(options: GrantsOptions) {
@@ -26,13 +27,21 @@ export class Grants {
     this.#unwatch = [options.access.watch(review), options.signOuts?.watch(review) ?? (() => {})]
   }
 
+  /** Runs an authentication. It may have read a session that ends before it returns, so sign-outs count from its start. */
+  async identify<P extends Principal>(authenticate: () => P | Promise<P>): Promise<P> {
+    const startMs = this.#options.nowMs()
+    const principal = await authenticate()
+    this.#identifiedMs.set(principal, startMs)
+    return principal
+  }
+
   /**
    * Calls back once when the key is revoked, when the person is signed out, or when the first key is created. Returns a function that cancels this.
    * @param client or, as it was released, only the id of its key.
    */
   hold(client: Principal | string | undefined, onRevoked: (refusal: SessionRefusal) => void): () => void {
     const principal = typeof client === 'object' ? client : { tenant: '', ...(client !== undefined && { key: client }) }
-    const holder = { principal, sinceMs: this.#options.nowMs(), onRevoked }
+    const holder = { principal, sinceMs: this.#sinceMs(principal), onRevoked }
     // It may have been revoked since it was checked.
     const refusal = this.#refusalFor(holder)
     if (refusal !== undefined) queueMicrotask(() => onRevoked(refusal))
@@ -40,11 +49,14 @@ export class Grants {
     return () => this.#holders.delete(holder)
   }
 
-  /** Returns a function that says why the caller of a request that begins now has lost access, if it has. */
-  forRequest(): (principal: Principal) => string | undefined {
-    // A sign-out in this millisecond may have been answered already, and must not concern whoever is identified next.
-    const sinceMs = this.#options.nowMs() + 1
-    return (principal) => this.#refusalFor({ principal, sinceMs })?.message
+  /** Why the caller of a request has lost access since `identify` began; undefined if it has not. */
+  lossOf(caller: Principal): string | undefined {
+    // A sign-out in that millisecond may have been answered already, and must not concern whoever is identified next.
+    return this.#refusalFor({ principal: caller, sinceMs: this.#sinceMs(caller) + 1 })?.message
+  }
+
+  #sinceMs(principal: Holder['principal']): number {
+    return this.#identifiedMs.get(principal) ?? this.#options.nowMs()
   }
 
   /** Why a client is no longer let in; undefined while it is. */

@@ -79,7 +79,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
           const from = sender ?? UNKNOWN
           // The session needs the request after the greeting only where its cookies count.
           if (!options.access.cookies) sender = undefined
-          return await principalOf(hello, from, options)
+          return await grants.identify(() => principalOf(hello, from, options))
         },
         slots,
         connect: async (tenant) => (await service.quotas?.connect(tenant)) ?? (() => {}),

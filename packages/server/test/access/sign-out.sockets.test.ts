@@ -118,6 +118,22 @@ describe('signing out', () => {
     await expect.poll(() => plan.status.connection).toBe('live')
   })
 
+  test('ends a connection that the application was identifying meanwhile', async () => {
+    let calls = 0
+    const at: PeopleServer = await startPeople({
+      async authenticate(_, { key }) {
+        calls += 1
+        if (calls > 1) return undefined
+        const out = await at.sync.service.people?.signOut({ tenant: 'acme', node: 'app' }, 'user:ben')
+        await expect.poll(Date.now).toBeGreaterThan(Date.parse(`${out?.time}`))
+        return { tenant: 'acme', user: key }
+      },
+    })
+    const client = at.client('ben')
+    client.open('plan', schema)
+    await expect.poll(() => client.status.lastError?.code).toBe('CLIENT_UNAUTHENTICATED')
+  })
+
   test('is for owners of all documents, and for people', async () => {
     const { ask } = await start()
     expect(await ask(await sign('ben'), 'DELETE', 'people/user%3Aanna/tokens')).toMatchObject({ status: 403 })
@@ -151,6 +167,16 @@ describe('a sign-out', () => {
       signOuts.concerns({ ...ben, ...(issuedAtMs !== undefined && { issuedAtMs }) }, 99_000)
     expect([9_000, 10_000, 11_000, undefined].map(concerns)).toEqual([true, true, false, true])
     expect(signOuts.concerns({ ...ben, tenant: 'other', issuedAtMs: 0 }, 0)).toBe(false)
+  })
+
+  test.each([
+    { aheadMs: 30_000, isKept: true },
+    { aheadMs: 7_200_000, isKept: false },
+  ])('dated $aheadMs ms ahead outlasts its repetition: $isKept', async ({ aheadMs, isKept }) => {
+    const store = memoryStore()
+    const [here, ahead] = [await opened(store), await opened(store, () => 10_000 + aheadMs)]
+    for (const server of [ahead, here]) await server.add({ tenant: 'acme', who: 'user:ben' })
+    expect((await opened(store)).concerns({ ...ben, issuedAtMs: 20_000 }, 0)).toBe(isKept)
   })
 
   test('reaches other servers, and is forgotten when no such token can be left', async () => {
