@@ -137,7 +137,18 @@ class ClientFiles implements Files {
     try {
       await this.#ledger.put(
         key,
-        () => ({ ...key, file, seen: {}, ...origin, usedMs: addedMs, upload: { addedMs } }),
+        (kept) => {
+          const storeId = kept?.incarnation === origin?.incarnation ? kept?.storeId : undefined
+          return {
+            ...key,
+            file,
+            seen: {},
+            ...origin,
+            ...(storeId && { storeId }),
+            usedMs: addedMs,
+            upload: { addedMs },
+          }
+        },
         blob,
       )
     } catch (error) {

@@ -7,6 +7,11 @@ export const idOf = (document: DocumentOfFile): string => (typeof document === '
 
 export const isRefused = ({ upload }: KeptFile): boolean => upload?.refusal !== undefined
 
+/** Whether the application has added a file that was saved already. The earlier reference still needs the copy. */
+export const isAddedAgain = ({ upload, storeId }: Pending): boolean => storeId !== undefined && !upload.isAgain
+
+export const withoutUpload = ({ upload: _, ...saved }: KeptFile): KeptFile => saved
+
 export function entriesOf(all: readonly Pending[], hash?: string, document?: DocumentOfFile): readonly Pending[] {
   return all.filter(
     (each) => (hash ?? each.hash) === each.hash && (document === undefined || idOf(document) === each.document),

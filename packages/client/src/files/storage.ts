@@ -16,7 +16,7 @@ export interface KeptFile extends FileKey {
   /** Absent once the server has it. */
   readonly upload?: PendingUpload
   /** Of a file that was added here: the store of the server that has it. */
-  readonly storeId?: string
+  readonly storeId?: string | undefined
   /** Of a file that was added here: when the server was last asked whether it still has it. */
   readonly checkedMs?: number
   /** Of a file that was added here: the incarnation of its document, once the server has had that. */

@@ -76,7 +76,7 @@ export interface Uploads {
    */
   retry(hash?: string, document?: DocumentOfFile): Promise<void>
   /**
-   * Gives up files: they are removed from this device.
+   * Gives up files: they are removed from this device. A file that was saved before it was added again keeps its copy.
    * @param hash of one file; by default all that were refused.
    * @param document that it was added to. Without it, an unsent file is given up only if no other entry with this hash
    * was refused or is being sent again.

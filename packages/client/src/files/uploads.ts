@@ -13,7 +13,8 @@ import { Holds } from './holds.ts'
 import type { FileLedger } from './ledger.ts'
 import { openDocument } from './origin.ts'
 import type { FileOwner, OwnFiles } from './owner.ts'
-import { entriesOf, entriesToDiscard, isRefused } from './selection.ts'
+import { requeuePermitted } from './roles.ts'
+import { entriesOf, entriesToDiscard, isAddedAgain, isRefused, withoutUpload } from './selection.ts'
 import { sendAgain } from './send-again.ts'
 import { type FileTabs, type KeptFile, nameOfKey, type PendingUpload, type TabNote } from './storage.ts'
 import type { Transfer } from './transfer.ts'
@@ -120,19 +121,24 @@ export class UploadQueue implements Uploads {
     }
   }
 
-  async #filesOf(scope: string): Promise<readonly KeptFile[]> {
-    return (await this.#options.ledger.list()).filter((each) => each.scope === scope)
+  async #filesOf(scope: string, document?: string): Promise<readonly KeptFile[]> {
+    const all = await this.#options.ledger.list()
+    return all.filter((each) => each.scope === scope && each.document === (document ?? each.document))
   }
 
   /** A document has come further, and so may its files. */
   async #follow(document: Document): Promise<void> {
     const { owner, parts, transfer } = this.#options
     try {
-      const files = (await this.#filesOf(await owner.scope())).filter((each) => each.document === document.id)
+      const files = await this.#filesOf(await owner.scope(), document.id)
       if (files.length === 0) return
       // Where tabs share the document, its incarnation is read from the storage.
       if (document.incarnation === undefined && document.isReady) await document.durable()
       await bindFiles(this.#options, files)
+      await this.changed()
+      // An attempt that is refused from here on sees the release, and looks at the role itself.
+      this.#holds.release(document.id)
+      await requeuePermitted(this.#options, await this.#filesOf(await owner.scope(), document.id))
     } catch (error) {
       if (transfer.isClosed) return
       this.#isUnreadable = true
@@ -140,7 +146,6 @@ export class UploadQueue implements Uploads {
       parts.context.onStorageError(error)
     }
     await this.changed()
-    this.#holds.release(document.id)
   }
 
   /** One tab sends the files of a person. */
@@ -173,7 +178,7 @@ export class UploadQueue implements Uploads {
         addedMs: each.upload.addedMs,
         movedFrom: isMoved ? (each.incarnation ?? each.upload.movedFrom) : each.upload.movedFrom,
       }
-      const retried = { upload, ...(isMoved && { incarnation: undefined, seen: {} }) }
+      const retried = { upload, ...(isMoved && { incarnation: undefined, storeId: undefined, seen: {} }) }
       await this.#options.ledger.update(each, (kept) => (isRefused(kept) ? { ...kept, ...retried } : undefined))
     }
     await this.changed()
@@ -183,7 +188,10 @@ export class UploadQueue implements Uploads {
   async discard(hash?: string, document?: DocumentOfFile): Promise<void> {
     for (const each of entriesToDiscard(this.#pending, hash, document)) {
       // A refused file may have been added again or retried meanwhile, also in another tab.
-      await this.#options.ledger.remove(each, (kept) => isRefused(kept) || !isRefused(each))
+      const isMeant = (kept: KeptFile): boolean => isRefused(kept) || !isRefused(each)
+      const { ledger } = this.#options
+      if (isAddedAgain(each)) await ledger.update(each, (kept) => (isMeant(kept) ? withoutUpload(kept) : undefined))
+      else await ledger.remove(each, isMeant)
     }
     await this.changed()
   }
@@ -276,6 +284,10 @@ export class UploadQueue implements Uploads {
       const wait = await this.#attempt(next)
       if (wait === undefined) this.#holds.delete(next)
       else this.#holds.set(next, wait, releases)
+      if (releases !== this.#holds.releases) {
+        const kept = await ledger.get(next)
+        await requeuePermitted(this.#options, kept ? [kept] : [])
+      }
       await trimFiles(ledger, keptBytesMax)
     } catch (error) {
       const failure = storageError(error)

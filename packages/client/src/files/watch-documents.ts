@@ -29,10 +29,23 @@ export async function bindFiles({ parts, ledger, transfer }: Binding, files: rea
   }
 }
 
-/** Calls back when a document is loaded, connects, has its first edits stored or gets another role. Returns a function that ends it. */
-export function watchDocuments({ documents }: ClientParts, onProgress: (document: Document) => void): () => void {
+/** Whether the server has said what may be done in a document, so that its role is not just the stored one. */
+export const isAnswered = ({ status }: Document): boolean =>
+  status.connection === 'live' || status.connection === 'refused'
+
+/**
+ * Calls back for each open document, and when one is loaded, connects, has its first edits stored or gets another role. Returns a function that ends it.
+ * @param id of the only document to watch.
+ */
+export function watchDocuments(
+  { documents }: ClientParts,
+  onProgress: (document: Document) => void,
+  id?: string,
+): () => void {
+  const watching = new WeakMap<Document, readonly (() => void)[]>()
   let isEnded = false
-  const watch = (document: Document): void => {
+  const watch = (document: Document): (() => void) | undefined => {
+    if (document.id !== (id ?? document.id)) return undefined
     let known: string | undefined
     let wasSaved = false
     const look = (): void => {
@@ -44,13 +57,14 @@ export function watchDocuments({ documents }: ClientParts, onProgress: (document
       onProgress(document)
     }
     // A document drops its listeners when it is closed.
-    document.onStatus(look)
-    document.access.subscribe(look)
+    watching.set(document, [document.onStatus(look), document.access.subscribe(look)])
+    return look
   }
-  for (const document of documents.living) watch(document)
+  for (const document of documents.living) watch(document)?.()
   const end = documents.begun.add(watch)
   return () => {
     isEnded = true
     end()
+    for (const document of documents.living) for (const unwatch of watching.get(document) ?? []) unwatch()
   }
 }

@@ -6,8 +6,10 @@
  *     return url ? <img src={url} /> : <progress value={received} max={cover.size} />
  */
 import { useEffect, useState, useSyncExternalStore } from 'react'
+import { readWhenPermitted } from '../files/roles.ts'
 import type { DocumentOfFile } from '../files/types.ts'
 import { type Files, type FileValue, openFiles, type Upload } from '../files.ts'
+import { partsOf } from '../parts.ts'
 import { type HeldUrl, holdUrl } from './object-urls.ts'
 import { never, useClient } from './provider.ts'
 
@@ -16,7 +18,7 @@ export interface ShownFile {
   readonly url: string | undefined
   /** So many bytes have arrived. */
   readonly received: number
-  /** Why it cannot be shown. */
+  /** Why it cannot be shown. After `PERMISSION_DENIED`, it is read again when the open document has a role. */
   readonly error: unknown
 }
 
@@ -30,34 +32,35 @@ export function useFiles(): Files | undefined {
 
 /** A file of a document, for as long as a component shows it. @param file what the document has of it; undefined for none. */
 export function useFile(document: DocumentOfFile, file: FileValue | undefined): ShownFile {
+  const client = useClient()
   const files = useFiles()
   const [shown, setShown] = useState({ of: '', ...NOTHING })
   // Applications may make a new object for each render.
   const asked = JSON.stringify([typeof document === 'string' ? document : document.id, file])
   useEffect(() => {
     const [id, value] = JSON.parse(asked) as [string, FileValue | null | undefined]
-    if (files === undefined || !value) return
+    if (client === undefined || files === undefined || !value) return
     const gone = new AbortController()
     const show = (change: Partial<ShownFile>): void => {
       if (!gone.signal.aborted) setShown({ of: asked, ...NOTHING, ...change })
     }
     const onProgress = (received: number): void => show({ received })
     let held: HeldUrl | undefined
-    files.read(id, value, { signal: gone.signal, onProgress }).then(
-      (content) => {
-        if (gone.signal.aborted) return
-        held = holdUrl(value.hash, content)
-        show({ url: held.url, received: value.size })
-      },
-      (error: unknown) => show({ error }),
-    )
+    const { signal } = gone
+    const read = async (): Promise<void> => {
+      const content = await files.read(id, value, { signal, onProgress })
+      if (signal.aborted) return
+      held = holdUrl(value.hash, content)
+      show({ url: held.url, received: value.size })
+    }
+    void readWhenPermitted(partsOf(client), { document: id, read, onError: (error) => show({ error }), signal })
     return () => {
       // The component may return to this file, and must not get the revoked address then.
       show(NOTHING)
       gone.abort()
       held?.release()
     }
-  }, [files, asked])
+  }, [client, files, asked])
   return shown.of === asked ? shown : NOTHING
 }
 
