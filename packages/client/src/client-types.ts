@@ -81,7 +81,7 @@ export interface Client {
   onStatus(listener: () => void): () => void
   /**
    * Tries to connect now instead of waiting for the next attempt. An open connection is checked, and replaced within 5 s if it is dead: call this
-   * when the network may have changed. Pages do it by themselves.
+   * when the network may have changed. Pages do it by themselves. Open documents in which the user has no role ask for one again.
    */
   connectNow(): void
   /** Writes what is not durable yet, ends the connection and closes the storage. What was not sent stays there. */

@@ -224,6 +224,7 @@ class LiveClient implements Client {
 
   connectNow(): void {
     this.#connections.now()
+    for (const document of this.#documents.living) document.askForRole()
   }
 
   close(): Promise<void> {

@@ -299,6 +299,10 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.touch()
   }
 
+  askForRole(): void {
+    this.#replica.askForRole?.()
+  }
+
   abandon(): void {
     for (const replica of this.#replicas.all) replica.abandon()
   }

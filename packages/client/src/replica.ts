@@ -133,7 +133,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   get contact(): ServerContact {
     const { refusal, remote } = this.state
     if (this.#copy.hasSeenServer) return 'seen'
-    return refusal !== undefined && remote?.followable === false ? 'refused' : 'none'
+    return refusal !== undefined && (remote?.followable === false || this.access?.role === 'none') ? 'refused' : 'none'
   }
 
   get isLive(): boolean {
@@ -302,11 +302,18 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     if (!this.#isReady || this.#closed) return
     this.#correctTimes()
     const { storeId } = this.#subscription
+    // The next connection sends the request.
+    if (!storeId) this.askForRole()
     const { refusal, remote } = this.state
     if (!refusal || remote?.followable || !storeId || storeId === this.#refusedIn) return
-    // A restore may have undone a deletion, or the end of a role.
+    // A restore may have undone a deletion.
     this.#refusedIn = storeId
     this.#retrySoon()
+  }
+
+  askForRole(): void {
+    const { state } = this
+    if (!this.#closed && state.refusal?.code === 'permission_denied' && !state.remote?.followable) this.#renew(state)
   }
 
   /**
@@ -329,8 +336,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   /** What was refused for want of permission, or of lost changes, is sent again once they may be there. */
   #permitted(access: AccessState): void {
     const isBack = this.access?.lacking && !access.lacking
+    const isReadmitted = this.access?.role === 'none'
+    if (isReadmitted) this.#attempts = 0
     this.#copy.permit(access)
-    if (isBack || (this.refusal?.code === 'permission_denied' && mayWrite(access))) this.#retrySoon()
+    if (isBack || (this.refusal?.code === 'permission_denied' && (isReadmitted || mayWrite(access)))) this.#retrySoon()
   }
 
   #retrySoon(): void {
@@ -405,7 +414,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   /** The application has to decide what becomes of what was refused. */
   #ask(state: ReplicaState<S>, refusal: SessionRefusal): void {
-    state.refusal = refusal
+    // The same response to a repeated request is no news for listeners.
+    if (state.refusal?.code !== refusal.code || state.refusal.message !== refusal.message) state.refusal = refusal
     this.#refusedIn = this.#subscription.storeId
     this.#settling().catch(() => {
       // Only a prefetch for deciding offline: `retry` and `discard` load the code again, and report a failure.
@@ -418,7 +428,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const { context } = this.#options
     this.#cancelAttempt?.()
     this.#cancelAttempt = context.host.setTimer(connectWaitMs(context, this.#attempts), () => {
-      if (state === this.state && state.remote === remote) this.#renew(state)
+      if (state === this.state && state.remote === remote && remote.refusal) this.#renew(state)
     })
   }
 

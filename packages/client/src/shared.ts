@@ -32,7 +32,7 @@ const lists = new WeakMap<ClientParts, SharedDocuments>()
 
 /**
  * The documents that the user of this client may open. The server is asked from the first call on. Documents that are open, and were refused
- * for want of permission, go on by themselves once the user is let in. Throws `CLIENT_ARGUMENT`.
+ * for want of permission, go on at once when the user is let in. Throws `CLIENT_ARGUMENT`.
  */
 export function sharedDocuments(client: Client): SharedDocuments {
   const parts = partsOf(client)

@@ -116,6 +116,8 @@ export interface DocReplica<S extends FieldSpecs> {
   /** @param id of one edit; by default all. */
   retry(id?: string): Promise<void>
   discard(id?: string): Promise<void>
+  /** Subscribes again if that was refused for lack of a role. The refusal stays until the server responds otherwise. */
+  askForRole?(): void
   /** The storage was taken away: the document goes on in this one. */
   move(place: OpenStorage): Promise<void>
   close(): Promise<void>

@@ -176,6 +176,9 @@ export class TabLeader<S extends FieldSpecs> {
           // If the server refuses again, all tabs see that in the status.
         })
         break
+      case 'ask-role':
+        replica.askForRole()
+        break
       case 'discard':
         void this.#settle(replica.discard(), from)
         break

@@ -29,7 +29,9 @@ export type ToLeader =
   /** A one-off event. Tabs of earlier releases ignore it. */
   | { readonly is: 'broadcast'; readonly id: string; readonly payload: Uint8Array }
   | { readonly is: 'retry' | 'discard' | 'leave' }
-  /** The same for one edit. Only where the document leader `settles`: those of earlier releases would do it for all. */
+  /** Ask the server whether the user has a role by now. Tabs of earlier releases ignore it. */
+  | { readonly is: 'ask-role' }
+  /** Retries or discards one edit. Only where the document leader `settles`: those of earlier releases would do it for all. */
   | { readonly is: 'retry-one' | 'discard-one'; readonly edit: string }
 
 /** From the document leader to the others. */

@@ -214,6 +214,11 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
     return this.saved()
   }
 
+  askForRole(): void {
+    if (this.#replica !== undefined) this.#replica.askForRole()
+    else if (this.access?.role === 'none') this.#follower.post({ is: 'ask-role' })
+  }
+
   async discard(id?: string): Promise<void> {
     if (this.#replica !== undefined) return this.#replica.discard(id)
     return this.#follower.settle(id === undefined ? { is: 'discard' } : { is: 'discard-one', edit: id })

@@ -48,6 +48,9 @@ export function actionFor<S extends FieldSpecs>(
     case 'payload_too_large':
       // Either a change made here, or the request to follow the document, which never is too large itself.
       return state.remote?.followable ? 'ask' : 'another-connection'
+    case 'permission_denied':
+      // The server reports a new role only to those who follow the document.
+      return state.remote?.followable ? 'ask' : 'ask-and-wait'
     case 'clock_skew':
       return state.pending.some(({ restamped }) => !restamped) ? 'retime' : 'ask'
     case 'missing_dependencies':

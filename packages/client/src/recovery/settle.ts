@@ -38,7 +38,8 @@ function without<S extends FieldSpecs>(
   id: string | undefined,
 ): RebuiltState<S> {
   // Where the document itself is refused, so is everything that was changed in it.
-  if (id === undefined && !copy.state.remote?.followable) return tools.storedState(copy)
+  const isWhole = !copy.state.remote?.followable || copy.access?.role === 'none'
+  if (id === undefined && isWhole) return tools.storedState(copy)
   const rebuilt = withoutEdit(copy, index, tools)
   if (rebuilt !== undefined) return rebuilt
   const edits = parked.take(refusal)
