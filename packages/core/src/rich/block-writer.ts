@@ -7,7 +7,7 @@ import type { Text } from '../types/text.ts'
 import { type Block, MARKER, PARAGRAPH, type Run, toUnits, unitsOf } from './blocks.ts'
 import { ContainerMatch } from './containers.ts'
 import type { FormatWriter, Wanted } from './format-writer.ts'
-import { type Gap, gapsBetween, withMoves } from './gaps.ts'
+import { type Gap, gapsBetween, type Plan, withMoves } from './gaps.ts'
 import { BLOCK, EMBEDDED, INSIDE, PLACE, REMOVED, TYPE } from './names.ts'
 import { addSlot } from './places.ts'
 import type { RichIndex } from './rich-index.ts'
@@ -27,6 +27,11 @@ export interface WriteOptions {
   readonly at?: number | undefined
   /** Whether the editor knows a type. What it cannot show is kept, although it is missing in the wanted blocks. */
   readonly knows?: Knows
+}
+
+export interface PlannedWrite extends WriteOptions {
+  /** What differs, from a writer who knows which block became which. Otherwise their texts are compared. */
+  readonly plan?: Plan
 }
 
 interface Surroundings {
@@ -55,7 +60,12 @@ export class BlockWriter {
   /**
    * Makes the blocks from one to before another what is wanted, as far as `knows` says that whoever wants it knows the types of nodes and marks.
    */
-  write(first: number, end: number, wanted: readonly Block[], { at, knows = () => true }: WriteOptions = {}): void {
+  write(
+    first: number,
+    end: number,
+    wanted: readonly Block[],
+    { at, knows = () => true, plan }: PlannedWrite = {},
+  ): void {
     const { index } = this.#parts
     const [top] = end === 0 ? index.blocks(0, 1) : []
     if (top?.from === 0 && top.inside === undefined) {
@@ -68,7 +78,7 @@ export class BlockWriter {
       this.#settle(first, end)
       const former = index.blocks(Math.max(0, first - 1), first)[0]
       const following = index.blocks(end, end + 1)[0]
-      this.#writeText(index.blocks(first, end), wanted.map(unitsOf), { former, following, at })
+      this.#writeText(index.blocks(first, end), wanted.map(unitsOf), { former, following, at }, plan)
       const blocks = index.blocks(first, first + wanted.length)
       this.#writeFormats(blocks, wanted, knows)
       this.#writeContainers(blocks, wanted, [former, following])
@@ -94,15 +104,18 @@ export class BlockWriter {
 
   /** Gives back the marker to blocks that others have written in after they were deleted. */
   #settle(first: number, end: number): void {
-    const { index, text } = this.#parts
+    const { index, text, formats } = this.#parts
     const loose = index.blocks(first, end).filter(({ isLoose }) => isLoose)
-    for (const { from } of loose.sort((a, b) => b.from - a.from)) text.insert(from, MARKER)
+    for (const { from, to } of loose.sort((a, b) => b.from - a.from)) {
+      formats.write({ name: REMOVED, value: null, from, to })
+      text.insert(from, MARKER)
+    }
   }
 
-  #writeText(present: readonly StoredBlock[], wanted: readonly string[], around: Surroundings): void {
+  #writeText(present: readonly StoredBlock[], wanted: readonly string[], around: Surroundings, plan?: Plan): void {
     const { text } = this.#parts
     const units = present.map(({ from, to }) => text.slice(from, to))
-    const { gaps, moves } = withMoves(gapsBetween(units, wanted), units)
+    const { gaps, moves } = plan ?? withMoves(gapsBetween(units, wanted), units)
     // These change no position.
     for (const { first, blocks } of moves)
       this.#move(
@@ -120,7 +133,7 @@ export class BlockWriter {
       return [this.#insertBlocks(present[first - 1] ?? former, present[first] ?? following, wanted)]
     }
     const old = present.slice(first, end)
-    if (wanted.length === 0) return this.#removeBlocks(old)
+    if (wanted.length === 0) return this.#removeBlocks(old, gap.home)
     if (old.every((block, i) => i === 0 || block.from === (old[i - 1] as StoredBlock).to + 1)) {
       return [this.#replace(old, wanted.join(MARKER), at)]
     }
@@ -157,12 +170,12 @@ export class BlockWriter {
   }
 
   /** Deletes whole blocks. What others write in them at the same time shows in blocks of its own. */
-  #removeBlocks(blocks: readonly StoredBlock[]): Edit[] {
+  #removeBlocks(blocks: readonly StoredBlock[], value: JsonValue = true): Edit[] {
     const { text, formats } = this.#parts
     return blocks.map(({ from: start, to }) => {
       const from = Math.max(0, start - 1)
       const run = (): void => {
-        formats.write({ name: REMOVED, value: true, from: start - 1, to })
+        formats.write({ name: REMOVED, value, from: start - 1, to })
         text.delete(from, to - from)
       }
       return { at: from, count: to - from, run }

@@ -10,12 +10,19 @@ export interface Gap {
   readonly first: number
   readonly end: number
   readonly wanted: readonly string[]
+  /** If they are deleted: the id of the container in which text shows that others write there; empty for none. */
+  readonly home?: string | undefined
 }
 
 /** Blocks that shall show before another one. */
 interface Move {
   readonly first: number
   readonly blocks: readonly number[]
+}
+
+export interface Plan {
+  readonly gaps: readonly Gap[]
+  readonly moves: readonly Move[]
 }
 
 /** What differs between two rows of blocks. */
@@ -61,10 +68,7 @@ function commonBlocks(a: readonly string[], b: readonly string[]): (readonly [nu
 }
 
 /** Finds blocks that are taken away in one place and wanted in another. */
-export function withMoves(
-  gaps: readonly Gap[],
-  present: readonly string[],
-): { readonly gaps: Gap[]; readonly moves: Move[] } {
+export function withMoves(gaps: readonly Gap[], present: readonly string[]): Plan {
   const moves: Move[] = []
   const free = new Map<string, number[]>()
   for (const { first, end, wanted } of gaps) {

@@ -29,20 +29,29 @@ export interface Content {
 
 /** The block of a line, or several where others have written in deleted ones. @param formats the oldest first. */
 export function readLine(text: Text, start: number, end: number, formats: readonly Format[]): StoredBlock[] {
-  const cuts = new Set<number>()
-  for (const { name, from, to } of formats) {
-    if (name === REMOVED && from > start && from < Math.min(to, end)) cuts.add(from)
+  const cuts = new Map<number, JsonValue>()
+  for (const { name, value, from, to } of formats) {
+    if (name !== REMOVED || from < start || from >= Math.min(to, end)) continue
+    // Of several deleted neighbours, the text is in the one that was deleted first.
+    if (value === null || !cuts.has(from)) cuts.set(from, value)
   }
-  const borders = [start, ...[...cuts].sort((a, b) => a - b), end]
+  // Behind an empty block, only a deletion that names a container says that the text has no marker yet.
+  if (start === 0 || typeof cuts.get(start) !== 'string') cuts.delete(start)
+  const borders = [start, ...[...cuts.keys()].sort((a, b) => a - b), end]
   return borders.slice(0, -1).map((from, i) => {
     const to = borders[i + 1] as number
     const isLoose = i > 0
-    return { from, to, isLoose, ...headAt(isLoose ? from : from - 1, formats), runs: runsOf(text, from, to, formats) }
+    const head = headAt(isLoose ? from : from - 1, formats, isLoose && cuts.get(from))
+    return { from, to, isLoose, ...head, runs: runsOf(text, from, to, formats) }
   })
 }
 
-/** What a marker says of its block. */
-function headAt(marker: number, formats: readonly Format[]): Pick<StoredBlock, 'type' | 'attrs' | 'inside' | 'place'> {
+/** What a marker says of its block. @param home what its deletion says, which may name another container. */
+function headAt(
+  marker: number,
+  formats: readonly Format[],
+  home?: JsonValue,
+): Pick<StoredBlock, 'type' | 'attrs' | 'inside' | 'place'> {
   const found: Record<string, JsonValue> = {}
   for (const { name, value, from, to } of formats) {
     if (from > marker || to <= marker) continue
@@ -50,6 +59,7 @@ function headAt(marker: number, formats: readonly Format[]): Pick<StoredBlock, '
     if (value === null) delete found[name]
     else found[name] = value
   }
+  if (typeof home === 'string') found[INSIDE] = home
   const { [TYPE]: type = PARAGRAPH, [INSIDE]: inside, [PLACE]: place, ...rest } = found
   const attrs = Object.entries(rest).map(([name, value]) => [name.slice(BLOCK.length), value])
   return {

@@ -59,7 +59,8 @@ function tokensOf(flat: FlatText, line: Line): Token[] {
   })
 }
 
-function keyOf(flat: FlatText, { block, start, end }: Line): string {
+/** Equal for lines with the same type and content. */
+export function keyOf(flat: FlatText, { block, start, end }: Line): string {
   const embeds = block.runs.flatMap(({ embed }) => (embed === undefined ? [] : [embed.type, embed.attrs?.src]))
   return JSON.stringify([block.type, embeds, kindOf(block)]) + flat.text.slice(start, end)
 }
@@ -108,7 +109,7 @@ function placeFor(block: Block, lines: readonly Tokenized[], start: number, end:
   return places.find((place) => isBlank(blockAt(place)) === isBlank(block)) ?? places[0] ?? NONE
 }
 
-class Aligner {
+export class Aligner {
   readonly origins: Int32Array
   readonly #before: FlatText
   readonly #after: FlatText
@@ -127,6 +128,16 @@ class Aligner {
 
   pairEqual(from: Line, to: Line): void {
     this.#pair(from.start, to.start, to.end - to.start)
+  }
+
+  /** Pairs lines of which none has moved. */
+  pairInOrder(from: readonly Line[], to: readonly Line[]): void {
+    const pairs = commonPairs(
+      from.map((line) => keyOf(this.#before, line)),
+      to.map((line) => keyOf(this.#after, line)),
+    )
+    for (const [i, k] of pairs) this.pairEqual(from[i] as Line, to[k] as Line)
+    for (const { a, b } of gapsOf(from, to, pairs)) this.pairEdited(a, b)
   }
 
   pairEdited(from: readonly Line[], to: readonly Line[]): void {

@@ -1,5 +1,5 @@
 /** What a block is, as far as that can be told without the schema of the application. */
-import type { Block, Run } from '@joinery/core'
+import type { Block, Run, Wrapper } from '@joinery/core'
 
 const CODE_BLOCKS = ['code_block', 'codeBlock']
 export const TEXT_BLOCKS: ReadonlySet<string> = new Set(['paragraph', 'heading', ...CODE_BLOCKS])
@@ -14,4 +14,23 @@ export const isBlank = ({ runs }: Block): boolean => runs.every(isBlankRun)
 
 function isBlankRun({ text, embed }: Run): boolean {
   return embed === undefined ? text.trim() === '' : embed.type !== 'image' && !embed.attrs?.label
+}
+
+export const [TABLE, ROW, CELL, LIST] = ['table', 'row', 'cell', 'list'] as const
+
+const WRAPPER_KINDS: readonly (readonly [RegExp, string])[] = [
+  [/^table_?row$/i, ROW],
+  [/^table_?(?:cell|header)$/i, CELL],
+  [/list$/i, LIST],
+  [/item$/i, 'item'],
+]
+
+/** The same for containers that can become each other, such as numbered lists and others. */
+export const kindOfWrapper = ({ type }: Wrapper): string =>
+  WRAPPER_KINDS.find(([names]) => names.test(type))?.[1] ?? type
+
+/** How many containers two blocks have in common. */
+export function sharedDepth(one: readonly Wrapper[], other: readonly Wrapper[]): number {
+  const depth = one.findIndex(({ ref }, i) => ref !== other[i]?.ref)
+  return depth < 0 ? one.length : depth
 }

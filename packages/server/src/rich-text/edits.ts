@@ -1,5 +1,5 @@
 /** What an author has inserted and deleted, in terms of the units of the current text. */
-import { isBlank, isCode } from './block-kinds.ts'
+import { isBlank, isCode, sharedDepth } from './block-kinds.ts'
 import { contentOf, type Line, NONE, range } from './flat-text.ts'
 import type { Versions } from './versions.ts'
 
@@ -127,31 +127,67 @@ function insertions(versions: Versions, deleted: ReadonlySet<number>): Pick<Edit
     const isReplaced = shown.runAt(next) !== undefined && sent.runAt(unit + 1) !== undefined && deleted.has(now)
     return isReplaced && versions.isAfterHidden(next) ? now - 1 : anchorOf(unit)
   }
-  let anchor = NONE
-  const insert = (insertion: Insertion): void => {
-    if (!inserted.get(anchor)?.push(insertion)) inserted.set(anchor, [insertion])
+  const insert = (after: number, insertion: Insertion): void => {
+    if (!inserted.get(after)?.push(insertion)) inserted.set(after, [insertion])
   }
-  for (const line of sent.lines) {
+  /** Returns the anchor behind the line. */
+  const insertUnits = (line: Line, from: number): number => {
     const units = range(line.start, line.end)
-    const first = units.map(anchorOf).find((unit) => unit !== NONE)
-    const isNew = (unit: number): boolean => versions.sentInShown(unit) === NONE
-    // A new block goes after all that the block before it has by now.
-    const isAtEnd = anchor !== NONE && lastKept.get(current.lineAt(anchor)) === anchor
-    if (isAtEnd && (first === undefined || versions.isMoved(line))) anchor = current.lineAt(anchor).end - 1
-    if (versions.isMoved(line)) {
-      const marker = anchorOf(line.start)
-      if (marker !== NONE) insert(current.lineAt(marker))
-      if (marker !== NONE) moved.add(current.lineAt(marker))
-      continue
-    }
+    let anchor = from
     // Others have deleted the block: what the author has written in it stays.
-    if (first === undefined && !isNew(line.start) && units.some(isNew)) insert(line.start)
+    if (!isNew(line.start) && units.some(isNew) && units.every((unit) => anchorOf(unit) === NONE)) {
+      insert(anchor, line.start)
+    }
     for (const unit of units) {
-      if (isNew(unit)) insert(unit)
+      if (isNew(unit)) insert(anchor, unit)
       else if (anchorOf(unit) !== NONE) anchor = placeAfter(unit)
     }
+    return anchor
+  }
+  const isNew = (unit: number): boolean => versions.sentInShown(unit) === NONE
+  // Behind the last line that stays in place, and behind the last one that moves.
+  let [anchor, movedAnchor] = [NONE, NONE]
+  for (const line of sent.lines) {
+    const anchors = range(line.start, line.end).map(anchorOf)
+    const sources = new Set(anchors.filter((unit) => unit !== NONE).map((unit) => current.lineAt(unit)))
+    // A new block goes after all that the block before it has by now.
+    const isAtEnd = anchor !== NONE && lastKept.get(current.lineAt(anchor)) === anchor
+    if (isAtEnd && (sources.size === 0 || versions.isMoved(line))) {
+      const last = current.lineAt(anchor)
+      const isBeside = line.block.inside.some(({ ref }) => ref === sent.lines[line.index - 1]?.block.inside.at(-1)?.ref)
+      anchor = (isBeside || last.block.inside.length === 0 ? last : (followers(versions, last).at(-1) ?? last)).end - 1
+    }
+    if (!versions.isMoved(line)) {
+      anchor = insertUnits(line, anchor)
+      continue
+    }
+    // Where others have joined it to another block, it stays.
+    const isJoined = !isNew(line.start) && anchorOf(line.start) === NONE
+    for (const source of isJoined ? [] : sources) {
+      for (const each of moved.has(source) ? [] : [source, ...followers(versions, source)]) {
+        insert(anchor, each)
+        moved.add(each)
+      }
+    }
+    movedAnchor = insertUnits(line, sources.size === 0 && !isNew(line.start) ? anchor : movedAnchor)
   }
   return { inserted, moved }
+}
+
+/**
+ * The lines behind one of `current` that belong with it, though the author did not see them: those in its container,
+ * and outside containers those that others have added.
+ */
+function followers(versions: Versions, { index, block }: Line): Line[] {
+  const { lines } = versions.current
+  const follows = (line: Line | undefined): boolean =>
+    line !== undefined &&
+    sharedDepth(block.inside, line.block.inside) === block.inside.length &&
+    range(line.start, line.end).every((unit) => versions.currentInShown(unit) === NONE) &&
+    (block.inside.length > 0 || versions.isAdded(line))
+  let end = index + 1
+  while (follows(lines[end])) end += 1
+  return lines.slice(index + 1, end)
 }
 
 /** For each unit of `shown`, the unit of `current` after which an insertion behind it goes. */

@@ -3,13 +3,13 @@
  * since stays, and so does everything that the format left out: comments, suggestions, attributes and unknown nodes.
  */
 import type { Block, RichText } from '@joinery/core'
+import { withoutDeletedCells } from './deleted-cells.ts'
 import { type Edits, editsOf } from './edits.ts'
 import { contentOf, type Line } from './flat-text.ts'
-import { type MergedBlock, mergedBlocks } from './merged-blocks.ts'
+import { mergedBlocks } from './merged-blocks.ts'
 import { Versions } from './versions.ts'
+import { moveLines, writeBlocks } from './write-blocks.ts'
 
-/** `RichText.replace` recognises moved blocks among this many. */
-const COMPARED_BLOCKS_MAX = 500
 const ATTEMPTS_MAX = 3
 
 export interface Revision {
@@ -23,12 +23,14 @@ export interface Revision {
 export function mergeInto(target: RichText, { base, shown, sent }: Revision): void {
   const versions = new Versions(base, shown, sent, target)
   const edits = editsOf(versions)
-  const blocks = mergedBlocks(versions, edits)
-  const { length: count } = versions.current.lines
-  typeEdits(target, versions, edits)
-  const { length: size } = target.versions
-  if (size !== count || (edits.moved.size > 0 && size <= COMPARED_BLOCKS_MAX)) target.replace(0, size, blocks)
-  else replaceChanged(target, blocks, count)
+  const blocks = withoutDeletedCells(mergedBlocks(versions, edits), versions, edits)
+  const { lines } = versions.current
+  if (blocks.length === lines.length && blocks.every(({ unchanged }, i) => unchanged === lines[i])) return
+  const order = moveLines(target, lines, blocks)
+  typeEdits(target, order, versions, edits)
+  // An empty text has no block to keep, and one that others had kept alive goes with the last of its text.
+  if (target.length > 0 && target.versions.length === lines.length) writeBlocks(target, order, blocks)
+  else target.replace(0, target.versions.length, blocks)
   settle(target, blocks)
 }
 
@@ -55,10 +57,11 @@ function outlineOf(blocks: readonly Block[]): string {
 }
 
 /** Makes the edits within blocks one by one, as `replace` would rewrite all from the first to the last of them. */
-function typeEdits(target: RichText, { current, sent }: Versions, { deleted, inserted }: Edits): void {
+function typeEdits(target: RichText, lines: readonly Line[], { sent }: Versions, { deleted, inserted }: Edits): void {
   const isGone = (line: Line): boolean => deleted.has(line.start) && contentOf(line).every((unit) => deleted.has(unit))
   // From the end on, so that the positions before stay valid.
-  for (const line of current.lines.toSorted((a, b) => b.block.from - a.block.from)) {
+  const placed = target.blocks().map(({ from }, i) => ({ from, line: lines[i] as Line }))
+  for (const { from, line } of placed.sort((a, b) => b.from - a.from)) {
     if (isGone(line)) continue
     let count = 0
     for (let unit = line.end - 1; unit >= line.start; unit -= 1) {
@@ -66,7 +69,7 @@ function typeEdits(target: RichText, { current, sent }: Versions, { deleted, ins
         count += 1
         continue
       }
-      const position = line.block.from + unit - line.start
+      const position = from + unit - line.start
       if (count > 0) target.delete(position, count)
       count = 0
       const insertions = inserted.get(unit) ?? []
@@ -75,17 +78,5 @@ function typeEdits(target: RichText, { current, sent }: Versions, { deleted, ins
       // A line feed would begin a block.
       if (text !== '') target.insert(position, text.replaceAll('\n', '\u2028'))
     }
-  }
-}
-
-/** Writes each stretch of blocks between unchanged ones, from the last to the first. */
-function replaceChanged(target: RichText, blocks: readonly MergedBlock[], count: number): void {
-  let [end, wantedEnd] = [count, blocks.length]
-  for (let i = blocks.length - 1; i >= -1; i -= 1) {
-    const index = i < 0 ? -1 : blocks[i]?.unchanged?.index
-    if (index === undefined) continue
-    if (index + 1 < end || i + 1 < wantedEnd) target.replace(index + 1, end, blocks.slice(i + 1, wantedEnd))
-    end = index
-    wantedEnd = i
   }
 }

@@ -1,5 +1,5 @@
 /** The blocks that the current text has after an author's edits. */
-import type { Block, Marks, Run } from '@joinery/core'
+import { type Block, isSameJson, type Marks, type Run } from '@joinery/core'
 import { extendsMark, mergeAttributes, mergeHead } from './attributes.ts'
 import { type Edits, isPassed } from './edits.ts'
 import { contentOf, type Line, NONE } from './flat-text.ts'
@@ -9,10 +9,13 @@ import { Wrappers } from './wrappers.ts'
 export interface MergedBlock extends Block {
   /** The line of the current text that it equals, and whose place it has. */
   readonly unchanged: Line | undefined
+  /** The lines of the current text whose marker or text it has. */
+  readonly sources: readonly Line[]
 }
 
 interface Draft extends Omit<Block, 'runs'> {
   readonly runs: Run[]
+  readonly sources: Line[]
   unchanged: Line | undefined
   /** Whether its wrappers are still those of `sent`. */
   readonly isNew: boolean
@@ -60,7 +63,7 @@ class Builder {
   #addLine(line: Line): void {
     const { deleted } = this.#edits
     const before = this.#open
-    if (!deleted.has(line.start)) this.#begin(this.#storedBlock(line))
+    if (!deleted.has(line.start)) this.#begin(this.#storedBlock(line), [line])
     this.#insertAfter(line.start)
     for (const unit of contentOf(line)) {
       if (!deleted.has(unit)) this.#addStored(unit)
@@ -70,7 +73,8 @@ class Builder {
     if (this.#open?.unchanged === line && isPassed(line, this.#edits.kept)) this.#open = before
   }
 
-  #begin(draft: Draft): Draft {
+  #begin(head: Omit<Draft, 'sources'>, sources: Line[] = []): Draft {
+    const draft = { ...head, sources }
     this.#drafts.push(draft)
     this.#open = draft
     return draft
@@ -101,7 +105,7 @@ class Builder {
     if (this.#open !== undefined) this.#open.unchanged = undefined
   }
 
-  #storedBlock(line: Line): Draft {
+  #storedBlock(line: Line): Omit<Draft, 'sources'> {
     const { block } = line
     const [shown, sent] = this.#linesFor(this.#edits.kept[line.start] as number)
     const head = shown && sent ? mergeHead(shown, sent, block) : block
@@ -118,7 +122,7 @@ class Builder {
   }
 
   /** The second part of a block that was split has the hidden attributes and wrappers of the first. */
-  #newBlock(line: Line): Draft {
+  #newBlock(line: Line): Omit<Draft, 'sources'> {
     const versions = this.#versions
     const storedAt = (unit: number): number => versions.shownInCurrent(versions.sentInShown(unit))
     const unit = contentOf(line).find((each) => storedAt(each) !== NONE) ?? NONE
@@ -153,6 +157,8 @@ class Builder {
       if (embed && was.embed && wanted.embed) embed = mergeHead(was.embed, wanted.embed, embed)
     }
     this.#add(current.text[unit] as string, marks, embed)
+    const { sources } = this.#open as Draft
+    if (sources.at(-1) !== current.lineAt(unit)) sources.push(current.lineAt(unit))
     const isSame = marks === run.marks && embed === run.embed
     if (!isSame || this.#open?.unchanged !== current.lineAt(unit)) this.#touch()
   }
@@ -161,6 +167,12 @@ class Builder {
   #remembered(key: readonly unknown[], compute: () => Marks): Marks {
     if (!this.#last?.key.every((part, i) => part === key[i])) this.#last = { key, marks: compute() }
     return this.#last.marks
+  }
+
+  /** The marks of a unit of `current` as the author has them: a format may spell an address differently. */
+  #writtenMarks(unit: number): Marks {
+    const run = this.#runsFor(unit)[1] ?? this.#versions.shown.runAt(this.#versions.currentInShown(unit))
+    return run?.marks ?? {}
   }
 
   /** New text has the hidden marks of the text that it replaces, or that it stands within. */
@@ -172,7 +184,10 @@ class Builder {
     )
     const own = Object.entries(sent).map(([name, value]) => [
       name,
-      [before[name], after[name]].find((full) => extendsMark(full, value)) ?? value,
+      (isSameJson(this.#writtenMarks(anchor)[name], value) ? before[name] : undefined) ??
+        (isSameJson(this.#writtenMarks(anchor + 1)[name], value) ? after[name] : undefined) ??
+        [before[name], after[name]].find((full) => extendsMark(full, value)) ??
+        value,
     ])
     return Object.fromEntries([...hidden, ...own])
   }

@@ -1,6 +1,7 @@
 /** The four texts of a merge, and which of their units are the same. */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { type Alignment, align } from './align.ts'
+import { alignStructure } from './align-structure.ts'
 import { FlatText, type Line, NONE } from './flat-text.ts'
 
 export class Versions {
@@ -15,6 +16,9 @@ export class Versions {
   readonly #edit: Alignment
   readonly #shownInBase: Int32Array
   readonly #baseInCurrent: Int32Array
+  readonly #currentInShown: Int32Array
+  /** The markers of `current` that `base` has, too. */
+  readonly #old: ReadonlySet<number>
 
   /** @param base undefined if the text did not exist when the author read the document. */
   constructor(base: RichText | undefined, shown: readonly Block[], sent: readonly Block[], current: RichText) {
@@ -23,11 +27,20 @@ export class Versions {
     this.shown = new FlatText(shown)
     this.sent = new FlatText(sent)
     this.#shownInBase = align(this.base, this.shown, () => true).origins
-    this.#edit = align(this.shown, this.sent, (unit) => this.isAfterHidden(unit) || this.isAfterHidden(unit + 1))
+    this.#edit = alignStructure(
+      this.shown,
+      this.sent,
+      (unit) => this.isAfterHidden(unit) || this.isAfterHidden(unit + 1),
+    )
     this.#baseInCurrent =
       base === current || base === undefined
         ? Int32Array.from({ length: this.base.length }, (_, unit) => unit)
         : matchIds(idsOf(base, this.base), idsOf(current, this.current))
+    this.#old = new Set(this.base.lines.map(({ start }) => this.baseInCurrent(start)))
+    this.#currentInShown = new Int32Array(this.current.length).fill(NONE)
+    for (let unit = 0; unit < this.shown.length; unit += 1) {
+      if (this.shownInCurrent(unit) !== NONE) this.#currentInShown[this.shownInCurrent(unit)] = unit
+    }
   }
 
   /** Whether `base` has something that the format left out just before a unit of `shown`. */
@@ -40,6 +53,11 @@ export class Versions {
     return this.#edit.moved.has(line)
   }
 
+  /** Whether others have added a line of `current` since. */
+  isAdded(line: Line): boolean {
+    return !this.#old.has(line.start)
+  }
+
   sentInShown(unit: number): number {
     return this.#edit.origins[unit] ?? NONE
   }
@@ -50,6 +68,10 @@ export class Versions {
 
   baseInCurrent(unit: number): number {
     return this.#baseInCurrent[unit] ?? NONE
+  }
+
+  currentInShown(unit: number): number {
+    return this.#currentInShown[unit] ?? NONE
   }
 
   shownInCurrent(unit: number): number {

@@ -211,3 +211,15 @@ test('random edits give exactly the text that was sent, with all that others hav
     expect(body.toString().split('TYPED')).toHaveLength(2)
   }
 })
+
+test.each(['the', 'old', 'file', 'the old file'])(
+  'a link with a space in its address stays one without "%s"',
+  (old) => {
+    const link = { type: 'link', attrs: { href: 'https://example.com/my doc.pdf', target: '_blank' } }
+    for (const format of FORMATS) {
+      const { body, revise } = textOf([p(words('the old file', link))])
+      revise(format, (read) => read.replace(old, 'new'))
+      expect(body.toJSON().content).toEqual([p(words('the old file'.replace(old, 'new'), link))])
+    }
+  },
+)

@@ -1,0 +1,75 @@
+/** Finds which cells of one table became which of another: those whose row and column both did. */
+import type { Pair } from './common-pairs.ts'
+import { type Part, wordsIn } from './outline.ts'
+import { byName, byPlace, inOrder, Pairs, type Sibling } from './siblings.ts'
+
+type Cells = readonly Part[]
+type Grid = readonly Cells[]
+
+export function pairCells(from: Part, to: Part): (readonly [Part, Part])[] {
+  const [a, b] = [from.children.map(cellsOf), to.children.map(cellsOf)]
+  const columns = isRegular(a) && isRegular(b) ? pairColumns(a, b) : undefined
+  const rows = columns
+    ? pairRows(
+        a.map((row) => columns.map(([i]) => row[i] as Part)),
+        b.map((row) => columns.map(([, k]) => row[k] as Part)),
+      )
+    : pairRows(a, b)
+  return rows.flatMap(([i, k]) => {
+    const [old, row] = [a[i] as Cells, b[k] as Cells]
+    const cells = columns ?? (old.length === row.length ? byPlace(old, row) : new Pairs(old, row).complete().all)
+    return cells.map(([x, y]) => [old[x] as Part, row[y] as Part] as const)
+  })
+}
+
+const cellsOf = (row: Part): Cells => (row.children.length > 0 ? row.children : [row])
+/** Where cells are merged, the place of a cell in its row does not say its column. */
+const isRegular = (grid: Grid): boolean => grid.every((row) => row.length === grid[0]?.length)
+const columnsOf = (grid: Grid): Grid => (grid[0] ?? []).map((_, x) => grid.map((row) => row[x] as Part))
+const keyOf = (cells: Cells): string => cells.map(({ key }) => key).join()
+const wordsOf = (cells: Cells): string[] => wordsIn(cells.flatMap(({ lines }) => lines))
+
+function pairColumns(a: Grid, b: Grid): Pair[] {
+  const [old, columns] = [a, b].map((grid) =>
+    columnsOf(grid).map(
+      (cells): Sibling => ({
+        kind: 'column',
+        key: keyOf(cells),
+        label: cells[0]?.label,
+        clues: () => [`body ${keyOf(cells.slice(1))}`, ...wordsOf(cells)],
+      }),
+    ),
+  ) as [Sibling[], Sibling[]]
+  const { all } = new Pairs(old, columns).complete()
+  return all.length > 0 ? all : byPlace(old, columns)
+}
+
+function pairRows(a: Grid, b: Grid): Pair[] {
+  const names = namingColumn(a, b)
+  const [old, rows] = [a, b].map((grid) =>
+    grid.map(
+      (cells): Sibling => ({ kind: 'row', key: keyOf(cells), label: cells[names]?.label, clues: () => wordsOf(cells) }),
+    ),
+  ) as [Sibling[], Sibling[]]
+  // The head stays the head, whatever it says.
+  return new Pairs(old, rows).complete().add([[0, 0]]).all
+}
+
+/** Of the columns that have no value twice, the one in which the most values stay; -1 if there is none. */
+function namingColumn(a: Grid, b: Grid): number {
+  if (!isRegular([...a, ...b])) return -1
+  const [old, columns] = [columnsOf(a.slice(1)), columnsOf(b.slice(1))]
+  const scores = old.map((cells, x) => {
+    const now = columns[x] ?? []
+    if (!areNames(cells) || !areNames(now)) return 0
+    const pairs = byName<Part>(({ label }) => label)(cells, now)
+    return pairs.length + inOrder(pairs).length / (pairs.length + 1)
+  })
+  return scores.reduce((best, score, x) => (score > (scores[best] ?? 0) ? x : best), -1)
+}
+
+/** Row numbers are no names: they stay in place when the rows are sorted. */
+function areNames(cells: Cells): boolean {
+  const labels = new Set(cells.flatMap(({ label }) => label ?? []))
+  return labels.size === cells.length && !cells.every((cell, y) => wordsOf([cell]).join() === `${y + 1}`)
+}

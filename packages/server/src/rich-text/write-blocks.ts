@@ -1,0 +1,125 @@
+/**
+ * Writes merged blocks by the lines that they come from. Comparing their texts again, as `RichText.replace` does by
+ * itself, would confuse equal and empty blocks.
+ */
+import type { Block, PlacedBlock, RichText } from '@joinery/core'
+import { type BlockGap, type PlannedWrite, unitsOf, unmoved } from '@joinery/core/internal'
+import { homeOf, leavesRow } from './deleted-cells.ts'
+import type { Line } from './flat-text.ts'
+import type { MergedBlock } from './merged-blocks.ts'
+
+type Lines = readonly Line<PlacedBlock>[]
+
+/** Moves the lines that stay into the order of the blocks. Returns all lines in their new order. */
+export function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): Lines {
+  const wanted = [...new Set(blocks.flatMap(({ sources }) => sources))].map(({ index }) => index)
+  const staying = new Set(unmoved(wanted.map((from) => ({ from }))))
+  const behind = new Map<number, number[]>()
+  let first = 0
+  for (const [at, index] of wanted.entries()) {
+    if (staying.has(at)) first = index + 1
+    else if (!behind.get(first)?.push(index)) behind.set(first, [index])
+  }
+  const moved = new Set([...behind.values()].flat())
+  const order = [
+    ...(behind.get(0) ?? []),
+    ...lines.flatMap(({ index }) => (moved.has(index) ? [] : [index, ...(behind.get(index + 1) ?? [])])),
+  ].map((index) => lines[index] as Line<PlacedBlock>)
+  const moves = Array.from(behind, ([first, blocks]) => ({ first, blocks }))
+  const present = order.map(({ block }) => block)
+  if (moves.length > 0) write(target, present, { gaps: [], moves })
+  return order
+}
+
+/**
+ * Inserts, deletes, splits, joins and formats blocks. What others type at the end of a row at the same time can land
+ * behind the blocks that are inserted there. So these end with a deleted line, which keeps it out of their last cell.
+ * @param lines those of the target, in its order.
+ */
+export function writeBlocks(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): void {
+  const padded: MergedBlock[] = []
+  const gaps: BlockGap[] = []
+  let kept: MergedBlock | undefined
+  for (const [at, block] of blocks.entries()) {
+    padded.push(block)
+    if (block.sources.length > 0) kept = block
+    else if (kept !== undefined && blocks[at + 1]?.sources.length !== 0 && leavesRow(kept, block)) {
+      gaps.push({ first: padded.length, end: padded.length + 1, wanted: [], home: homeOf(kept, block, blocks[at + 1]) })
+      padded.push({ ...block, runs: [] })
+    }
+  }
+  write(target, padded, { gaps: gapsOf(target, lines, padded), moves: [] })
+  if (gaps.length === 0) return
+  const added = new Set(gaps.map(({ first }) => first))
+  const wanted = target.blocks().filter((_, at) => !added.has(at))
+  write(target, wanted, { gaps, moves: [] })
+}
+
+function write(target: RichText, blocks: readonly Block[], plan: Required<PlannedWrite>['plan']): void {
+  const options: PlannedWrite = { plan }
+  target.replace(0, target.versions.length, blocks, options)
+}
+
+function gapsOf(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): BlockGap[] {
+  const present = target.blocks().map(unitsOf)
+  const wanted = blocks.map(unitsOf)
+  const stretches = stretchesOf(lines, blocks)
+  const homes = homesOf(lines, blocks)
+  const gaps: BlockGap[] = []
+  let [line, block] = [0, 0]
+  for (const stretch of [
+    ...stretches,
+    { first: lines.length, end: lines.length, from: blocks.length, to: blocks.length },
+  ]) {
+    // The first line has no marker before which blocks could go.
+    const at = line === 0 && stretch.first > 0 ? 1 : line
+    if (block < stretch.from) gaps.push({ first: at, end: at, wanted: wanted.slice(block, stretch.from) })
+    for (; line < stretch.first; line += 1) {
+      gaps.push({ first: line, end: line + 1, wanted: [], home: homes.get(lines[line] as Line) })
+    }
+    const texts = wanted.slice(stretch.from, stretch.to)
+    if (texts.join('\n') !== present.slice(stretch.first, stretch.end).join('\n')) {
+      gaps.push({ first: stretch.first, end: stretch.end, wanted: texts })
+    }
+    ;[line, block] = [stretch.end, stretch.to]
+  }
+  return gaps
+}
+
+/** Lines from `first` to before `end` that become the blocks from `from` to before `to`. */
+interface Stretch {
+  readonly first: number
+  readonly end: number
+  readonly from: number
+  readonly to: number
+}
+
+/** One line and one block each, unless they were split or joined. */
+function stretchesOf(lines: Lines, blocks: readonly MergedBlock[]): Stretch[] {
+  const places = new Map<Line, number>(lines.map((line, place) => [line, place]))
+  const stretches: Stretch[] = []
+  for (const [at, { sources }] of blocks.entries()) {
+    if (sources.length === 0) continue
+    const own = sources.map((line) => places.get(line) as number).sort((a, b) => a - b)
+    let stretch: Stretch = { first: own[0] as number, end: (own.at(-1) as number) + 1, from: at, to: at + 1 }
+    while ((stretches.at(-1)?.end ?? 0) > stretch.first) {
+      const { first, end, from } = stretches.pop() as Stretch
+      stretch = { first: Math.min(first, stretch.first), end: Math.max(end, stretch.end), from, to: at + 1 }
+    }
+    stretches.push(stretch)
+  }
+  return stretches
+}
+
+/** Text that is typed in a deleted line shows behind the line before it in the stored text, and what is added to that. */
+function homesOf(lines: Lines, blocks: readonly MergedBlock[]): Map<Line, string> {
+  const lastBlocks = new Map(blocks.flatMap(({ sources }, at) => sources.map((line) => [line, at] as const)))
+  const homes = new Map<Line, string>()
+  let at = -1
+  for (const line of lines.toSorted((a, b) => a.block.from - b.block.from)) {
+    at = lastBlocks.get(line) ?? at
+    if (!lastBlocks.has(line)) homes.set(line, homeOf(line.block, blocks[at], blocks[at + 1]))
+    while (blocks[at + 1]?.sources.length === 0) at += 1
+  }
+  return homes
+}

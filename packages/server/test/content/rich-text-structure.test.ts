@@ -1,0 +1,246 @@
+/**
+ * Tables, lists and sections that are rewritten while somebody types. Typing in a block that the request keeps stays in
+ * that block; typing in one that it deletes changes no other.
+ */
+import {
+  actorId,
+  Doc,
+  defineSchema,
+  HybridClock,
+  type RichText,
+  replicaId,
+  richText,
+  type Struct,
+  specOf,
+} from '@joinery/core'
+import { fromMarkdown, toHtml, toMarkdown } from '@joinery/prosemirror/markdown'
+import { describe, expect, test } from 'vitest'
+import { FORMATS, type Format } from '../../src/rich-text/content.ts'
+import { writeRichText } from '../../src/rich-text/converters.ts'
+
+const schema = defineSchema({ body: richText() })
+const actor = (name: string) => ({ id: actorId(replicaId(name), new Uint8Array(12)), clock: new HybridClock(() => 0) })
+const stored = (doc: Pick<Doc, 'field'>) => doc.field('body', specOf<Struct>('struct'))
+const normal = (markdown: string) => toMarkdown(fromMarkdown(markdown))
+const table = (...rows: string[]) => [rows[0], rows[0]!.replace(/[^|]+/g, '-'), ...rows.slice(1)].join('\n')
+
+interface Story {
+  readonly format: Format
+  /** Whether the typing arrives after the request. */
+  readonly isOffline: boolean
+  readonly user?: string
+}
+
+function merged(before: string, after: string, type: (body: RichText) => void, story: Story) {
+  const { format, isOffline, user = 'ann' } = story
+  const server = new Doc({ schema, actor: actor('server'), incarnation: 'one' })
+  server.change(() => writeRichText(stored(server), stored(server), { markdown: before }))
+  const seen = Doc.load(server.snapshot(), { actor: actor('past') })
+  const device = Doc.load(server.snapshot(), { schema, actor: actor(user) })
+  const typed = device.change(({ body }) => type(body))!
+  const tree = fromMarkdown(after)
+  const sent = { markdown: after, html: toHtml(tree), prosemirror: JSON.parse(JSON.stringify(tree)) }[format]
+  if (!isOffline) server.apply(typed)
+  const written = server.change(() => writeRichText(stored(server), stored(seen), { [format]: sent }))
+  if (isOffline) server.apply(typed)
+  if (written) device.apply(written)
+  expect(device.root.body.toJSON()).toEqual(server.root.body.toJSON())
+  return server.root.body
+}
+
+const typing = (behind: string, text: string) => (body: RichText) =>
+  body.insert(`${body}`.indexOf(behind) + behind.length, text)
+
+const STORIES = FORMATS.flatMap((format) => [false, true].map((isOffline): Story => ({ format, isOffline })))
+
+describe.each(STORIES)('%j', (story) => {
+  const result = (before: string, after: string, type: (body: RichText) => void) =>
+    toMarkdown(merged(before, after, type, story).toJSON())
+
+  test.each([
+    [
+      'the row before is deleted',
+      table('|State|Name|', '|open|Zed|', '|open|Amy|', '|open|Bob|'),
+      table('|State|Name|', '|open|Zed|', '|open^|Bob|'),
+      'Amy\nopen',
+    ],
+    [
+      'a row is inserted',
+      table('|Paid|Name|', '||Zed|', '||Bob|'),
+      table('|Paid|Name|', '||Zed|', '||Amy|', '|^|Bob|'),
+      'Zed\n',
+    ],
+    [
+      'rows are sorted and numbered again',
+      table('|No|Name|Paid|', '|1|Zed||', '|2|Amy||'),
+      table('|No|Name|Paid|', '|1|Amy||', '|2|Zed|^|'),
+      'Zed\n',
+    ],
+    [
+      'a name is corrected beside a deleted row',
+      table('|Paid|Name|', '||Amy|', '||Bob|'),
+      table('|Paid|Name|', '|^|Bobby|'),
+      'Amy\n',
+    ],
+    ['sections are swapped', '## Ann\nTODO\n## Bob\nTODO', '## Bob\nTODO^\n## Ann\nTODO', 'Bob\nTODO'],
+    ['a heading is put above', '## Ann\nTODO\n## Bob\nTODO', '# All\n## Bob\nTODO^', 'Bob\nTODO'],
+    ['a section is divided', '## Ann\nTODO\n\nTODO', '## Ann\nTODO\n## Bob\nTODO^', 'TODO\nTODO'],
+  ])('typing stays in its block when %s', (_, before, after, behind) => {
+    expect(result(before, after.replace('^', ''), typing(behind, 'X'))).toBe(normal(after.replace('^', 'X')))
+  })
+
+  test('typing in a deleted column shifts no cell', () => {
+    const after = table('|Item|Price|', '|pen|3|', '|ink|6|')
+    expect(result(table('|Item|Old|Price|', '|pen|2|3|', '|ink|5|6|'), after, typing('2', 'X'))).toBe(
+      normal(story.isOffline ? after.replace('pen', 'pen X') : `${after}\n\nX`),
+    )
+  })
+
+  test.each(['ann', 'zoe'])('typing of %s at the end of a row does not get into a new row behind it', (user) => {
+    const after = table('|Name|Paid|', '|Zed||', '|Amy||')
+    const body = merged(table('|Name|Paid|', '|Zed||'), after, typing('Zed\n', 'X'), { ...story, user })
+    const isBehind = story.isOffline && user === 'zoe'
+    expect(toMarkdown(body.toJSON())).toBe(normal(isBehind ? `${after}\n|X||` : after.replace('Zed|', 'Zed|X')))
+  })
+
+  test('typing in a deleted row gets into no other', () => {
+    const after = table('|Name|Paid|', '|Zed||', '|Cat||', '|Bob||')
+    expect(result(after.replace('Cat', 'Amy'), after, typing('Amy\n', 'X'))).toBe(
+      normal(story.isOffline ? after.replace('|Bob', '|X||\n|Bob') : `${after}\n\nX`),
+    )
+  })
+})
+
+test.each(FORMATS)('a paragraph that is added to a cell moves with its row in %s', (format) => {
+  const split = (body: RichText) => {
+    const [cell] = body.slice(2, 3)
+    body.replace(2, 3, [cell!, { ...cell!, runs: [{ text: 'X', marks: {} }] }])
+  }
+  const rows = ['|Amy|1|', '|Bob|1|']
+  const after = table('|A|B|', ...rows, '|Zed|1|')
+  const body = merged(table('|A|B|', '|Zed|1|', ...rows), after, split, { format, isOffline: false })
+  expect(toMarkdown(body.toJSON())).toBe(normal(after.replace('Zed', 'Zed X')))
+})
+
+/** A block of the model. It is the same object before and after the request. */
+interface Cell {
+  text: string
+}
+interface Item {
+  readonly name: Cell
+  readonly notes: Cell[]
+  readonly items: Item[]
+}
+interface Section extends Item {
+  /** The first row is the head, and one column has the names of the rows. */
+  readonly rows: Cell[][]
+}
+
+function model(seed: number) {
+  let state = seed * 7919
+  const below = (limit: number) => {
+    state = (state * 48_271) % 2_147_483_647
+    return state % limit
+  }
+  const pick = <T>(items: readonly T[]) => items[below(items.length)]!
+  const some = <T>(least: number, most: number, make: () => T) =>
+    Array.from({ length: least + below(most - least + 1) }, make)
+  const names = new Set<Cell>()
+  const name = () => {
+    const cell = { text: `${(1300 + 37 * names.size).toString(26).replace(/\d/g, (d) => 'qrstuvwxyz'[+d]!)}n` }
+    names.add(cell)
+    return cell
+  }
+  const value = () => ({ text: pick(['', '', 'open']) })
+  const notes = () => some(0, 1, () => ({ text: 'TODO' }))
+  const item = (depth: number): Item => ({ name: name(), notes: notes(), items: some(0, depth, () => item(depth - 1)) })
+  const section = (): Section => {
+    const head = some(2, 4, name)
+    const key = below(head.length)
+    const rows = [head, ...some(2, 4, () => head.map((_, x) => (x === key ? name() : value())))]
+    return { name: name(), notes: notes(), items: some(0, 3, () => item(2)), rows: below(3) > 0 ? rows : [] }
+  }
+  const sections = some(2, 3, section)
+
+  /** One kind of edit for each list, since a deletion and an insertion in one place are a replacement. */
+  const rearrange = <T>(list: T[], make: () => T, first = 0) => {
+    const place = (extra: number) => first + below(list.length - first + extra)
+    const kind = below(5)
+    if (kind === 0) list.splice(place(1), 0, make())
+    else if (list.length < first + 2) return
+    else if (kind === 1) list.splice(place(0), 1)
+    else if (kind === 2) for (const moved of list.splice(place(0), 1)) list.splice(place(1), 0, moved)
+  }
+  const editItems = (items: Item[]) => {
+    for (const each of items) editItems(each.items)
+    if (below(2) === 0) rearrange(items, () => item(1))
+  }
+  const editTable = (rows: Cell[][]) => {
+    const keyOf = () => rows[1]!.findIndex((cell) => names.has(cell))
+    const columns = [...rows[0]!.keys()]
+    rearrange(columns, () => -1)
+    if (columns.includes(keyOf())) {
+      for (const [y, row] of rows.entries()) rows[y] = columns.map((x) => row[x] ?? (y === 0 ? name() : value()))
+    }
+    const key = keyOf()
+    rearrange(rows, () => rows[0]!.map((_, x) => (x === key ? name() : value())), 1)
+    const cell = pick(pick(rows))
+    if (!names.has(cell) && cell !== typed) cell.text = 'done'
+  }
+  const edit = () => {
+    for (const { rows, items } of sections) {
+      editItems(items)
+      if (rows.length > 0) editTable(rows)
+    }
+    rearrange(sections, section)
+  }
+
+  const cellsIn = ({ name, notes, items }: Item): Cell[] => [name, ...notes, ...items.flatMap(cellsIn)]
+  const cells = () => sections.flatMap((each) => [...cellsIn(each), ...each.rows.flat()])
+  const list = (items: readonly Item[], indent: string): string[] =>
+    items.flatMap(({ name, notes, items }) => [
+      `${indent}- ${name.text}`,
+      ...notes.map(({ text }) => `${indent}  ${text}`),
+      ...list(items, `${indent}  `),
+    ])
+  const markdown = () =>
+    sections
+      .flatMap(({ name, notes, items, rows }) => [
+        `## ${name.text}`,
+        ...notes.map(({ text }) => text),
+        ...list(items, ''),
+        rows.length > 0 ? table(...rows.map((row) => `|${row.map(({ text }) => `${text} `).join('|')}|`)) : '',
+      ])
+      .join('\n\n')
+  const typed = pick(cells())
+  return { below, cells, markdown, edit, typed }
+}
+
+/** The text of each block, with its row and column or the depth of its list. */
+function places(body: RichText, without?: string): string[] {
+  const blocks = body.blocks().filter(({ runs }) => runs[0]?.text !== without || without === undefined)
+  const numbers = new Map<unknown, number>()
+  return blocks.map(({ inside, runs }) => {
+    for (const { ref } of inside) if (!numbers.has(ref)) numbers.set(ref, numbers.size)
+    return `${inside.map(({ ref }) => numbers.get(ref))}: ${runs.map(({ text }) => text).join('')}`
+  })
+}
+
+test.each(STORIES)('random edits of tables, lists and sections misplace no typing: %j', (story) => {
+  for (let seed = 1; seed <= (process.env.JOINERY_SOAK ? 400 : 15); seed += 1) {
+    const { below, cells, markdown, edit, typed } = model(seed)
+    const [before, index, offset] = [markdown(), cells().indexOf(typed), pickOffset(typed, below)]
+    edit()
+    const after = markdown()
+    const body = merged(before, after, (text) => text.insert(text.blocks()[index]!.from + offset, 'X'), story)
+    const isKept = cells().includes(typed)
+    typed.text = `${typed.text.slice(0, offset)}X${typed.text.slice(offset)}`
+    const wanted = new Doc({ schema, actor: actor('wanted'), incarnation: 'one' })
+    wanted.change((root) => root.body.set(fromMarkdown(markdown())))
+    const message = `seed ${seed}\n${before}\n\nbecame\n\n${markdown()}`
+    expect(places(body, isKept ? undefined : 'X'), message).toEqual(places(wanted.root.body))
+    expect(`${body}`.split('X'), message).toHaveLength(2)
+  }
+})
+
+const pickOffset = ({ text }: Cell, below: (limit: number) => number) => [0, text.length >> 1, text.length][below(3)]!
