@@ -8,7 +8,7 @@ import { type Edits, editsOf } from './edits.ts'
 import { contentOf, type Line } from './flat-text.ts'
 import { mergedBlocks } from './merged-blocks.ts'
 import { Versions } from './versions.ts'
-import { moveLines, writeBlocks } from './write-blocks.ts'
+import { moveLines, withFewMoves, writeBlocks } from './write-blocks.ts'
 
 const ATTEMPTS_MAX = 3
 
@@ -23,7 +23,7 @@ export interface Revision {
 export function mergeInto(target: RichText, { base, shown, sent }: Revision): void {
   const versions = new Versions(base, shown, sent, target)
   const edits = editsOf(versions)
-  const blocks = withoutDeletedCells(mergedBlocks(versions, edits), versions, edits)
+  const blocks = withFewMoves(withoutDeletedCells(mergedBlocks(versions, edits), versions, edits))
   const { lines } = versions.current
   if (blocks.length === lines.length && blocks.every(({ unchanged }, i) => unchanged === lines[i])) return
   const order = moveLines(target, lines, blocks)

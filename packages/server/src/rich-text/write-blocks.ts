@@ -10,15 +10,30 @@ import type { MergedBlock } from './merged-blocks.ts'
 
 type Lines = readonly Line<PlacedBlock>[]
 
+/** Each move is stored as a format, and takes longer the more of them a text has. */
+const MOVES_MAX = 1_000
+
+/** The lines that blocks come from, in the order of the blocks, and those of them that need not move. */
+function sourcesOf(blocks: readonly MergedBlock[]): { readonly all: Line[]; readonly staying: Set<Line | undefined> } {
+  const all = [...new Set(blocks.flatMap(({ sources }) => sources))]
+  return { all, staying: new Set(unmoved(all.map(({ index }) => ({ from: index }))).map((at) => all[at])) }
+}
+
+/** If too many lines would move, they are deleted and written again instead. */
+export function withFewMoves(blocks: readonly MergedBlock[]): readonly MergedBlock[] {
+  const { all, staying } = sourcesOf(blocks)
+  if (all.length - staying.size <= MOVES_MAX) return blocks
+  return blocks.map((block) => ({ ...block, sources: block.sources.filter((line) => staying.has(line)) }))
+}
+
 /** Moves the lines that stay into the order of the blocks. Returns all lines in their new order. */
 export function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): Lines {
-  const wanted = [...new Set(blocks.flatMap(({ sources }) => sources))].map(({ index }) => index)
-  const staying = new Set(unmoved(wanted.map((from) => ({ from }))))
+  const { all, staying } = sourcesOf(blocks)
   const behind = new Map<number, number[]>()
   let first = 0
-  for (const [at, index] of wanted.entries()) {
-    if (staying.has(at)) first = index + 1
-    else if (!behind.get(first)?.push(index)) behind.set(first, [index])
+  for (const line of all) {
+    if (staying.has(line)) first = line.index + 1
+    else if (!behind.get(first)?.push(line.index)) behind.set(first, [line.index])
   }
   const moved = new Set([...behind.values()].flat())
   const order = [

@@ -122,6 +122,14 @@ test.each(FORMATS)('a paragraph that is added to a cell moves with its row in %s
   expect(toMarkdown(body.toJSON())).toBe(normal(after.replace('Zed', 'Zed X')))
 })
 
+test('typing that the server has stays in its row when more rows are sorted than it moves', () => {
+  const rows = Array.from({ length: 520 }, (_, i) => `|n${i}n||`)
+  const after = table('|Name|Paid|', ...rows.toReversed())
+  const story: Story = { format: 'markdown', isOffline: false }
+  const body = merged(table('|Name|Paid|', ...rows), after, typing('n7n\n', 'X'), story)
+  expect(toMarkdown(body.toJSON())).toBe(normal(after.replace('n7n|', 'n7n|X')))
+})
+
 /** A block of the model. It is the same object before and after the request. */
 interface Cell {
   text: string
@@ -232,7 +240,10 @@ test.each(STORIES)('random edits of tables, lists and sections misplace no typin
     const [before, index, offset] = [markdown(), cells().indexOf(typed), pickOffset(typed, below)]
     edit()
     const after = markdown()
-    const body = merged(before, after, (text) => text.insert(text.blocks()[index]!.from + offset, 'X'), story)
+    // The typing of Zoe comes second where the request inserts at the same place; another test has that case.
+    const user = offset < typed.text.length && seed % 2 === 0 ? 'zoe' : 'ann'
+    const type = (text: RichText) => text.insert(text.blocks()[index]!.from + offset, 'X')
+    const body = merged(before, after, type, { ...story, user })
     const isKept = cells().includes(typed)
     typed.text = `${typed.text.slice(0, offset)}X${typed.text.slice(offset)}`
     const wanted = new Doc({ schema, actor: actor('wanted'), incarnation: 'one' })
