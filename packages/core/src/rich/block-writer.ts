@@ -158,14 +158,14 @@ export class BlockWriter {
     const run = (): void => {
       text.insert(at, MARKER + units)
       const place = isMoved ? addSlot(index, undefined) : beside.place
-      this.#placeBeside({ place }, at, at + MARKER.length + units.length)
+      this.#placeBeside(place, at, at + MARKER.length + units.length)
     }
     // What goes before all is written last.
     return { at: position < 0 ? 0 : at, count: 0, run }
   }
 
   /** New blocks show beside one that was moved, and not with another moved block whose place reaches over them. */
-  #placeBeside({ place }: Pick<StoredBlock, 'place'>, from: number, to: number): void {
+  #placeBeside(place: JsonValue | undefined, from: number, to: number): void {
     this.#parts.formats.write({ name: PLACE, value: place ?? null, from, to })
   }
 
@@ -217,7 +217,7 @@ export class BlockWriter {
       if (count > 0) text.delete(at, count)
       if (inserted !== '') typeAt(index, formats, at, inserted)
       const border = inserted.indexOf(MARKER)
-      if (border >= 0) this.#placeBeside(block, at + border, at + inserted.length)
+      if (border >= 0) this.#placeBeside(place, at + border, at + inserted.length)
     }
     return { at, count, run }
   }

@@ -29,7 +29,6 @@ export interface Plan {
 export function gapsBetween(present: readonly string[], wanted: readonly string[]): Gap[] {
   const { start, end } = difference(present, wanted, (a, b) => a === b)
   const [old, fresh] = [present.slice(start, present.length - end), wanted.slice(start, wanted.length - end)]
-  if (old.length === 0 && fresh.length === 0) return []
   if (old.length * fresh.length > PAIRS_MAX) {
     return [{ first: start, end: start + old.length, wanted: fresh }]
   }

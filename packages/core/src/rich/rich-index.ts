@@ -114,7 +114,7 @@ export class RichIndex extends FormatIndex {
   blockAt(position: number): number {
     const { index } = this.lines.at(position)
     const at = this.#hasLoose()
-      ? lastIndex(this.blocks(), ({ from, to }) => from <= position && position <= to)
+      ? this.blocks().findLastIndex(({ from, to }) => from <= position && position <= to)
       : (this.#shown()?.indexOf(index) ?? index)
     return Math.max(0, at)
   }
@@ -168,12 +168,6 @@ export class RichIndex extends FormatIndex {
 }
 
 const indices = new WeakMap<Text, RichIndex>()
-
-function lastIndex<T>(items: readonly T[], isIt: (item: T) => boolean): number {
-  let at = items.length - 1
-  while (at >= 0 && !isIt(items[at] as T)) at -= 1
-  return at
-}
 
 const shifted = (block: StoredBlock, by: number): StoredBlock => ({
   ...block,

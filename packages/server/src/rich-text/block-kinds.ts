@@ -16,7 +16,10 @@ function isBlankRun({ text, embed }: Run): boolean {
   return embed === undefined ? text.trim() === '' : embed.type !== 'image' && !embed.attrs?.label
 }
 
-export const [TABLE, ROW, CELL, LIST] = ['table', 'row', 'cell', 'list'] as const
+export const TABLE = 'table'
+export const ROW = 'row'
+export const CELL = 'cell'
+export const LIST = 'list'
 
 const WRAPPER_KINDS: readonly (readonly [RegExp, string])[] = [
   [/^table_?row$/i, ROW],

@@ -29,21 +29,34 @@ export function withFewMoves(blocks: readonly MergedBlock[]): readonly MergedBlo
 /** Moves the lines that stay into the order of the blocks. Returns all lines in their new order. */
 export function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): Lines {
   const { all, staying } = sourcesOf(blocks)
+  if (staying.size === all.length) return lines
+  const order = move(target, lines, all, staying)
+  // Lines that were added to a moved one share its place, and nothing goes between them until they move, too.
+  const places = new Map<Line, number>(order.map((line, place) => [line, place]))
+  let last = -1
+  const placed = all.filter((line) => {
+    last = Math.max(last, places.get(line) as number)
+    return last === places.get(line)
+  })
+  return placed.length === all.length ? order : move(target, order, all, new Set(placed))
+}
+
+/** Puts each line that does not stay behind the one before it in `wanted`. Returns the order that results. */
+function move(target: RichText, lines: Lines, wanted: readonly Line[], staying: ReadonlySet<Line | undefined>): Lines {
+  const places = new Map<Line, number>(lines.map((line, place) => [line, place]))
   const behind = new Map<number, number[]>()
   let first = 0
-  for (const line of all) {
-    if (staying.has(line)) first = line.index + 1
-    else if (!behind.get(first)?.push(line.index)) behind.set(first, [line.index])
+  for (const line of wanted) {
+    const place = places.get(line) as number
+    if (staying.has(line)) first = place + 1
+    else if (!behind.get(first)?.push(place)) behind.set(first, [place])
   }
-  const moved = new Set([...behind.values()].flat())
-  const order = [
-    ...(behind.get(0) ?? []),
-    ...lines.flatMap(({ index }) => (moved.has(index) ? [] : [index, ...(behind.get(index + 1) ?? [])])),
-  ].map((index) => lines[index] as Line<PlacedBlock>)
-  const moves = Array.from(behind, ([first, blocks]) => ({ first, blocks }))
-  const present = order.map(({ block }) => block)
-  if (moves.length > 0) write(target, present, { gaps: [], moves })
-  return order
+  write(target, [], { gaps: [], moves: Array.from(behind, ([first, blocks]) => ({ first, blocks })) })
+  // Moves do not change the order of the stored text.
+  const stored = lines.toSorted((a, b) => a.block.from - b.block.from || a.index - b.index)
+  const starts = target.blocks().map(({ from }) => from)
+  const byStart = new Map(starts.toSorted((a, b) => a - b).map((from, rank) => [from, stored[rank]]))
+  return starts.map((from) => byStart.get(from) as Line<PlacedBlock>)
 }
 
 /**

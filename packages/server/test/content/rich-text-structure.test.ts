@@ -29,12 +29,15 @@ interface Story {
   /** Whether the typing arrives after the request. */
   readonly isOffline: boolean
   readonly user?: string
+  /** What an earlier request had written. */
+  readonly first?: string
 }
 
 function merged(before: string, after: string, type: (body: RichText) => void, story: Story) {
-  const { format, isOffline, user = 'ann' } = story
+  const { format, isOffline, user = 'ann', first = before } = story
   const server = new Doc({ schema, actor: actor('server'), incarnation: 'one' })
-  server.change(() => writeRichText(stored(server), stored(server), { markdown: before }))
+  for (const markdown of [first, before])
+    server.change(() => writeRichText(stored(server), stored(server), { markdown }))
   const seen = Doc.load(server.snapshot(), { actor: actor('past') })
   const device = Doc.load(server.snapshot(), { schema, actor: actor(user) })
   const typed = device.change(({ body }) => type(body))!
@@ -183,7 +186,7 @@ function model(seed: number) {
     for (const each of items) editItems(each.items)
     if (below(2) === 0) rearrange(items, () => item(1))
   }
-  const editTable = (rows: Cell[][]) => {
+  const editTable = (rows: Cell[][], typed?: Cell) => {
     const keyOf = () => rows[1]!.findIndex((cell) => names.has(cell))
     const columns = [...rows[0]!.keys()]
     rearrange(columns, () => -1)
@@ -195,10 +198,10 @@ function model(seed: number) {
     const cell = pick(pick(rows))
     if (!names.has(cell) && cell !== typed) cell.text = 'done'
   }
-  const edit = () => {
+  const edit = (typed?: Cell) => {
     for (const { rows, items } of sections) {
       editItems(items)
-      if (rows.length > 0) editTable(rows)
+      if (rows.length > 0) editTable(rows, typed)
     }
     rearrange(sections, section)
   }
@@ -220,8 +223,7 @@ function model(seed: number) {
         rows.length > 0 ? table(...rows.map((row) => `|${row.map(({ text }) => `${text} `).join('|')}|`)) : '',
       ])
       .join('\n\n')
-  const typed = pick(cells())
-  return { below, cells, markdown, edit, typed }
+  return { pick, cells, markdown, edit }
 }
 
 /** The text of each block, with its row and column or the depth of its list. */
@@ -235,15 +237,18 @@ function places(body: RichText, without?: string): string[] {
 }
 
 test.each(STORIES)('random edits of tables, lists and sections misplace no typing: %j', (story) => {
-  for (let seed = 1; seed <= (process.env.JOINERY_SOAK ? 400 : 15); seed += 1) {
-    const { below, cells, markdown, edit, typed } = model(seed)
-    const [before, index, offset] = [markdown(), cells().indexOf(typed), pickOffset(typed, below)]
+  for (let seed = 1; seed <= (process.env.JOINERY_SOAK ? 400 : 10); seed += 1) {
+    const { pick, cells, markdown, edit } = model(seed)
+    const first = markdown()
     edit()
+    const typed = pick(cells())
+    const [before, index, offset] = [markdown(), cells().indexOf(typed), (pick([0, 1, 2]) * typed.text.length) >> 1]
+    edit(typed)
     const after = markdown()
     // The typing of Zoe comes second where the request inserts at the same place; another test has that case.
     const user = offset < typed.text.length && seed % 2 === 0 ? 'zoe' : 'ann'
     const type = (text: RichText) => text.insert(text.blocks()[index]!.from + offset, 'X')
-    const body = merged(before, after, type, { ...story, user })
+    const body = merged(before, after, type, { ...story, user, first })
     const isKept = cells().includes(typed)
     typed.text = `${typed.text.slice(0, offset)}X${typed.text.slice(offset)}`
     const wanted = new Doc({ schema, actor: actor('wanted'), incarnation: 'one' })
@@ -253,5 +258,3 @@ test.each(STORIES)('random edits of tables, lists and sections misplace no typin
     expect(`${body}`.split('X'), message).toHaveLength(2)
   }
 })
-
-const pickOffset = ({ text }: Cell, below: (limit: number) => number) => [0, text.length >> 1, text.length][below(3)]!
