@@ -76,8 +76,8 @@ export class BlockWriter {
     }
     const write = (): void => {
       this.#settle(first, end)
-      const former = index.blocks(Math.max(0, first - 1), first)[0]
-      const following = index.blocks(end, end + 1)[0]
+      const [former] = index.blocks(Math.max(0, first - 1), first)
+      const [following] = index.blocks(end, end + 1)
       this.#writeText(index.blocks(first, end), wanted.map(unitsOf), { former, following, at }, plan)
       const blocks = index.blocks(first, first + wanted.length)
       this.#writeFormats(blocks, wanted, knows)

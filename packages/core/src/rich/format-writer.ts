@@ -61,7 +61,7 @@ export class FormatWriter {
     let isNeeded = value !== null
     for (const format of present) {
       if (format.to <= from || format.from >= to) continue
-      if (isWithin(format, wanted)) this.#formats.remove(format.key)
+      if (format.from >= from && format.to <= to) this.#formats.remove(format.key)
       else isNeeded = true
     }
     if (isNeeded) this.add(wanted)
@@ -101,8 +101,4 @@ export class FormatWriter {
     // The first block has no marker: nothing to refer to while it is empty.
     return from < 0 && to === 0 ? MARKER_BEFORE : anchors.write(to - 1, true, author)
   }
-}
-
-function isWithin(format: Format, { from, to }: Wanted): boolean {
-  return format.from >= from && format.to <= to
 }

@@ -29,12 +29,10 @@ export interface Plan {
 export function gapsBetween(present: readonly string[], wanted: readonly string[]): Gap[] {
   const { start, end } = difference(present, wanted, (a, b) => a === b)
   const [old, fresh] = [present.slice(start, present.length - end), wanted.slice(start, wanted.length - end)]
-  if (old.length * fresh.length > PAIRS_MAX) {
-    return [{ first: start, end: start + old.length, wanted: fresh }]
-  }
+  const common = old.length * fresh.length > PAIRS_MAX ? [] : commonBlocks(old, fresh)
   const gaps: Gap[] = []
   let [i, k] = [0, 0]
-  for (const [a, b] of [...commonBlocks(old, fresh), [old.length, fresh.length] as const]) {
+  for (const [a, b] of [...common, [old.length, fresh.length] as const]) {
     if (a > i || b > k) gaps.push({ first: start + i, end: start + a, wanted: fresh.slice(k, b) })
     i = a + 1
     k = b + 1

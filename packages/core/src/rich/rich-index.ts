@@ -64,8 +64,7 @@ export class RichIndex extends FormatIndex {
 
   /** Whether somebody has written in a deleted block, so that some line has several. */
   #hasLoose(): boolean {
-    for (const { name, from, to } of this.rare) if (name === REMOVED && from >= 0 && from < to) return true
-    return false
+    return this.rare.some(({ name, from, to }) => name === REMOVED && from >= 0 && from < to)
   }
 
   /** Some of the lines, in the order in which they show. */
@@ -137,13 +136,12 @@ export class RichIndex extends FormatIndex {
     const blocks = this.blocks()
     let next = Number.POSITIVE_INFINITY
     return blocks
-      .flatMap((_, i) => {
-        const at = blocks.length - 1 - i
-        const block = blocks[at] as StoredBlock
-        if (block.place !== undefined || block.isLoose) return []
-        const isStray = block.from > next
+      .map((block, at) => ({ block, before: blocks[at - 1] }))
+      .reverse()
+      .filter(({ block }) => {
+        if (block.place !== undefined || block.isLoose) return false
         next = Math.min(next, block.from)
-        return isStray ? [{ block, before: blocks[at - 1] }] : []
+        return block.from > next
       })
       .reverse()
   }

@@ -183,8 +183,7 @@ export class RichText extends Handle {
   #change(from: number, to: number, change: (blocks: readonly PlacedBlock[]) => readonly Block[]): void {
     this.#check(from, to)
     const [first, last] = [this.#index.blockAt(from), this.#index.blockAt(to)].sort((a, b) => a - b) as [number, number]
-    const present = this.#index.blocks(first, last + 1).map((block) => this.#placed(block))
-    this.#blocks.write(first, last + 1, change(present))
+    this.#blocks.write(first, last + 1, change(this.slice(first, last + 1)))
   }
 
   /**

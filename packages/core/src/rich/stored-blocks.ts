@@ -41,7 +41,7 @@ export function readLine(text: Text, start: number, end: number, formats: readon
   return borders.slice(0, -1).map((from, i) => {
     const to = borders[i + 1] as number
     const isLoose = i > 0
-    const head = headAt(isLoose ? from : from - 1, formats, isLoose && cuts.get(from))
+    const head = isLoose ? headAt(from, formats, cuts.get(from)) : headAt(from - 1, formats)
     return { from, to, isLoose, ...head, runs: runsOf(text, from, to, formats) }
   })
 }

@@ -31,19 +31,18 @@ const head = ({ type, attrs = {} }: NodeHead): NodeHead =>
 export function toTree(blocks: readonly Block[]): RichNode[] {
   const top: RichNode[] = []
   let open: { readonly ref: unknown; readonly node: Open }[] = []
+  const add = (node: RichNode): number => (open.at(-1)?.node.content ?? top).push(node)
   for (const block of blocks) {
     let depth = 0
     while (depth < open.length && open[depth]?.ref === block.inside[depth]?.ref) depth += 1
     open = open.slice(0, depth)
     for (const wrapper of block.inside.slice(depth)) {
       const node: Open = { ...head(wrapper), content: [] }
-      const into = open.at(-1)?.node.content ?? top
-      into.push(node)
+      add(node)
       open.push({ ref: wrapper.ref, node })
     }
     const content = block.runs.map(inlineNode)
-    const into = open.at(-1)?.node.content ?? top
-    into.push({ ...head(block), ...(content.length > 0 && { content }) })
+    add({ ...head(block), ...(content.length > 0 && { content }) })
   }
   return top
 }

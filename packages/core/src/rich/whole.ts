@@ -26,11 +26,8 @@ export function keepWhole(blocks: readonly number[], row: Row): readonly number[
     let around = row.around((order ?? blocks)[at] as number)
     if (around === before) continue
     const depth = sharedBy(before, around)
-    for (let i = depth; i < before.length; i += 1) ends.set((before[i] as Wrapper).ref, at - 1)
-    let torn: Wrapper | undefined
-    for (let i = depth; i < around.length && torn === undefined; i += 1) {
-      if (ends.has((around[i] as Wrapper).ref)) torn = around[i]
-    }
+    for (const { ref } of before.slice(depth)) ends.set(ref, at - 1)
+    const torn = around.slice(depth).find(({ ref }) => ends.has(ref))
     if (torn !== undefined) count += 1
     const place = torn && count <= TORN_MAX && placeOf(order ?? blocks, ends.get(torn.ref) as number, at, row)
     if (place) {

@@ -61,7 +61,7 @@ function typeEdits(target: RichText, lines: readonly Line[], { sent }: Versions,
   const isGone = (line: Line): boolean => deleted.has(line.start) && contentOf(line).every((unit) => deleted.has(unit))
   // From the end on, so that the positions before stay valid.
   const placed = target.blocks().map(({ from }, i) => ({ from, line: lines[i] as Line }))
-  for (const { from, line } of placed.sort((a, b) => b.from - a.from)) {
+  for (const { from, line } of placed.sort((a, b) => a.from - b.from).reverse()) {
     if (isGone(line)) continue
     let count = 0
     for (let unit = line.end - 1; unit >= line.start; unit -= 1) {
