@@ -48,7 +48,13 @@ function merged(before: string, after: string, type: (body: RichText) => void, s
   if (isOffline) server.apply(typed)
   if (written) device.apply(written)
   expect(device.root.body.toJSON()).toEqual(server.root.body.toJSON())
-  return server.root.body
+  // The result can be edited further.
+  const { content } = server.root.body.toJSON()
+  const next = { type: 'doc', content: [...content, { type: 'horizontal_rule' }] }
+  const prosemirror = JSON.parse(JSON.stringify(next))
+  server.change(() => writeRichText(stored(server), stored(server), { prosemirror }))
+  expect(server.root.body.toJSON()).toEqual(next)
+  return device.root.body
 }
 
 const typing = (behind: string, text: string) => (body: RichText) =>
