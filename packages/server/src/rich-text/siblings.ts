@@ -13,7 +13,7 @@ export interface Sibling {
 }
 
 /** Finds pairs in two lists. */
-export type Pairing<T> = (a: readonly T[], b: readonly T[]) => Pair[]
+type Pairing<T> = (a: readonly T[], b: readonly T[]) => Pair[]
 
 /** The pairs that stand in the same order on both sides. */
 export function inOrder(pairs: readonly Pair[]): Pair[] {
