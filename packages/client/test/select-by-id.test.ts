@@ -110,6 +110,7 @@ function selectorsOf(doc: Doc): ((root: Root) => unknown)[] {
     ...byKey,
     ({ boards, strict, lanes }) => [boards.keys().sort(), strict.keys().sort(), lanes.size],
     ({ plain }) => [...plain].sort(),
+    ({ pages }) => pages.deleted().map(({ id, name }) => [id, name.value]),
     ({ texts }) => texts.map(String),
     ({ texts }) => texts.get(1)?.length,
     ({ pages }) => [...pages].flatMap(({ cards }) => cards.map(({ name, note }) => `${name.value}${note}`)),
@@ -147,6 +148,7 @@ const edits: readonly ((root: Root, key: string, n: number) => unknown)[] = [
   ...lists.map((cards) => (root: Root, _: string, n: number) => editCards(cards(root), n)),
   ({ pages }, key, n) => pages.byId(key)?.name.set(`${n}`),
   ({ pages }, key) => pages.delete(key) || pages.restore(key),
+  ({ pages }, key) => pages.delete(key) || pages.purge(key),
   ({ pages }, key) => pages.has(key) && pages.move(key),
   ({ pages }) => pages.has('a') && pages.has('c') && pages.move('c', { parent: 'a' }),
   ({ pages }, key) => pages.byId('b')?.byKey.open(key).note.insert(0, 'x'),
@@ -290,4 +292,21 @@ it('a selector that reads thousands of records hears of each', () => {
   )
   for (const index of [0, 2000]) doc.change(({ cards }) => cards.get(index)?.name.set('done'))
   expect(counts).toEqual([1, 2])
+})
+
+it('a selector of deleted nodes hears of changes that have no patch in the tree', () => {
+  const { doc, readers } = filled()
+  const other = newDoc('b')
+  const heard: string[] = []
+  selectWith(
+    readers,
+    ({ pages }) => pages.deleted().map(({ id }) => id),
+    (ids) => heard.push(ids.toSorted().join('')),
+  )
+  doc.change(({ pages }) => pages.clear())
+  doc.change(({ pages }) => pages.purge('a'))
+  doc.change(({ pages, texts }) => [pages.purge('b'), texts.push('z')])
+  other.change(({ pages }) => pages.delete(pages.create({}, { id: 'd' }).id))
+  doc.apply(other.snapshot())
+  expect(heard).toEqual(['ab', 'b', '', 'd'])
 })

@@ -46,7 +46,8 @@ export class Keys {
    * of the collection, which concerns everybody who has read something in it.
    */
   changed(root: object, patches: readonly Patch[]): Set<string> {
-    const changed = new Set<string>()
+    // The root changes even without patches, as when a deleted node is purged.
+    const changed = new Set([CONTENT])
     for (const { path } of patches) {
       const part = this.partAt(root, path)
       const keys = this.of(...part)

@@ -53,6 +53,11 @@ const RECORD: Spec<Struct> = {
 const placeFrom = (place: NodePlace | string): NodePlace =>
   typeof place === 'string' ? { parent: place || undefined } : place
 
+function rootOf(container: Container): Container {
+  const { parent } = container[$.place]
+  return parent === undefined ? container : rootOf(parent)
+}
+
 /** @typeParam N the handle of a node's content. */
 export class Tree<N = Struct> extends TreeState {
   #nodes: Spec<N>
@@ -167,6 +172,8 @@ export class Tree<N = Struct> extends TreeState {
 
   /** Deleted nodes, without those that were deleted with one above them. `restore` brings them back. O(n). */
   deleted(): N[] {
+    // No patch reports what happens to deleted nodes, so a selector must run after every change.
+    this[$.place].site.onRead?.(rootOf(this))
     return Array.from(this[$.shape].all())
       .filter((node) => !node.shows && this[$.isDeletedItself](node.id))
       .map((node) => this.#handle(node))
