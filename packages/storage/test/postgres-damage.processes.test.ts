@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { startPostgres } from '@joinery/test-servers'
 import { Client } from 'pg'
 import { afterAll, describe, expect, test } from 'vitest'
@@ -6,7 +7,15 @@ import { compatibleMigrations } from '../src/postgres/compatible-migrations.ts'
 import { migrations } from '../src/postgres/migrations.ts'
 import { postgresStore } from '../src/postgres.ts'
 import { sql } from './postgres-helpers.ts'
-import { expectDamageNoticed, fill, pick } from './random-damage.ts'
+import {
+  advance,
+  expectAllNoticed,
+  expectDamageNoticed,
+  expectOutdatedHeadsRefused,
+  fill,
+  pageHarms,
+  pick,
+} from './random-damage.ts'
 import { change, changesOf, doc } from './store-helpers.ts'
 
 const server = await startPostgres()
@@ -60,11 +69,83 @@ test('after random damage to rows every read is right or fails', { timeout: 600_
   })
 })
 
-describe('format 2', () => {
+describe('pages that are valid by themselves', { timeout: 600_000 }, () => {
+  /** A store whose files can be replaced: PostgreSQL has only what it has read since it started in its cache. */
+  async function twoMoments(schema: string) {
+    const open = () => postgresStore({ url, schema })
+    const write = async (records: typeof fill) => {
+      const store = await open()
+      await records(store).finally(() => store.close())
+      await sql(url, 'CHECKPOINT')
+    }
+    await write(fill)
+    const tables = await sql<{ name: string; path: string }>(
+      url,
+      `SELECT relname AS name, current_setting('data_directory') || '/' || pg_relation_filepath(oid) AS path
+        FROM pg_class WHERE relnamespace = '${schema}'::regnamespace AND relkind = 'r'`,
+    )
+    const earlier = tables.map(({ path }) => readFileSync(path))
+    await write(advance)
+    return { open, files: new Map(tables.map(({ name, path }, i) => [name, { path, earlier: earlier[i]! }])) }
+  }
+
+  async function whileStopped(harm: () => void): Promise<void> {
+    await server.stop()
+    harm()
+    await server.start()
+  }
+
+  test('whichever page of the records is zeroed or keeps its earlier content, every read is right or fails', async () => {
+    // A server cannot tell a lost head or receipt from an absent one.
+    const tables = ['host_values', 'host_value_witnesses', 'log', 'snapshots', 'head_checksums', 'documents']
+    const cases = tables.flatMap((table) =>
+      (table === 'documents' ? ['outdated'] : ['zeroed', 'outdated']).map((how) => ({ table, how })),
+    )
+    const stores = []
+    for (const [i, each] of cases.entries()) stores.push({ ...each, ...(await twoMoments(`pages${i}`)) })
+    const intact = await twoMoments('intact')
+    await server.stop()
+    const harms = stores.map(({ table, how, files, open }) => {
+      const { path, earlier } = files.get(table)!
+      const all = pageHarms({ earlier, present: readFileSync(path), pageBytes: 8192 })
+      expect(all.map(({ what }) => what)).toEqual(['page 0 zeroed', 'page 0 outdated'])
+      writeFileSync(path, all.find(({ what }) => what.endsWith(how))!.bytes)
+      return async () => ({ what: `${table} ${how}`, open })
+    })
+    await server.start()
+    await expectAllNoticed(intact.open, harms)
+  })
+
+  test('a head that is older than its document is damaged, even with the checksum of its time', async () => {
+    const { open, files } = await twoMoments('heads')
+    await whileStopped(() => {
+      for (const table of ['documents', 'head_checksums'])
+        writeFileSync(files.get(table)!.path, files.get(table)!.earlier)
+    })
+    const store = await open()
+    await expectOutdatedHeadsRefused(store).finally(() => store.close())
+  })
+
+  test('lost values are named, and can be set and removed without harm to others', async () => {
+    const { open, files } = await twoMoments('lost')
+    await whileStopped(() => writeFileSync(files.get('host_values')!.path, new Uint8Array(8192)))
+    const store = await open()
+    const lost: string[] = []
+    await store.values('', ({ record }) => void lost.push(record.id))
+    expect(lost).toEqual(['rules/north', 'rules/south'])
+    for (const name of ['a', 'b', 'c', 'rules/north']) await store.setValue(name, name)
+    await store.setValue('rules/south', undefined)
+    expect((await store.values('')).map(({ value }) => value)).toEqual(['a', 'b', 'c', 'rules/north'])
+    await store.close()
+  })
+})
+
+describe('a compatible format', () => {
   test('is never changed', () => {
     const digest = (text: string) => createHash('sha256').update(text.replace(/\s+/g, ' ').trim()).digest('hex')
     expect([...compatibleMigrations].map(([version, step]) => [version, digest(step)])).toEqual([
       [2, '28728039a9196b6c91de3eba8dcf9e9adaca31b39df023d0e60e478157dc7745'],
+      [3, '2e3462f3483299454ebd92af48dc47700a69be0d06beea88fce2c2a9bc0be865'],
     ])
   })
 
@@ -98,6 +179,11 @@ describe('format 2', () => {
       expect(await store.snapshot(doc)).toMatchObject({ version: 2 })
       expect(await store.receipt(doc.tenant, 's', 'k')).toMatchObject({ answer: 'earlier' })
       expect(await store.value('name')).toBe('earlier')
+
+      await earlier.query(
+        "INSERT INTO host_values VALUES ('added', 'earlier'); DELETE FROM host_values WHERE name = 'name'",
+      )
+      expect(await store.values('')).toEqual([{ name: 'added', value: 'earlier' }])
 
       await earlier.query("UPDATE log SET change = 'tw0' WHERE version = 2")
       await expect(changesOf(store)).rejects.toMatchObject({ code: 'STORE_DAMAGED' })

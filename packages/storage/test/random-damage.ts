@@ -1,6 +1,6 @@
 /** Damages stored bytes at random, one place at a time. Every read afterwards is right, or fails with a `StoreError`. */
 import { isDeepStrictEqual } from 'node:util'
-import type { Store } from '@joinery/sync'
+import type { DocumentHead, LogEntry, Store } from '@joinery/sync'
 import { expect } from 'vitest'
 import { type Dice, diceOf } from '../src/testing/random.ts'
 
@@ -32,6 +32,36 @@ export async function fill(store: Store): Promise<void> {
     await store.importReceipts([receipt])
     await store.setValue(`rules/${tenant}`, `the rules of ${tenant}`)
   }
+}
+
+/** The documents to which `advance` appends, which it compacts completely, and which it deletes. */
+export const OUTDATED = [
+  { tenant: 'north', id: 'plain' },
+  { tenant: 'north', id: 'compacted' },
+  { tenant: 'south', id: 'plain' },
+] as const
+
+/** Changes every kind of record that `fill` has written, and adds no name. */
+export async function advance(store: Store): Promise<void> {
+  const [appended, compacted, ended] = OUTDATED
+  const incarnation = 'first life'
+  const next = { expectedVersion: 4, incarnation, entries: [{ change: Uint8Array.of(5), attributes: '' }] }
+  const snapshot = { incarnation, bytes: new Uint8Array(40).fill(8), attributes: 'tags' }
+  await store.commit({ ...next, key: appended, kind: 'append', attributes: '{"access":{}}' })
+  await store.commit({ ...next, key: compacted, kind: 'append' })
+  await store.compact(compacted, { ...snapshot, version: 5 }, 5)
+  await store.commit({ ...next, key: ended, kind: 'end' })
+  const key = { tenant: 'south', id: 'compacted' }
+  await store.commit({ ...next, key, kind: 'append', attributes: '{"access":{}}', entries: [] })
+  await store.compact(key, { ...snapshot, version: 4 }, 4)
+  const receipt = { tenant: 'north', scope: 'scope', key: 'request', requestHash: 'next', answer: 'second' }
+  await store.importReceipts([{ ...receipt, expiresAtMs: 900 }])
+  await store.setValue('rules/north', 'revoked')
+}
+
+export async function expectOutdatedHeadsRefused(store: Store): Promise<void> {
+  for (const key of OUTDATED) await expect(store.head(key)).rejects.toMatchObject({ record: { type: 'head', ...key } })
+  expect(await store.head({ tenant: 'south', id: 'begun again' })).toMatchObject({ version: 6 })
 }
 
 type Reads = ReadonlyMap<string, unknown>
@@ -74,6 +104,16 @@ function isPartOfFeed(name: string, found: unknown, expected: unknown): boolean 
   return isDeepStrictEqual((expected as unknown[]).filter(isFound), found)
 }
 
+/** An outdated page of the log may have entries that were cut since. They are what `fill` wrote, so they are not wrong. */
+function withoutCutEntries(name: string, found: unknown, expected: Reads): unknown {
+  if (!/^(log|feed) /.test(name)) return found
+  const isCut = ({ key, version, change }: LogEntry) =>
+    version <= (expected.get(`head ${key.tenant} ${key.id}`) as DocumentHead).compactedVersion &&
+    version <= 4 &&
+    new TextDecoder().decode(change) === `change ${version} of ${key.id}`
+  return (found as LogEntry[]).filter((entry) => !isCut(entry))
+}
+
 export interface DamageOptions {
   readonly rounds: number
   /** Opens the store that `fill` wrote, or a copy of it. */
@@ -83,15 +123,24 @@ export interface DamageOptions {
 }
 
 export async function expectDamageNoticed({ rounds, intact, damage }: DamageOptions): Promise<void> {
+  const dice = diceOf(SEED)
+  const harms = Array.from({ length: rounds * SOAK_FACTOR }, () => () => damage(dice))
+  await expectAllNoticed(intact, harms, rounds / 4)
+}
+
+export async function expectAllNoticed(
+  intact: DamageOptions['intact'],
+  harms: readonly (() => ReturnType<DamageOptions['damage']>)[],
+  noticedMin: number = harms.length / 4,
+): Promise<void> {
   const store = await intact()
   const expected = await readAll(store)
   await store.close()
   expect([...expected.values()]).not.toContain(REFUSED)
-  const dice = diceOf(SEED)
   const wrong: string[] = []
   let noticed = 0
-  for (let round = 0; round < rounds * SOAK_FACTOR; round += 1) {
-    const { what, open } = await damage(dice)
+  for (const harm of harms) {
+    const { what, open } = await harm()
     const damaged = await open().catch(refusal)
     if (damaged === REFUSED || damaged.identity.missingSteps !== undefined) {
       noticed += 1
@@ -102,12 +151,34 @@ export async function expectDamageNoticed({ rounds, intact, damage }: DamageOpti
     if ([...found.values()].includes(REFUSED)) noticed += 1
     for (const [name, value] of found) {
       const right = expected.get(name)
-      if (value === REFUSED || isDeepStrictEqual(value, right) || isPartOfFeed(name, value, right)) continue
-      wrong.push(`${what}: ${name}`)
+      if (value === REFUSED) continue
+      const uncut = withoutCutEntries(name, value, expected)
+      if (!isDeepStrictEqual(uncut, right) && !isPartOfFeed(name, uncut, right)) wrong.push(`${what}: ${name}`)
     }
   }
   expect(wrong, `seed ${SEED}`).toEqual([])
-  expect(noticed, 'the damage hits what is read').toBeGreaterThan(rounds / 4)
+  expect(noticed, 'the damage hits what is read').toBeGreaterThan(noticedMin)
+}
+
+interface Pages {
+  readonly present: Uint8Array
+  readonly earlier?: Uint8Array | undefined
+  readonly pageBytes: number
+}
+
+/** A file with each of its pages zeroed in turn, and with the earlier content of each page that has changed. */
+export function pageHarms({ present, earlier, pageBytes }: Pages): { what: string; bytes: Uint8Array }[] {
+  const harms = []
+  for (let from = 0; from < present.length; from += pageBytes) {
+    const zeroed = Uint8Array.from(present).fill(0, from, from + pageBytes)
+    harms.push({ what: `page ${from / pageBytes} zeroed`, bytes: zeroed })
+    if (earlier === undefined || from >= earlier.length) continue
+    const outdated = Uint8Array.from(present)
+    outdated.set(earlier.subarray(from, from + pageBytes), from)
+    if (outdated.some((byte, at) => byte !== present[at]))
+      harms.push({ what: `page ${from / pageBytes} outdated`, bytes: outdated })
+  }
+  return harms
 }
 
 export function pick<T>(dice: Dice, items: readonly T[]): T {

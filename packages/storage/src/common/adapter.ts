@@ -51,8 +51,15 @@ export interface BasicReads<Source> {
   values(source: Source, prefix: string): Answer<readonly Unchecked<HostValue>[]>
 }
 
+export interface SuspectedHead {
+  readonly head: Unchecked<DocumentHead>
+  readonly isSuspect: boolean
+}
+
 /** The reads of a whole `Store`. */
 export interface Reads<Source> extends BasicReads<Source> {
+  /** `head`, where one record can be older than the others. `isSuspect` is true if the document may have a later one. */
+  headAndSuspicion?(source: Source, key: DocumentKey): Answer<SuspectedHead | undefined>
   tenantLog(source: Source, tenant: string, options: LogOptions): Answer<readonly Unchecked<LogEntry>[]>
   tombstone(source: Source, key: DocumentKey): Answer<Unchecked<LogEntry> | undefined>
   tenants(source: Source, range: Range): Answer<readonly string[]>

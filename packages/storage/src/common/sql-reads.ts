@@ -46,6 +46,8 @@ interface AnswerRow extends Row {
 /** What each query answers with. The reads below show the parameters, in their order. */
 interface Rows {
   readonly head: HeadRow
+  /** `is_suspect`: an entry or snapshot of the document has a later version. */
+  readonly suspectedHead: HeadRow & { readonly is_suspect: number | boolean }
   /** Only the first row needs to name the incarnation, which is that of all. */
   readonly log: EntryRow
   readonly tenantLog: EntryRow & { readonly id: Uint8Array }
@@ -76,6 +78,11 @@ function map<A, B>(answer: Answer<A>, to: (value: A) => B): Answer<B> {
 export const sqlReads: Reads<Select> = {
   head: (select, { tenant, id }) =>
     map(select('head', toBytes(tenant), toBytes(id)), ([row]) => row && headOf(tenant, row)),
+  headAndSuspicion: (select, { tenant, id }) =>
+    map(
+      select('suspectedHead', toBytes(tenant), toBytes(id)),
+      ([row]) => row && { head: headOf(tenant, row), isSuspect: Boolean(row.is_suspect) },
+    ),
   log: (select, key, { after, limit }) =>
     map(select('log', toBytes(key.tenant), toBytes(key.id), after, limit), (rows) => {
       const incarnation = rows[0] ? toText(rows[0].incarnation) : ''

@@ -1,7 +1,7 @@
 import { compareUtf8 } from '@joinery/core'
 import type { DocumentHead, LogEntry } from '@joinery/sync'
 import type { DocumentRange, Reads } from '../common/adapter.ts'
-import type { Unchecked } from '../common/checksums.ts'
+import { headChecksum, type Unchecked } from '../common/checksums.ts'
 import type { Database } from './database.ts'
 import * as keys from './keys.ts'
 import { UNREADABLE } from './record-codec.ts'
@@ -76,6 +76,17 @@ export const levelReads: Reads<ReadContext> = {
     } finally {
       await snapshot.close()
     }
+  },
+
+  /** Later writes have left the next entry, or have cut the last one that the head knows. */
+  async headAndSuspicion(context, key) {
+    const head = await levelReads.head(context, key)
+    if (head === undefined) return undefined
+    const check = context.tables.begin()
+    const has = (version: number) => get(context, keys.logKey(key, version), check) !== undefined
+    const { version, compactedVersion } = head
+    if (head.checksum !== headChecksum(head)) return { head, isSuspect: false }
+    return { head, isSuspect: has(version + 1) || (compactedVersion < version && !has(version)) }
   },
 
   async log(context, key, { after, limit }) {

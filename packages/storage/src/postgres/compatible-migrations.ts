@@ -46,6 +46,27 @@ export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
       FOR EACH ROW WHEN (${IS_EARLIER_RELEASE}) EXECUTE FUNCTION clear_checksum();
     `,
   ],
+  // Witnesses of values (`value-witnesses.ts`). A trigger maintains them, also for earlier releases.
+  [
+    3,
+    `
+    CREATE TABLE host_value_witnesses (name bytea PRIMARY KEY, checksum bigint);
+    CREATE FUNCTION witness_value() RETURNS trigger LANGUAGE plpgsql AS $$
+      BEGIN
+        IF TG_OP <> 'INSERT' AND OLD.name IS DISTINCT FROM NEW.name THEN
+          EXECUTE format('DELETE FROM %I.host_value_witnesses WHERE name = $1', TG_TABLE_SCHEMA) USING OLD.name;
+        END IF;
+        IF TG_OP <> 'DELETE' THEN
+          EXECUTE format('INSERT INTO %I.host_value_witnesses VALUES ($1, $2)
+            ON CONFLICT (name) DO UPDATE SET checksum = excluded.checksum', TG_TABLE_SCHEMA) USING NEW.name, NEW.checksum;
+        END IF;
+        RETURN NULL;
+      END $$;
+    CREATE TRIGGER witness_value AFTER INSERT OR UPDATE OR DELETE ON host_values
+      FOR EACH ROW EXECUTE FUNCTION witness_value();
+    INSERT INTO host_value_witnesses SELECT name, checksum FROM host_values ON CONFLICT DO NOTHING;
+    `,
+  ],
 ])
 
 /**

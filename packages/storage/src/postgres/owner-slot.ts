@@ -5,6 +5,7 @@ import { notedSteps } from '../common/identity.ts'
 import { newStoreId, type RandomBytes } from '../common/random.ts'
 import { placeOf } from './connect.ts'
 import { migrate } from './migrations.ts'
+import { restoreWitnesses } from './value-witnesses.ts'
 
 /** One of the places for owners of a store. The fence is raised each time that an owner claims it. */
 export interface OwnerSlot {
@@ -58,6 +59,7 @@ export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions):
     )
     const missingSteps = await inheritedLoss(client)
     await client.query('COMMIT')
+    await restoreWitnesses(client)
     // A slot that was free while the store took another id continues nothing.
     const continuous = !isNew && before.rows[0]?.store_id === storeId
     const identity = { storeId, continuous, seat: `${number}`, ...(missingSteps > 0 && { missingSteps }) }

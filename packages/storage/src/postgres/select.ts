@@ -7,9 +7,21 @@ import { isRefusedStatement } from './failure.ts'
 
 const HEADS = 'documents LEFT JOIN head_checksums USING (tenant, document)'
 
+const hasLater = (table: string) => `EXISTS (SELECT FROM ${table} AS part
+  WHERE part.tenant = documents.tenant AND part.document = documents.document AND part.version > documents.version)`
+
+/** A value that is missing, or is not the one that its witness names, gets a wrong checksum (`value-witnesses.ts`). */
+const valuesWhere = (condition: string) => `SELECT name, coalesce(value, '') AS value,
+    CASE WHEN value IS NULL OR (witness.name IS NOT NULL AND witness.checksum IS DISTINCT FROM kept.checksum)
+      THEN -1 ELSE kept.checksum END AS checksum
+  FROM (SELECT * FROM host_values WHERE ${condition}) AS kept
+  FULL JOIN (SELECT * FROM host_value_witnesses WHERE ${condition}) AS witness USING (name) ORDER BY name`
+
 /** Each prepared once per connection. All are one statement, so they see the data as it is at one moment. */
 const queries: Readonly<Record<QueryName, string>> = {
   head: `SELECT * FROM ${HEADS} WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1) AND id = $2`,
+  suspectedHead: `SELECT *, ${hasLater('log')} OR ${hasLater('snapshots')} AS is_suspect
+    FROM ${HEADS} WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1) AND id = $2`,
   log: `SELECT log.version, position, documents.incarnation, change, log.attributes, checksum
     FROM tenants JOIN documents USING (tenant) JOIN log USING (tenant, document)
     WHERE name = $1 AND id = $2 AND log.version > $3 AND ends IS NULL ORDER BY log.version LIMIT $4`,
@@ -31,8 +43,8 @@ const queries: Readonly<Record<QueryName, string>> = {
     WHERE name = $1 AND scope = $2 AND key = $3`,
   receipts: `SELECT scope, key, request_hash, answer, expires_at_ms, checksum FROM receipts
     WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1) AND (scope, key) >= ($2, $3) ORDER BY scope, key LIMIT $4`,
-  value: 'SELECT value, checksum FROM host_values WHERE name = $1',
-  values: 'SELECT name, value, checksum FROM host_values WHERE name >= $1 AND name < $2 ORDER BY name',
+  value: valuesWhere('name = $1'),
+  values: valuesWhere('name >= $1 AND name < $2'),
 }
 
 /** Asks by the connections of a pool. */

@@ -122,7 +122,7 @@ function receiptAndValueStatements(state: PostgresTransaction): QueryConfig[] {
   // In one order everywhere: two transactions that want the same rows must not wait for each other.
   const values = [...state.values].sort(([a], [b]) => (a < b ? -1 : 1))
   const put = values.flatMap(([name, value]) => (value === undefined ? [] : [{ name, value }]))
-  const dropped = values.filter(([, value]) => value === undefined)
+  const dropped = values.filter(([, value]) => value === undefined).map(([name]) => toBytes(name))
   return [
     statement(
       'put_receipts',
@@ -142,8 +142,8 @@ function receiptAndValueStatements(state: PostgresTransaction): QueryConfig[] {
         ON CONFLICT (name) DO UPDATE SET value = excluded.value, checksum = excluded.checksum`,
       columns(put, 3, ({ name, value }) => [toBytes(name), toBytes(value), valueChecksum(name, value)]),
     ),
-    statement('drop_values', 'DELETE FROM host_values WHERE name = ANY($1::bytea[])', [
-      dropped.map(([name]) => toBytes(name)),
-    ]),
+    statement('drop_values', 'DELETE FROM host_values WHERE name = ANY($1::bytea[])', [dropped]),
+    // The trigger does not run for a value whose row is lost.
+    statement('drop_witnesses', 'DELETE FROM host_value_witnesses WHERE name = ANY($1::bytea[])', [dropped]),
   ]
 }

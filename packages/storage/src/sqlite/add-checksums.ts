@@ -5,15 +5,22 @@ import type { SqliteDatabase } from './driver.ts'
 
 const TENANT = (table: string) => `(SELECT name FROM tenants WHERE tenants.tenant = ${table}.tenant)`
 
+/** The checksum of a row, from its other columns. It needs `defineChecksums`. */
+export const COMPUTED: Readonly<Record<'documents' | 'receipts' | 'host_values', string>> = {
+  documents: `joinery_head(${TENANT('documents')}, id, incarnation, attributes, version, deleted, snapshot_version,
+    compacted_version)`,
+  receipts: `joinery_receipt(${TENANT('receipts')}, scope, key, request_hash, answer, expires_at_ms)`,
+  host_values: 'joinery_value(name, value)',
+}
+
 const STATEMENTS = `
-  UPDATE documents SET checksum = joinery_head(${TENANT('documents')}, id, incarnation, attributes, version, deleted,
-    snapshot_version, compacted_version);
+  UPDATE documents SET checksum = ${COMPUTED.documents};
   UPDATE log SET checksum = (SELECT joinery_entry(${TENANT('documents')}, id, coalesce(ends, incarnation),
     log.attributes, log.version, coalesce(position, entry), change) FROM documents WHERE document = log.document);
   UPDATE snapshots SET checksum = (SELECT joinery_snapshot(${TENANT('documents')}, id, incarnation, snapshots.attributes,
     snapshots.version, bytes) FROM documents WHERE document = snapshots.document);
-  UPDATE receipts SET checksum = joinery_receipt(${TENANT('receipts')}, scope, key, request_hash, answer, expires_at_ms);
-  UPDATE host_values SET checksum = joinery_value(name, value);`
+  UPDATE receipts SET checksum = ${COMPUTED.receipts};
+  UPDATE host_values SET checksum = ${COMPUTED.host_values};`
 
 /** A driver may hand over an empty BLOB as NULL. */
 const bytesOf = (value: unknown): Uint8Array => (value as Uint8Array | null) ?? new Uint8Array(0)
@@ -21,6 +28,11 @@ const text = (value: unknown): string => toText(bytesOf(value))
 
 /** Defines the functions that the statements call, and returns the statements. */
 export function checksumStatements(database: SqliteDatabase): string {
+  defineChecksums(database)
+  return STATEMENTS
+}
+
+export function defineChecksums(database: SqliteDatabase): void {
   const define = (name: string, arity: number, checksum: (columns: readonly unknown[]) => number) => {
     // Drivers take the number of arguments from `length`. The type of a driver knows only functions that return NULL.
     const call = Object.defineProperty((...columns: unknown[]) => checksum(columns), 'length', { value: arity })
@@ -49,5 +61,4 @@ export function checksumStatements(database: SqliteDatabase): string {
     return receiptChecksum({ ...names, requestHash: text(requestHash), answer: text(answer), ...expiry })
   })
   define('joinery_value', 2, ([name, value]) => valueChecksum(text(name), text(value)))
-  return STATEMENTS
 }

@@ -9,6 +9,7 @@ import type { StoreMark } from '../common/identity.ts'
 import { type HeadRow, headOf } from '../common/sql-reads.ts'
 import { toText } from '../common/text.ts'
 import { sqliteStore } from '../sqlite.ts'
+import { compareDigests } from './digests.ts'
 import { loadDriver, type SqliteDatabase } from './driver.ts'
 import { isRefusedRow, storeFailure } from './failure.ts'
 import { CHECKSUMS_FORMAT, newStore } from './open.ts'
@@ -23,11 +24,13 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
     const [damaged, rebuilt] = [join(directory, 'damaged'), join(directory, 'rebuilt')]
     const driver = await loadDriver()
     let mark: StoreMark
+    let isMixed: boolean
     try {
       await copyFiles(original, damaged)
       const [from, to] = [driver.open(damaged), driver.open(rebuilt)]
       try {
         mark = rebuild(from, to)
+        isMixed = compareDigests(from, true).isMixed
       } finally {
         from.close()
         to.close()
@@ -38,8 +41,7 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
     // With a fence, the copy keeps the id by which the store's files are known.
     if (mark.token.length > 0) createFence(`${rebuilt}.fence`, mark).close()
     const store = await sqliteStore({ path: rebuilt, limits: { checkedBytesMax: 0 } })
-    // Pages are changed in place, so only a loss of the write-ahead log lets older ones show.
-    return { store, isCurrent: isCaughtUp(`${original}.fence`, mark) }
+    return { store, isCurrent: !isMixed && isCaughtUp(`${original}.fence`, mark) }
   })
 }
 

@@ -60,3 +60,11 @@ export function peekInto(database: SqliteDatabase): Peek {
     return seen[0]
   }
 }
+
+export function rollBack(database: SqliteDatabase): void {
+  try {
+    database.exec('ROLLBACK')
+  } catch {
+    // SQLite has rolled back by itself, as it does on a full disk.
+  }
+}

@@ -17,7 +17,8 @@ import type { RandomBytes } from '../common/random.ts'
 import { toBytes, toText } from '../common/text.ts'
 import { checksumStatements } from './add-checksums.ts'
 import type { Counters } from './deferred-index.ts'
-import { type Peek, peekInto, type SqliteDatabase, type SqliteDriver } from './driver.ts'
+import { compareDigests } from './digests.ts'
+import { type Peek, peekInto, rollBack, type SqliteDatabase, type SqliteDriver } from './driver.ts'
 import { isNoDatabase, isWrongSchema } from './failure.ts'
 import type { SqliteLimits } from './limits.ts'
 import type { LogFile } from './log-file.ts'
@@ -62,8 +63,10 @@ export function openStore({ path, driver, random, limits, openLog }: OpenOptions
   try {
     configure(database, limits)
     const statements = prepare(database)
-    const established = establishIdentity(database, statements, file, random)
+    const digests = compareDigests(database, statSync(file).size <= limits.checkedBytesMax)
+    const established = establishIdentity(database, statements, { file, random, isMixed: digests.isMixed })
     try {
+      digests.accept()
       const log = takeOverFlushes(database, () => openLog(`${file}-wal`))
       return { file, database, statements, ...established, log, limits }
     } catch (error) {
@@ -243,15 +246,14 @@ const STORE_ROW = `SELECT *, (SELECT coalesce(max(entry), 0) FROM log) AS last_e
 function establishIdentity(
   database: SqliteDatabase,
   statements: Statements,
-  file: string,
-  random: RandomBytes,
+  { file, random, isMixed }: Pick<IdentityOptions, 'random' | 'isMixed'> & { readonly file: string },
 ): { readonly fence: Fence; readonly identity: StoreIdentity; readonly counters: Counters } {
   const row = database.prepare(STORE_ROW).get() as StoreRow | undefined
   if (row === undefined) throw damaged('its identity is missing')
   const mark = { storeId: toText(row.store_id), token: row.fence_token, transactions: row.transactions }
   const noted = statements.value.get(toBytes(missingStepsValue)) as { readonly value: Uint8Array } | undefined
   const notedMissing = noted && Buffer.from(noted.value).toString()
-  const options = { mark, fencePath: `${file}.fence`, random, notedMissing }
+  const options = { mark, fencePath: `${file}.fence`, random, notedMissing, isMixed }
   if (row.fence_token.length === 0 && existsSync(options.fencePath)) {
     throw damaged(`all that was written to it was in ${file}-wal, which is missing or damaged`)
   }
@@ -283,11 +285,7 @@ function remark(database: SqliteDatabase, { putValue }: Statements, options: Ide
       putValue.run(toBytes(missingStepsValue), toBytes(missing), valueChecksum(missingStepsValue, missing))
     database.exec('COMMIT')
   } catch (error) {
-    try {
-      database.exec('ROLLBACK')
-    } catch {
-      // SQLite has rolled back by itself, as it does on a full disk.
-    }
+    rollBack(database)
     throw error
   }
   return mark

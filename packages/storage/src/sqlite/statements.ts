@@ -15,6 +15,8 @@ const logOfTenant = `SELECT ${position} AS position, log.version, coalesce(ends,
 const firstEntry = `SELECT ${position} AS position, log.version, ends, change, log.attributes, log.checksum
   FROM documents CROSS JOIN log USING (document)`
 
+const isLater = (table: string) => `${table}.document = documents.document AND ${table}.version > documents.version`
+
 /** What is asked of the log is asked of its indexes, and then of the entries that are in none (`deferred-index.ts`). */
 type UnindexedQuery = 'unindexedLog' | 'unindexedTenantLog' | 'unindexedFirstEntry'
 
@@ -23,6 +25,9 @@ type UsageQuery = 'sizes' | 'unindexedSize'
 /** The reads that SQLite shares with PostgreSQL; `sql-reads.ts` has their parameters. */
 const queries: Readonly<Record<QueryName | UnindexedQuery | UsageQuery, string>> = {
   head: `SELECT * FROM documents WHERE ${ofDocument}`,
+  suspectedHead: `SELECT *, EXISTS (SELECT 1 FROM log WHERE ${isLater('log')} AND young IS NULL)
+    OR EXISTS (SELECT 1 FROM log WHERE entry > (SELECT indexed_to FROM store) AND ${isLater('log')})
+    OR EXISTS (SELECT 1 FROM snapshots WHERE ${isLater('snapshots')}) AS is_suspect FROM documents WHERE ${ofDocument}`,
   log: `${logOfDocument} WHERE documents.${ofDocument} AND log.version > ? AND ends IS NULL AND young IS NULL
     ORDER BY log.version LIMIT ?`,
   tenantLog: `${logOfTenant} WHERE log.${ofTenant} AND ${position} > ? AND young IS NULL ORDER BY ${position} LIMIT ?`,

@@ -1,0 +1,94 @@
+/**
+ * Notices pages from different moments: a write that the disk has lost, or an older file under a newer write-ahead log.
+ * Each row of such a page has a valid checksum, but the sum of the checksums in its table is not the recorded one.
+ *
+ * Triggers maintain the sums, so they stay right when an earlier release or an operator writes. Neither needs to know
+ * the table, which is why it takes no format number. Its definition never changes.
+ */
+import { COMPUTED, defineChecksums } from './add-checksums.ts'
+import { rollBack, type SqliteDatabase } from './driver.ts'
+import { scanRows } from './readable-rows.ts'
+
+/** The heads show what is missing from the log and the snapshots. `store` ties the sums to the count of the fence. */
+const TABLES = ['store', 'host_values', 'documents', 'receipts'] as const
+type Table = (typeof TABLES)[number]
+
+/** These are compared in a database of any size. */
+const SMALL_TABLES: readonly Table[] = ['store', 'host_values']
+
+/** What a row adds to the sum. The mask keeps a damaged number from overflowing it. */
+function summand(table: Table, row: string, checksum = `${row}.checksum`): string {
+  if (table === 'store') return `${row}.transactions`
+  return `(coalesce(${checksum}, ${table === 'documents' ? `${row}.version` : 1}) & 0xffffffff)`
+}
+
+const sumOf = (table: Table, checksum?: string): string =>
+  `(SELECT coalesce(sum(${summand(table, table, checksum)}), 0) FROM ${table} NOT INDEXED)`
+
+function triggersOf(table: Table): string {
+  const [added, removed] = [summand(table, 'NEW'), summand(table, 'OLD')]
+  const replaced = table === 'host_values' ? ' - replaced' : ''
+  const changes = { INSERT: `+ ${added}${replaced}`, UPDATE: `+ ${added} - ${removed}`, DELETE: `- ${removed}` }
+  const trigger = ([event, change]: [string, string]) =>
+    `CREATE TRIGGER ${table}_${event.toLowerCase()} AFTER ${event} ON ${table} BEGIN
+      UPDATE digests SET ${table} = ${table} ${change}, replaced = 0 WHERE one = 1; END;`
+  return Object.entries(changes).map(trigger).join('\n')
+}
+
+/** `INSERT OR REPLACE` runs no trigger for the row that it removes, so that row is noted in `replaced` beforehand. */
+const CREATE = `CREATE TABLE digests (one INTEGER PRIMARY KEY, replaced INTEGER, ${TABLES.map((table) => `${table} INTEGER`).join(', ')}) STRICT;
+  INSERT INTO digests VALUES (1, 0, ${TABLES.map((table) => sumOf(table)).join(', ')});
+  ${TABLES.map(triggersOf).join('\n')}
+  CREATE TRIGGER host_values_replace BEFORE INSERT ON host_values BEGIN
+    UPDATE digests SET replaced = coalesce(
+      (SELECT ${summand('host_values', 'host_values')} FROM host_values WHERE name = NEW.name), 0) WHERE one = 1; END;`
+
+/** Also false if the damage keeps SQLite from answering: every read of those pages reports that. */
+function holds(database: SqliteDatabase, condition: string): boolean {
+  let isTrue = false
+  const onRow = (): void => {
+    isTrue = true
+  }
+  scanRows(database, { columns: ['1'], from: `(SELECT 1) WHERE ${condition}`, onRow })
+  return isTrue
+}
+
+const hasDigests = (database: SqliteDatabase): boolean =>
+  holds(database, "EXISTS (SELECT 1 FROM sqlite_schema WHERE name = 'digests')")
+
+const differs = (database: SqliteDatabase, table: Table): boolean =>
+  holds(database, `(SELECT ${table} FROM digests) IS NOT ${sumOf(table)}`)
+
+export interface Comparison {
+  /** Some rows are not from the same moment as the others. */
+  readonly isMixed: boolean
+  /** Records the present sums, so that the next opening does not find the same difference. */
+  readonly accept: () => void
+}
+
+export function compareDigests(database: SqliteDatabase, comparesAll: boolean): Comparison {
+  if (!hasDigests(database)) return { isMixed: false, accept: () => createDigests(database) }
+  const differing = (comparesAll ? TABLES : SMALL_TABLES).filter((table) => differs(database, table))
+  const sums = differing.map((table) => `${table} = ${sumOf(table)}`).join(', ')
+  return {
+    isMixed: differing.some((table) => !hasOnlyDamagedChecksums(database, table)),
+    accept: () => void (differing.length > 0 && database.exec(`UPDATE digests SET ${sums}`)),
+  }
+}
+
+/** A damaged checksum changes the sum as well, but is reported with its record. */
+function hasOnlyDamagedChecksums(database: SqliteDatabase, table: Table): boolean {
+  if (table === 'store') return false
+  defineChecksums(database)
+  const computed = sumOf(table, `iif(checksum IS NULL, NULL, ${COMPUTED[table]})`)
+  return holds(database, `(SELECT ${table} FROM digests) = ${computed}`)
+}
+
+function createDigests(database: SqliteDatabase): void {
+  try {
+    database.exec(`BEGIN; ${CREATE} COMMIT`)
+  } catch {
+    // A full disk or a damaged page, which writes and reads report themselves. The next opening tries again.
+    rollBack(database)
+  }
+}
