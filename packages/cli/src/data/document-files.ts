@@ -68,6 +68,8 @@ export class DocumentFiles {
   /** The folders of documents whose files are not written. */
   readonly #skipped = new Set<string>()
   /** The documents that an archive has files of, by their folders. */
+  /** The folders of the files that were written. */
+  readonly #brought = new Set<string>()
   readonly #documents = new Map<string, DocumentKey>()
   /** The files that are left out on request. */
   #omitted: DamagedFile[] = []
@@ -161,7 +163,9 @@ export class DocumentFiles {
     for await (const piece of readFiles(this.#store, { scope, deletions: this.#deletions, onDamaged })) {
       this.#proceed('reading files')
       yield piece
-      if (isEndOfFile(piece)) this.#count += 1
+      if (!isEndOfFile(piece)) return
+      this.#count += 1
+      this.#brought.add(piece.name.slice(0, piece.name.lastIndexOf('/') + 1))
     }
     yield* notesOf(this.#damaged, this.#missing)
   }
@@ -230,14 +234,15 @@ export class DocumentFiles {
   }
 
   /** Notes in the store that was written which files it has or should have, so that `verify` can name those it lacks. */
-  async list(scope: FileScope = {}): Promise<void> {
+  async list(scope: FileScope = {}, backupMs?: number): Promise<void> {
     if (!this.#target) return
     await this.#rememberPlace(this.#target)
     const nowMs = this.#work.environment.nowMs()
     // An export does not say what it has left out, and the name of a damaged document may be unknown.
     await markLostGrants(this.#target, this.#documents.values())
     await listLostFiles(this.#target, [...this.#lost, ...this.#omitted], nowMs)
-    if (this.#store) await listServedFiles(this.#target, this.#store, { scope, nowMs })
+    if (this.#store)
+      await listServedFiles(this.#target, this.#store, { scope, nowMs, backupMs, brought: this.#brought })
     await withdrawAnnouncedFiles(this.#target, this.#coming)
   }
 

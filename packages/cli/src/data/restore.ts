@@ -42,7 +42,9 @@ export async function restoreStore(
   const said = report(environment.stdout, options)
   const files = new DocumentFiles({ environment, shown, signal })
   let to: Store | undefined
-  const openTarget = async (): Promise<Store> => {
+  let backupMs: number | undefined
+  const openTarget = async ({ madeAt }: { readonly madeAt: string }): Promise<Store> => {
+    backupMs = Date.parse(madeAt)
     to = await openStore(url)
     await warnIfIncomplete({ store: to }, environment.stderr)
     await files.openFor(to, url, options)
@@ -63,7 +65,7 @@ export async function restoreStore(
     const withdraw = options.withdrawInvitations === true
     const invitations = await restoredInvitations(to!, { nowMs: Date.now(), withdraw })
     environment.stderr.write(restoreWarning(invitations, withdraw))
-    await files.list()
+    await files.list({}, backupMs)
     said.end(restored, files.count)
     environment.stderr.write(NO_WEBHOOKS_IN_BACKUPS)
     files.reportLeftOut(options.file)

@@ -28,6 +28,11 @@ export function isBoundElsewhere(record: FileRecord, { head }: Pick<DocumentStat
   return head?.deleted !== false || bindingsOf(record).every(({ incarnation }) => incarnation !== head.incarnation)
 }
 
+/** The version at which the file was last added to this incarnation; -1 if that is not recorded. */
+export function lastBoundVersion(record: FileRecord, { incarnation }: { readonly incarnation: string }): number {
+  return bindingsOf(record).find((binding) => binding.incarnation === incarnation)?.version ?? -1
+}
+
 const timeOf = ({ boundMs = 0 }: Binding): number => boundMs
 
 /** The newest binding of each incarnation, except the record's own. Without a version, any deletion ends one. */

@@ -14,7 +14,7 @@ import type { Caller } from '../types.ts'
 import { hasEnded, readTombstone } from './deletions.ts'
 import { openFile } from './downloads.ts'
 import { damagedFile, FileError } from './errors.ts'
-import { isWithheld } from './expected-files.ts'
+import { isAwaited, isWithheld } from './expected-files.ts'
 import { type OriginParts, requireOrigin } from './origin.ts'
 import { folderOfFile } from './pieces.ts'
 import { DAMAGED, readRecord } from './record.ts'
@@ -66,9 +66,12 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     const record = await readRecord(files, folder)
     if (record === DAMAGED) throw damagedFile(folder, 'its record is invalid')
     const state = { head, tombstone: await readTombstone(store, key) }
-    if (record === undefined || hasEnded(record, state) || (await isWithheld(store, folder, record, state))) {
-      throw new FileError('FILE_UNKNOWN', `the document "${id}" has no complete file ${hash}`)
-    }
+    const isServed =
+      record !== undefined &&
+      !hasEnded(record, state) &&
+      !(await isWithheld(store, folder, record, state)) &&
+      !(await isAwaited(store, { record, hash }, head))
+    if (!isServed) throw new FileError('FILE_UNKNOWN', `the document "${id}" has no complete file ${hash}`)
     const takeSlot = () => this.#transfers.take(caller.tenant)
     const onFailure = (error: unknown): void =>
       onWarning?.(`a download of the file ${hash} of ${labelOf(key)} was cut off`, error)

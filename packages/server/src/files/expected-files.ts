@@ -3,9 +3,9 @@
  * the commands that fill a store, its first server and each search add the files that they find. A file that was
  * removed as unused stays in it until its document is deleted, so that a late reference to it is noticed too.
  */
-import { type DocumentKey, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
+import { type DocumentHead, type DocumentKey, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
 import { unlessDamaged } from '../damage/watched-store.ts'
-import { boundTo, isBoundElsewhere } from './bindings.ts'
+import { boundTo, isBoundElsewhere, lastBoundVersion } from './bindings.ts'
 import { type DocumentState, hasEnded, isDeletedSince, readState } from './deletions.ts'
 import { GIVEN_UP } from './marks.ts'
 import { folderOfFile } from './pieces.ts'
@@ -27,6 +27,8 @@ export interface ExpectedFile extends DamagedFile {
 interface Entry extends DamagedFile, Binding {
   /** An import is about to write the file. It is expected, but the entry does not say whose it is. */
   readonly isAnnounced?: true
+  /** The file was added to a later state of its document than this store has. */
+  readonly isAwaited?: true
 }
 
 /** So many entries are written at a time, and share a flush. */
@@ -38,7 +40,7 @@ const parseEntry = (text: string): Entry => ({ version: 0, ...JSON.parse(text) }
 
 async function readEntry(store: Store, folder: string): Promise<Entry | undefined> {
   const entry = await readAnyEntry(store, folder)
-  return entry?.isAnnounced ? undefined : entry
+  return entry?.isAnnounced || entry?.isAwaited ? undefined : entry
 }
 
 async function readAnyEntry(store: Store, folder: string): Promise<Entry | undefined> {
@@ -75,7 +77,26 @@ export async function isWithheld(
   return entry === undefined || (entry.incarnation ?? state.head.incarnation) !== state.head.incarnation
 }
 
+/**
+ * Whether a file is from a part of its document's history that the store has lost, and with it perhaps the end of a
+ * role. It is served once the document refers to it, or it is uploaded again. The list remembers that, because other
+ * writes take the lost version numbers.
+ */
+export async function isAwaited(
+  store: Store,
+  { record, hash }: { readonly record: FileRecord; readonly hash: string },
+  head: Pick<DocumentHead, 'key' | 'incarnation' | 'version'>,
+): Promise<boolean> {
+  const entry = await readAnyEntry(store, folderOfFile(head.key, hash))
+  const isLater = entry === undefined ? lastBoundVersion(record, head) > head.version : entry.isAwaited
+  return isLater === true && !(await referencesOf(store, head.key)(hash))
+}
+
 interface Listing {
+  /** The folders of the files that came with the documents. */
+  readonly brought?: ReadonlySet<string>
+  /** When the backup was made that the store is restored from. */
+  readonly backupMs?: number | undefined
   readonly scope?: FileScope
   readonly nowMs: number
   readonly signal?: AbortSignal
@@ -83,7 +104,7 @@ interface Listing {
 
 /** Lists the files in a place that the store serves. Returns their number. */
 export async function listServedFiles(store: Store, files: FileStore, options: Listing): Promise<number> {
-  const { scope = {}, nowMs, signal } = options
+  const { scope = {}, nowMs, signal, brought, backupMs = Number.POSITIVE_INFINITY } = options
   let count = 0
   for await (const { folder, hash, record: piece } of storedFiles(files, folderOfScope(scope))) {
     signal?.throwIfAborted()
@@ -93,7 +114,12 @@ export async function listServedFiles(store: Store, files: FileStore, options: L
     const state = await unlessDamaged(readState(store, { tenant, id: document }))
     if (state?.head?.deleted !== false || hasEnded(record, state)) continue
     if (await isWithheld(store, folder, record, state)) continue
-    await listFile(store, { tenant, document, hash }, boundTo(state, nowMs))
+    const [file, binding] = [{ tenant, document, hash }, boundTo(state, nowMs)]
+    // The end of a rule takes no version, so a later file counts even at the version that the backup has.
+    const version = state.head.version - ((record.boundMs ?? 0) > backupMs ? 1 : 0)
+    const head = { ...state.head, key: { tenant, id: document }, version }
+    if (brought?.has(folder) || !(await isAwaited(store, { record, hash }, head))) await listFile(store, file, binding)
+    else await store.setValue(PREFIX + folder, JSON.stringify({ ...file, ...binding, isAwaited: true } satisfies Entry))
     count += 1
   }
   return count

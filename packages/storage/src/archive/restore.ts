@@ -38,7 +38,7 @@ export interface RestoreOptions {
 
 interface OpeningRestoreOptions extends Omit<RestoreOptions, 'to'> {
   /** Called once the archive has passed its check, so that a refused one creates no store. */
-  readonly to: () => Promise<Store>
+  readonly to: (header: ArchiveHeader) => Promise<Store>
 }
 
 /**
@@ -55,7 +55,7 @@ export async function restore(
     onDocument: counter((done) => onProgress({ phase: 'reading', done })),
   })
   requireWhole(header)
-  const to = typeof options.to === 'function' ? await options.to() : options.to
+  const to = typeof options.to === 'function' ? await options.to(header) : options.to
   const { isResumed } = await beginFilling(to, `archive ${header.storeId} ${header.madeAt} ${totals.hash}`)
   if (isResumed) await dropValues(to)
   const total = totals.documents
