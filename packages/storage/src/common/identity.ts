@@ -25,7 +25,7 @@ export interface IdentityOptions {
   /** The content of `missingStepsValue`. */
   readonly notedMissing: string | undefined
   /** A part of the data is older than its mark, so it lacks at least one transaction. */
-  readonly isMixed?: boolean
+  readonly isMixed?: boolean | undefined
 }
 
 /** The identity, if the fence vouches for the data; `undefined` means that the store needs a new mark. */
