@@ -16,7 +16,7 @@ import type { Decoder, Encoder } from './codec.ts'
 import { readDot, readOwnDot, writeDots } from './dots.ts'
 import { type RegisterDelta, writeOne, writeRegister } from './register-block.ts'
 import { isPending, isPrivate, knows, sees } from './seen.ts'
-import type { Site } from './site.ts'
+import { SELF, type Site } from './site.ts'
 import { after, compareWrites, mentionsActor, type Stamp, type Write } from './writes.ts'
 
 /**
@@ -99,10 +99,15 @@ export class DotWrites implements RegisterState {
     this.#put(site, writes.map(copyWrite))
   }
 
-  /** Where only times decide, a write must be later than the one it replaces, even if that came from a clock that is ahead. */
+  /**
+   * Where only times decide, a write must win over the one it replaces, even if that came from a clock that is ahead,
+   * or has the same time, as all seeds and migrations do.
+   */
   #timeNow(site: Site, keep: Keep): number {
     const time = site.time()
-    return keep === 'winner' && this.time > time ? after(this.time) : time
+    if (keep !== 'winner' || this.time < time) return time
+    const losesTie = dotActor(this.dot) !== SELF && compareWrites(site, { dot: 1, time, by: undefined }, this) < 0
+    return this.time > time || losesTie ? after(this.time) : time
   }
 
   add(site: Site, value: JsonValue): void {

@@ -1,6 +1,9 @@
 /** Writes formats over ranges of a rich text. */
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
+import * as $ from '../kernel/members.ts'
+import { SELF } from '../kernel/site.ts'
+import { after, type Stamp } from '../kernel/writes.ts'
 import { pushTo } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { MARKER, MARKER_BEFORE } from './blocks.ts'
@@ -58,20 +61,29 @@ export class FormatWriter {
   /** @param present formats of the same name there: those that are wholly covered are replaced. */
   #write(wanted: Wanted, present: readonly Format[]): void {
     const { value, from, to } = wanted
+    const { site } = this.#formats[$.place]
     let isNeeded = value !== null
+    let timeMicros = 0
     for (const format of present) {
       if (format.to <= from || format.from >= to) continue
       if (format.from >= from && format.to <= to) this.#formats.remove(format.key)
-      else isNeeded = true
+      else {
+        isNeeded = true
+        const { write } = format
+        // A migration has the earliest time there is, and must still show above the formats that it has seen.
+        if (site.migration && (write.timeMicros > site.time() || write.dot.actor > site.actors.id(SELF))) {
+          timeMicros = Math.max(timeMicros, after(write.timeMicros))
+        }
+      }
     }
-    if (isNeeded) this.add(wanted)
+    if (isNeeded) this.add(wanted, this.#newId(), timeMicros > 0 ? { timeMicros } : undefined)
   }
 
   /** Adds a value to those that are there, or replaces the one under a key. */
-  add(wanted: Wanted, key: string = this.#newId()): void {
+  add(wanted: Wanted, key: string = this.#newId(), stamp?: Stamp): void {
     const author = key.split('.')[1] as string
     const { name, value, from } = wanted
-    this.#formats.setLww(key, [name, value, this.#begin(from, author), this.#end(wanted, author)])
+    this.#formats.setLww(key, [name, value, this.#begin(from, author), this.#end(wanted, author)], stamp)
   }
 
   #joined(wanted: readonly Wanted[]): Wanted[] {
