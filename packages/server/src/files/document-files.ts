@@ -39,15 +39,15 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
   async upload(caller: Caller, id: string, file: FileUpload): Promise<FileState> {
     const { hash, size } = file
     const key = { tenant: caller.tenant, id }
-    const head = await this.#options.store.head(key)
-    await this.#requireWriter(caller, id, head, file)
+    const requirePermission = () => this.#requireWriter(caller, id, file)
+    const head = await requirePermission()
     await requireOrigin(this.#options, head, file)
     // The file belongs to the incarnation whose permissions were checked, however long its bytes take.
     const bound = head?.deleted === false && { incarnation: head.incarnation }
     const slot = this.#transfers.take(caller.tenant)
     try {
       const content = whileMoving(file.content, slot)
-      const progress = await new Upload(this.#options, key, { ...file, ...bound, content }).receive()
+      const progress = await new Upload(this.#options, key, { ...file, ...bound, content, requirePermission }).receive()
       return { storeId: this.#options.store.identity.storeId, hash, size, ...progress, ...bound }
     } finally {
       slot.release()
@@ -78,19 +78,18 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     return openFile({ files, folder, hash, record, takeSlot, onFailure })
   }
 
-  /** Who may change any field may add files that it refers to. */
-  async #requireWriter(
-    caller: Caller,
-    id: string,
-    head: DocumentHead | undefined,
-    { hash, size }: FileUpload,
-  ): Promise<void> {
-    const { gate, permissions, previews } = this.#options
+  /** Who may change any field may add files that it refers to. Returns the head whose grants allow it. */
+  async #requireWriter(caller: Caller, id: string, { hash, size }: FileUpload): Promise<DocumentHead | undefined> {
+    const { gate, permissions, previews, store } = this.#options
     const key = { tenant: caller.tenant, id }
-    const type = head === undefined ? 'doc' : documentAttributes(head).type
+    const before = await store.head(key)
+    const type = before === undefined ? 'doc' : documentAttributes(before).type
     await gate.require(attaching(caller, id, { type, hash, size }), () => previews.of(key, { type, write: () => {} }))
+    // Grants may change while the policy decides.
+    const head = gate.isOpen ? before : await store.head(key)
     const permission = permissions.of(caller, id, grantsOf(head))
     const hasOpenField = [...permission.fields.keys()].some((field) => writeDenial(permission, [field]) === undefined)
     requireNone(denial(permission, hasOpenField ? 'commenter' : 'writer'))
+    return head
   }
 }

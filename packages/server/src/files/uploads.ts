@@ -39,6 +39,11 @@ export interface Progress {
 
 type Content = Pick<FileRecord, 'size' | 'pieces' | 'imageType'>
 
+export interface PermittedUpload extends FileUpload {
+  /** Throws if the sender may no longer add the file. */
+  readonly requirePermission: () => Promise<unknown>
+}
+
 /** Pieces beyond those that a file needs, for connections that break often. */
 const BREAKS_MAX = 2_000
 
@@ -46,7 +51,7 @@ const BREAKS_MAX = 2_000
 export class Upload {
   readonly #context: UploadContext
   readonly #key: DocumentKey
-  readonly #file: FileUpload
+  readonly #file: PermittedUpload
   readonly #folder: string
   /** Where its pieces go: the folder of the file, or its staging folder. */
   #target: string
@@ -54,7 +59,7 @@ export class Upload {
   /** What the last review found in the target of an incomplete file. */
   #listed: StoredFile | undefined
 
-  constructor(context: UploadContext, key: DocumentKey, file: FileUpload) {
+  constructor(context: UploadContext, key: DocumentKey, file: PermittedUpload) {
     this.#context = context
     this.#key = key
     this.#file = file
@@ -64,7 +69,7 @@ export class Upload {
 
   /**
    * Throws `UPLOAD_ELSEWHERE`, `FILE_DIFFERS`, `FILES_FULL`, `LIMIT_EXCEEDED`, `BODY_INVALID`, `OVERLOADED`, `GONE`,
-   * `INCARNATION_MISMATCH`.
+   * `INCARNATION_MISMATCH`, and what `requirePermission` throws.
    */
   async receive(): Promise<Progress> {
     const { from, content } = this.#file
@@ -248,9 +253,10 @@ export class Upload {
     const head = await store.head(this.#key)
     requireIncarnation(this.#file.incarnation, head)
     const bound = boundTo({ head, tombstone: await readTombstone(store, this.#key) }, nowMs())
-    await renew()
     const record = { tenant, document, size, pieces, imageType, ...bound, unusedSinceMs: nowMs() }
     const previous = await readRecord(files, this.#folder)
+    await this.#file.requirePermission()
+    await renew()
     await writeRecord(files, this.#folder, typeof previous === 'object' ? keepingBindings(record, previous) : record)
     await listFile(store, { tenant, document, hash: this.#file.hash }, bound)
   }

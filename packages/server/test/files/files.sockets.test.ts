@@ -1,8 +1,11 @@
 /** Files over HTTP: sent whole or in parts, read whole or in parts, and only by those who may. */
 import { createHash, randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import { request } from 'node:http'
 import { describe, expect, test } from 'vitest'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
 import { type PeopleServer, startPeople } from '../live/people.ts'
+import { namesIn } from './file-server.ts'
 
 const PNG = Buffer.from('89504e470d0a1a0a0000000d49484452', 'hex')
 
@@ -141,6 +144,29 @@ describe('permissions', () => {
     expect((await put(byWriter, { who: 'skye' })).status).toBe(200)
     expect((await get(byWriter, { who: 'iris' })).status).toBe(200)
     expect((await get(byWriter, { who: 'stranger' })).status).toBe(403)
+  })
+
+  test.each(['grant', 'rule', 'policy'])('an upload in progress is refused once its %s is withdrawn', async (basis) => {
+    let isForbidden = false
+    const files = memoryFiles()
+    const { server, get } = await start({ files, fileLimits: { filePieceBytesMax: 10 }, policy: () => !isForbidden })
+    const give = (role: string) =>
+      basis === 'rule'
+        ? server.call('backend', 'PUT', 'access/rules', { documents: 'plan', who: 'user:ben', role })
+        : server.call('backend', 'PUT', 'docs/plan/access/user:ben', { role })
+    await give('writer')
+    const content = randomBytes(100)
+    const headers = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'ben', 'X-API-Key': 'ben', 'Content-Length': 100 }
+    const upload = request(`${server.url}/v1/docs/plan/files/${hashOf(content)}`, { method: 'PUT', headers })
+    const answered = once(upload, 'response')
+    upload.write(content.subarray(0, 10))
+    await expect.poll(async () => (await namesIn(files)).join()).toContain(hashOf(content))
+    if (basis === 'policy') isForbidden = true
+    else await give('reader')
+    upload.end(content.subarray(10))
+    expect((await answered)[0].resume().statusCode).toBe(403)
+    isForbidden = false
+    expect((await get(content)).status).toBe(404)
   })
 
   test('a commenter adds files only where a rule opens a field to commenters', async () => {
