@@ -44,7 +44,8 @@ export class FormatWriter {
     const present = new Map<string, Format[]>()
     const first = wanted.reduce((begin, { from }) => Math.min(begin, from), Number.POSITIVE_INFINITY)
     const last = wanted.reduce((end, { to }) => Math.max(end, to), 0)
-    for (const format of this.#index.formats.over(first, last)) pushTo(present, format.name, format)
+    // Not those that begin at the end: the formats of all blocks that were deleted behind the range are there.
+    for (const format of this.#index.formats.over(first, last - 1)) pushTo(present, format.name, format)
     for (const [name, values] of byName) {
       values.sort((a, b) => a.from - b.from)
       const ranges = values.map(({ from, to }) => ({ start: from + 1, end: to }))
