@@ -1,8 +1,11 @@
 /** Reads what a document says about its files, at present and in its history. */
-import type { Doc } from '@joinery/core'
+import { type Doc, Struct } from '@joinery/core'
+import { type Found, fieldsOf } from '@joinery/core/internal'
 import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
 import type { KeptVersions } from '../documents/kept-versions.ts'
 import type { DocumentLoader } from '../documents/loaded-document.ts'
+import { contentOf } from '../records/places.ts'
+import { isRichText, richTextOf } from '../rich-text/stored.ts'
 import { readTombstone } from './deletions.ts'
 import type { Referrer } from './verdict.ts'
 
@@ -28,7 +31,15 @@ export async function readReferrer(
  */
 export function referringText(doc: Doc): string {
   const { buffer, byteOffset, length } = doc.snapshot()
-  return `${JSON.stringify(doc.toJSON())} ${Buffer.from(buffer, byteOffset, length).toString('latin1')}`
+  const stored = Buffer.from(buffer, byteOffset, length).toString('latin1')
+  return [JSON.stringify(doc.toJSON()), stored, ...richTextsIn(doc.find([]))].join(' ')
+}
+
+/** As people read them. In the stored text, a suggested insertion can interrupt a hash. */
+function* richTextsIn(found: Found): Iterable<string> {
+  if (!(found instanceof Struct)) for (const child of contentOf(found)) yield* richTextsIn(child)
+  else if (isRichText(found)) yield richTextOf(found).toString()
+  else for (const [, field] of fieldsOf(found)) yield* richTextsIn(field)
 }
 
 /** Every run of digits that can contain a hash. */

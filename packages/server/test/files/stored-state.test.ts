@@ -3,6 +3,7 @@ import { Doc, type JsonValue } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { expect, test } from 'vitest'
 import * as core from '../../../core/src/index.ts'
+import { suggest } from '../../../core/src/suggestions.ts'
 import { testActor } from '../../../core/test/fuzz/actors.ts'
 import { documentOf, listed, type Subject, subjects } from '../../../core/test/members/subjects.ts'
 import { hashRuns, referringText } from '../../src/files/referrer.ts'
@@ -81,4 +82,16 @@ test.each(subjects)('$name', (subject) => {
   const holdsStrings = !/Counter|Flag|struct/.test(subject.name)
   if (holdsStrings) expect(runs.some(({ read }) => read > 0)).toBe(true)
   if (['map', 'json'].includes(subject.name)) expect(runs.some(({ hidden }) => hidden > 0)).toBe(true)
+})
+
+test('a hash counts although somebody has suggested inserting into it', () => {
+  const schema = core.defineSchema({ pages: core.list(core.struct({ body: core.richText() })) })
+  const doc = new Doc({ schema, actor: testActor('ann'), incarnation: 'one' })
+  doc.change(({ pages }) => {
+    const { body } = pages.create()
+    body.insert(0, hashOf('photo'))
+    suggest(body, { by: 'ben', atMs: 1 }).insert(30, ' ')
+  })
+  const stored = Doc.load(doc.snapshot(), { actor: newActor('server') })
+  expect(hashRuns(referringText(stored))).toContain(hashOf('photo'))
 })
