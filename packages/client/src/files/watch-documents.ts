@@ -34,7 +34,8 @@ export const isAnswered = ({ status }: Document): boolean =>
   status.connection === 'live' || status.connection === 'refused'
 
 /**
- * Calls back for each open document, and when one is loaded, connects, has its first edits stored or gets another role. Returns a function that ends it.
+ * Calls back for each open document, and when one is loaded, connects, has its first edits stored or gets other rights.
+ * Returns a function that ends it.
  * @param id of the only document to watch.
  */
 export function watchDocuments(
@@ -51,7 +52,8 @@ export function watchDocuments(
     const look = (): void => {
       const { connection, pending, storedAtMs } = document.status
       wasSaved = connection === 'live' && (wasSaved || (pending === 0 && storedAtMs !== undefined))
-      const next = [connection, wasSaved, document.access.role, document.incarnation].join()
+      const { access, incarnation } = document
+      const next = [connection, wasSaved, access.role, access.mayWrite(), incarnation].join()
       if (isEnded || next === known) return
       known = next
       onProgress(document)

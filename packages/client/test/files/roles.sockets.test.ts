@@ -35,6 +35,14 @@ test.each(['none', 'reader'])('a file that was refused with the role %s is sent 
   await ben.saved('x')
 })
 
+test("a commenter's file is sent when a rule opens a field to commenters", async () => {
+  const { world, attachAs } = await start()
+  await attachAs('commenter')
+  const rule = { documents: 'x', who: 'user:ben', role: 'commenter', fields: { comments: 'commenter' } }
+  expect(await world.call('backend', 'PUT', 'access/rules', rule)).toMatchObject({ status: 200 })
+  await expect.poll(() => world.get('ann', 'x', 'photo')).toBe(200)
+})
+
 test.each(['document', 'files'])('it is sent after a restart, with the %s opened last', async (last) => {
   const { world, ben, grant, attachAs } = await start()
   await attachAs('reader')
