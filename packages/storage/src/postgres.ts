@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Store } from '@joinery/sync'
 import type { Adapter } from './common/adapter.ts'
 import { adapterStore } from './common/adapter-store.ts'
+import { currentReads } from './common/current-records.ts'
 import { loadDriver } from './common/driver.ts'
 import { possibleLoss } from './common/loss.ts'
 import { platformRandom, type RandomBytes } from './common/random.ts'
@@ -72,7 +73,7 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
     const adapter: Adapter<Select, PostgresTransaction> = {
       identity: slot.identity,
       lost,
-      reads: sqlReads,
+      reads: currentReads(sqlReads),
       source: selectFrom(pool),
       flush: (writes) => writer.flush(writes),
       purge: (nowMs, limit) => purgeReceipts(pool, nowMs, limit),

@@ -8,6 +8,7 @@ import { dirname } from 'node:path'
 import type { Store } from '@joinery/sync'
 import type { Adapter } from './common/adapter.ts'
 import { adapterStore } from './common/adapter-store.ts'
+import { currentReads } from './common/current-records.ts'
 import { type DiskSpace, fullDisk, withSpaceCheck } from './common/disk-space.ts'
 import { possibleLoss } from './common/loss.ts'
 import { platformRandom, type RandomBytes } from './common/random.ts'
@@ -60,7 +61,7 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
       identity: opened.identity,
       lost,
       full,
-      reads: sqlReads,
+      reads: currentReads(sqlReads),
       source: selectFrom(opened),
       guard: (read) => group.read(read),
       flush: withSpaceCheck(full, (writes) => group.flush(writes)),

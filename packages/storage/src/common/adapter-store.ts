@@ -1,6 +1,5 @@
 /** The whole store over an adapter: to `BasicStore` it adds what servers, nodes and backups need, such as receipts and imports. */
 import type {
-  DocumentHead,
   DocumentKey,
   ImportOptions,
   LogEntry,
@@ -10,7 +9,6 @@ import type {
   Receipt,
   Store,
   StoredDocument,
-  StoredSnapshot,
 } from '@joinery/sync'
 import { cursorAfter, idOfCursor } from '@joinery/sync/internal/store'
 import type { Adapter, Reads, Transaction } from './adapter.ts'
@@ -24,7 +22,6 @@ import {
 import { BasicStore } from './basic-store.ts'
 import { readTombstone } from './checked-reads.ts'
 import { checkedEntry, checkedReceipt } from './checked-records.ts'
-import { readCurrentHead, readCurrentSnapshot } from './current-records.ts'
 import { type AdapterStoreOptions, StoreCalls } from './store-calls.ts'
 import { checkStoredDocument, documentBytes } from './stored-document.ts'
 import { importWrite, receiptsWrite } from './writes.ts'
@@ -64,18 +61,6 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
         return adapter.watch!(listener)
       }
     }
-  }
-
-  override head(key: DocumentKey): Promise<DocumentHead | undefined> {
-    return this.#canMix() ? this.#calls.run((ask) => readCurrentHead(ask, key)) : super.head(key)
-  }
-
-  override snapshot(key: DocumentKey): Promise<StoredSnapshot | undefined> {
-    return this.#canMix() ? this.#calls.run((ask) => readCurrentSnapshot(ask, key)) : super.snapshot(key)
-  }
-
-  #canMix(): boolean {
-    return this.#adapter.reads.headAndSuspicion !== undefined
   }
 
   async tenantLog(tenant: string, options: LogOptions): Promise<readonly LogEntry[]> {

@@ -1,48 +1,57 @@
 /**
  * Reads that notice a head or snapshot from an earlier moment than the rest of its document. It has a valid checksum,
- * and may have grants that have ended.
+ * and may have grants that have ended. It is returned with a wrong one, and so counts as damaged.
  */
 import type { DocumentHead, DocumentKey, StoredSnapshot } from '@joinery/sync'
 import type { Reads } from './adapter.ts'
-import { type Ask, readHead, readSnapshot } from './checked-reads.ts'
-import { checkedHead, damaged } from './checked-records.ts'
-import { entryChecksum, headChecksum, snapshotChecksum } from './checksums.ts'
+import { entryChecksum, headChecksum, snapshotChecksum, type Unchecked } from './checksums.ts'
 
-type AskAll<Source> = Ask<Source, Reads<Source>>
+const OUTDATED = -1
 
-export async function readCurrentHead<Source>(
-  ask: AskAll<Source>,
-  key: DocumentKey,
-): Promise<DocumentHead | undefined> {
-  const found = await ask((reads, source) => reads.headAndSuspicion?.(source, key))
-  const head = found && checkedHead(found.head, key)
-  if (!head || !found.isSuspect || !(await hasLaterRecord(ask, head))) return head
-  // A concurrent write looks the same, but moves the head.
-  const now = await readHead(ask, key)
-  if (now?.version === head.version && now.incarnation === head.incarnation) throw damaged('head', key)
-  return now
+/** For reads that have `headAndSuspicion`. Each returns what it has read first: a later read may not be durable yet. */
+export function currentReads<Source>(reads: Reads<Source>): Reads<Source> {
+  return {
+    ...reads,
+    async head(source, key) {
+      const found = await reads.headAndSuspicion?.(source, key)
+      if (!found?.isSuspect) return found?.head
+      const { head } = found
+      const isOutdated = (await hasLaterRecord(reads, source, head)) && (await isUnchanged(reads, source, head))
+      return isOutdated ? { ...head, checksum: OUTDATED } : head
+    },
+    async snapshot(source, key) {
+      const snapshot = await reads.snapshot(source, key)
+      const isOutdated = snapshot && (await isReplaced(reads, source, { key, snapshot }))
+      return isOutdated ? { ...snapshot, checksum: OUTDATED } : snapshot
+    },
+  }
+}
+
+/** A concurrent write looks like damage, but changes the head. */
+async function isUnchanged<Source>(reads: Reads<Source>, source: Source, head: DocumentHead): Promise<boolean> {
+  const now = await reads.head(source, head.key)
+  return now !== undefined && headChecksum(now) === headChecksum(head)
 }
 
 /** Only an intact record counts: the version of a damaged one says nothing about the head. */
-async function hasLaterRecord<Source>(ask: AskAll<Source>, { key, version }: DocumentHead): Promise<boolean> {
-  const log = await ask((reads, source) => reads.log(source, key, { after: version, limit: 2 }))
-  const tombstone = await ask((reads, source) => reads.tombstone(source, key))
+async function hasLaterRecord<Source>(reads: Reads<Source>, source: Source, head: DocumentHead): Promise<boolean> {
+  const { key, version } = head
+  const log = await reads.log(source, key, { after: version, limit: 2 })
+  const tombstone = await reads.tombstone(source, key)
   const entries = tombstone ? [tombstone, ...log] : log
   if (entries.some((entry) => entry.version > version && entry.checksum === entryChecksum(entry))) return true
-  const snapshot = await ask((reads, source) => reads.snapshot(source, key))
+  const snapshot = await reads.snapshot(source, key)
   return snapshot !== undefined && snapshot.version > version && snapshot.checksum === snapshotChecksum(key, snapshot)
 }
 
-export async function readCurrentSnapshot<Source>(
-  ask: AskAll<Source>,
-  key: DocumentKey,
-): Promise<StoredSnapshot | undefined> {
-  // The head is read first, so a concurrent compaction can only make the snapshot newer.
-  const head = await ask((reads, source) => reads.head(source, key))
-  const snapshot = await readSnapshot(ask, key)
-  if (!head || !snapshot || snapshot.version >= head.snapshotVersion) return snapshot
-  // An import may have put an earlier document in its place, and a damaged head proves nothing.
-  const now = await ask((reads, source) => reads.head(source, key))
-  if (now?.checksum === head.checksum && head.checksum === headChecksum(head)) throw damaged('snapshot', key)
-  return snapshot
+/** Whether an intact head names a later snapshot than the one that is stored. */
+async function isReplaced<Source>(
+  reads: Reads<Source>,
+  source: Source,
+  { key, snapshot }: { readonly key: DocumentKey; readonly snapshot: Unchecked<StoredSnapshot> },
+): Promise<boolean> {
+  const head = await reads.head(source, key)
+  if (!head || snapshot.version >= head.snapshotVersion || head.checksum !== headChecksum(head)) return false
+  const again = await reads.snapshot(source, key)
+  return again?.version === snapshot.version && (await isUnchanged(reads, source, head))
 }

@@ -65,12 +65,6 @@ export function compactionWrite(key: DocumentKey, snapshot: StoredSnapshot, keep
   }
 }
 
-/** A head with a valid checksum may still be older than its log. */
-const upTo = (before: DocumentHead, { version }: DocumentHead): DocumentHead => ({
-  ...before,
-  version: Math.max(before.version, version),
-})
-
 export function importWrite(document: StoredDocument, options: ImportOptions): Write {
   const { head, snapshot, tombstone } = document
   const { tenant, id } = head.key
@@ -84,7 +78,7 @@ export function importWrite(document: StoredDocument, options: ImportOptions): W
       const before = transaction.head(key)
       checkImport(before, options)
       const store = () => {
-        if (before) transaction.dropContent(isIntact(before) ? upTo(before, head) : { ...head, compactedVersion: 0 })
+        if (before) transaction.dropContent(isIntact(before) ? before : { ...head, compactedVersion: 0 })
         transaction.setHead({ ...head, key }, before)
         for (const entry of entries) {
           const position = isKept ? entry.position : transaction.nextPosition(tenant)

@@ -2,6 +2,7 @@
 import type { Store } from '@joinery/sync'
 import type { Adapter } from '../common/adapter.ts'
 import { adapterStore } from '../common/adapter-store.ts'
+import { currentReads } from '../common/current-records.ts'
 import { type DiskSpace, fullDisk, withSpaceCheck } from '../common/disk-space.ts'
 import { possibleLoss } from '../common/loss.ts'
 import { platformRandom, type RandomBytes } from '../common/random.ts'
@@ -42,7 +43,7 @@ export async function storeOver(
       identity: opened.established.identity,
       lost: Promise.race([lost, opened.tables.damaged]),
       full,
-      reads: levelReads,
+      reads: currentReads(levelReads),
       source,
       flush: withSpaceCheck(full, groupOver({ ...opened, lose })),
       async purge(nowMs, limit, submit) {

@@ -53,7 +53,10 @@ export class LevelTransaction implements Transaction {
   }
 
   dropContent(head: DocumentHead): void {
-    this.cutLog(head, head.version)
+    // A head with a valid checksum may still be older than its log.
+    let last = head.version
+    while (this.batch.get(keys.logKey(head.key, last + 1))) last += 1
+    this.cutLog(head, last)
     this.batch.del(keys.snapshotKey(head.key))
     this.#dropEntry(head.key, keys.tombstoneKey(head.key))
   }
