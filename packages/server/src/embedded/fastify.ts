@@ -7,7 +7,7 @@ import { type NodeHandler, pathOf, type UpgradeHandler } from './handlers.ts'
 interface FastifyInstance {
   /** Prepended to the paths of routes. */
   readonly prefix: string
-  readonly server: { on(event: 'upgrade', listener: UpgradeHandler): unknown }
+  readonly server: { prependListener(event: 'upgrade', listener: UpgradeHandler): unknown }
   removeAllContentTypeParsers(): void
   addContentTypeParser(
     type: string,
@@ -17,6 +17,7 @@ interface FastifyInstance {
   route(route: {
     readonly method: readonly string[]
     readonly url: string
+    readonly preHandler: (request: Received, reply: Reply, done: () => void) => void
     readonly handler: (request: Received, reply: Reply) => void
   }): void
 }
@@ -53,17 +54,26 @@ export function fastifyPlugin({ mountPath, handler, upgrade, close }: FastifyPlu
     // The sync server reads bodies itself. Parsers are scoped to the plugin, so other routes keep theirs.
     instance.removeAllContentTypeParsers()
     instance.addContentTypeParser('*', (_request, _payload, done) => done(null))
+    const upgrades = new WeakSet<IncomingMessage>()
+    // Runs before the listener of @fastify/websocket, which routes every upgrade request like an ordinary one.
+    server.prependListener('upgrade', (request, socket, head) => {
+      if (pathOf(request.url) === mountPath + SYNC_PATH) upgrades.add(request)
+      upgrade(request, socket, head)
+    })
     instance.route({
       method: METHODS,
       // At the root, most paths belong to the application.
       url: mountPath === '' ? '/v1/*' : `${mountPath.slice(prefix.length)}/*`,
+      // That plugin also wraps the handlers of routes, and would upgrade the connection a second time.
+      preHandler({ raw }, reply, done) {
+        if (upgrades.has(raw)) reply.hijack()
+        done()
+      },
       handler({ raw }: Received, reply: Reply) {
         reply.hijack()
-        // @fastify/websocket routes every upgrade request like an ordinary one. `upgrade` handles these.
-        if (raw.headers.upgrade === undefined || pathOf(raw.url) !== mountPath + SYNC_PATH) handler(raw, reply.raw)
+        handler(raw, reply.raw)
       },
     })
-    server.on('upgrade', upgrade)
     instance.addHook('preClose', async () => void (await close()))
   }
 }

@@ -122,7 +122,8 @@ export function upgradeHandler({ app, mountPath, connections, logger }: HandlerO
 
 /** Whether the HTTP server has other upgrade listeners, such as that of a development server. */
 function othersListen(socket: Duplex & { readonly server?: Server }): boolean {
-  return (socket.server?.listenerCount('upgrade') ?? 0) > 1
+  // A socket without a server was injected for another listener, as by `injectWS` of @fastify/websocket.
+  return socket.server === undefined || socket.server.listenerCount('upgrade') > 1
 }
 
 export function pathOf(url = '/'): string {

@@ -1,4 +1,5 @@
 /** Embedded servers: authentication, origins, coexistence with the application's own routes and sockets, and shutdown. */
+import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type Server, ServerResponse } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
@@ -10,7 +11,7 @@ import { defineSchema, lww } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import express from 'express'
-import { fastify } from 'fastify'
+import { type FastifyInstance, fastify } from 'fastify'
 import { Hono } from 'hono'
 import { pino } from 'pino'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -195,6 +196,25 @@ describe('pages', () => {
   })
 })
 
+/** Like @fastify/websocket: routes upgrade requests, and accepts them in the handlers of all later routes. */
+function upgradeInRoutes(app: FastifyInstance, upgraded: string[]): void {
+  const sockets = new WebSocketServer({ noServer: true })
+  app.server.on('upgrade', (request, socket) => {
+    const response = new ServerResponse(request)
+    response.assignSocket(socket as Socket)
+    app.routing(request, response)
+  })
+  app.addHook('onRoute', (route) => {
+    const { handler } = route
+    route.handler = (request, reply) => {
+      if (request.headers.upgrade === undefined) return handler.call(app, request, reply)
+      reply.hijack()
+      upgraded.push(request.url)
+      return sockets.handleUpgrade(request.raw, request.socket, Buffer.alloc(0), () => {})
+    }
+  })
+}
+
 describe('beside others', () => {
   it('leaves WebSockets at other paths to other listeners', async () => {
     const { url, server } = await started({ path: '/sync' })
@@ -213,15 +233,14 @@ describe('beside others', () => {
     expect(await opened('/sync/v1/sync')).toBe('open')
   })
 
-  it('accepts connections beside a listener that routes upgrade requests, such as that of @fastify/websocket', async () => {
+  it.each(['before', 'after'])('shares Fastify with a WebSocket plugin that is registered %s it', async (order) => {
     const sync = await createSyncServer({ store: memoryStore() })
-    const app = fastify()
-    app.server.on('upgrade', (request, socket) => {
-      const response = new ServerResponse(request)
-      response.assignSocket(socket as Socket)
-      app.routing(request, response)
-    })
-    app.register(sync.fastify)
+    const app = fastify({ forceCloseConnections: true })
+    const upgraded: string[] = []
+    if (order === 'before') upgradeInRoutes(app, upgraded)
+    await app.register(sync.fastify)
+    if (order === 'after') upgradeInRoutes(app, upgraded)
+    app.get('/chat', () => 'no upgrade')
     const url = await app.listen({ port: 0, host: '127.0.0.1' })
     ends.push(() => app.close())
     const client = createClient({ url, tenant: 'home', nodeId: 'ann', openSocket: openSocket() })
@@ -230,6 +249,10 @@ describe('beside others', () => {
     await doc.ready
     doc.change(({ title }) => title.set('Cake'))
     await doc.saved()
+    const chat = new WebSocket(`${url}/chat`)
+    ends.push(() => chat.terminate())
+    await once(chat, 'open')
+    expect(upgraded).toEqual(['/chat'])
   })
 
   it('reports a prefix of Fastify that differs from its path', async () => {
