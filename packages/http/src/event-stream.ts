@@ -19,6 +19,13 @@ export interface EventStreamOptions {
   readonly hold: (onEnd: (frame: string) => void) => () => void
 }
 
+/** Proxies and compressing middleware would otherwise hold events back until their buffers are full. */
+export const EVENT_STREAM_HEADERS = {
+  'Content-Type': 'text/event-stream',
+  'Cache-Control': 'no-store, no-transform',
+  'X-Accel-Buffering': 'no',
+} as const
+
 /** Bytes that may wait for a reader. A single event may be larger. */
 const WAITING_BYTES_MAX = 262_144
 

@@ -30,7 +30,7 @@ export {
   type RefusalOptions,
   refusalClass,
 } from './errors.ts'
-export { type EventStreamOptions, eventStream } from './event-stream.ts'
+export { EVENT_STREAM_HEADERS, type EventStreamOptions, eventStream } from './event-stream.ts'
 export { type FirstOf, firstOf } from './first-of.ts'
 export { addFrontPage } from './front-page.ts'
 export { mayConnect, originRefusal } from './guard.ts'

@@ -2,7 +2,7 @@
 import type { Scheduler } from '@joinery/sync'
 import type { Load } from './context.ts'
 import type { EndpointAnswer, EndpointInput } from './endpoint.ts'
-import { eventStream } from './event-stream.ts'
+import { EVENT_STREAM_HEADERS, eventStream } from './event-stream.ts'
 import type { HttpLimits } from './limits.ts'
 
 /** Sends one event with its name and data. */
@@ -34,5 +34,5 @@ export async function newsStream(
     ends: [load.leaving, gone],
     hold: () => () => {},
   })
-  return { status: 200, body, headers: { 'Content-Type': 'text/event-stream', 'X-Accel-Buffering': 'no' } }
+  return { status: 200, body, headers: EVENT_STREAM_HEADERS }
 }

@@ -1,5 +1,5 @@
 /** Who looks, what the server does, and when to look again. */
-import { eventStream } from '@joinery/http'
+import { EVENT_STREAM_HEADERS, eventStream } from '@joinery/http'
 import { documentTypes } from '@joinery/sync'
 import { z } from 'zod'
 import type { ServersAnswer, ViewerAnswer } from './answers.ts'
@@ -54,7 +54,7 @@ function addEvents(to: ConsoleEndpoints): void {
           hold: (onEnd) => grants.hold(key, () => onEnd('event: end\ndata: {}\n\n')),
         },
       )
-      return c.body(body, 200, { 'Content-Type': 'text/event-stream', 'X-Accel-Buffering': 'no' })
+      return c.body(body, 200, EVENT_STREAM_HEADERS)
     } finally {
       visit.leave()
     }

@@ -64,7 +64,9 @@ describe.each(hosts)('$name', ({ path, start }) => {
     expect(await (await fetch(file, { method: 'PUT', headers, body: content })).json()).toMatchObject({
       complete: true,
     })
-    expect(Buffer.from(await (await fetch(file, { headers })).arrayBuffer()).equals(content)).toBe(true)
+    const download = await fetch(file, { headers })
+    expect(download.headers.get('Cache-Control')).toContain('no-transform')
+    expect(Buffer.from(await download.arrayBuffer()).equals(content)).toBe(true)
   })
 
   it('two clients sync over WebSocket, and one over plain requests', async () => {
@@ -94,6 +96,7 @@ describe.each(hosts)('$name', ({ path, start }) => {
     expect(put.status).toBe(201)
     expect(new URL(put.headers.get('Location') ?? '', url).href).toBe(at)
     const stream = await fetch(`${at}/events`, { headers })
+    expect(stream.headers.get('Cache-Control')).toBe('no-store, no-transform')
     const reader = (stream.body as ReadableStream<Uint8Array>).getReader()
     expect(Buffer.from((await reader.read()).value ?? []).toString()).toMatch(/^id: .*\nevent: snapshot\n/)
     const poll = fetch(`${at}/ops?since=1&wait=20`, { headers })

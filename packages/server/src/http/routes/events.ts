@@ -1,6 +1,6 @@
 /** Server-Sent Events: the value of a document as it is, then what changes. Read it by `fetch`, which can send the headers. */
 import { z } from '@hono/zod-openapi'
-import { eventStream } from '@joinery/http'
+import { EVENT_STREAM_HEADERS, eventStream } from '@joinery/http'
 import type { RefusalCode } from '@joinery/sync'
 import { stateName } from '../../entity-tag.ts'
 import type { Since, ValueEvent } from '../../types.ts'
@@ -38,7 +38,7 @@ export function addEventRoutes(to: Endpoints): void {
           hold: (onEnd) => hold(to, { caller, document, end: (code) => onEnd(endOf(code)) }),
         },
       )
-      return { status: 200, body, headers: { 'Content-Type': 'text/event-stream', 'X-Accel-Buffering': 'no' } }
+      return { status: 200, body, headers: EVENT_STREAM_HEADERS }
     },
   })
 }

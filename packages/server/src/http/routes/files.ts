@@ -101,7 +101,8 @@ function addGet(to: Endpoints, files: DocumentFiles): void {
     async handle({ caller, document, hash, query, conditions, header }) {
       const file = await files.open(caller, document, hash)
       const etag = `"${hash}"`
-      const headers = { ETag: etag, 'Cache-Control': 'private, no-cache' }
+      // Ranges and the hash refer to the bytes as they are stored.
+      const headers = { ETag: etag, 'Cache-Control': 'private, no-cache, no-transform' }
       const isKnown = conditions !== undefined && unmetCondition(conditions, etag) === 'If-None-Match'
       if (isKnown) return { status: 304, body: undefined, headers }
       const range = rangeAsked(header, file.size, etag)
