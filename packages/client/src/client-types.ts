@@ -32,12 +32,13 @@ export interface ClientOptions {
    */
   readonly storage?: Store | Promise<Store> | StorageProvider
   /** Opens a WebSocket: needed where the platform has none, such as Node 20 (`openSocket` of `@joinery/client/node`). */
-  readonly openSocket?: OpenWebSocket
+  readonly openSocket?: OpenConnection
   /**
    * Deflate, so that documents travel at a fraction of their size: `compression` of `@joinery/client/node`, or in a page a `Packer` of
    * `@joinery/sync` over a synchronous library. Optional.
    */
   readonly compression?: Packer
+  /** Sends all HTTP requests, including those of `joinery/client/fallback`. Default: the platform's. */
   readonly fetch?: Fetch
   /** A secure generator of random bytes: needed where the platform has no `crypto.getRandomValues`, such as React Native. */
   readonly randomBytes?: ((count: number) => Uint8Array) | undefined
@@ -49,6 +50,11 @@ export interface ClientOptions {
    * `time`: all changes until there is a pause of half a second.
    */
   readonly undoGrouping?: 'action' | 'time'
+}
+
+export interface OpenConnection extends OpenWebSocket {
+  /** For connections over HTTP: returns an opener whose requests go through the client's `fetch`. */
+  readonly withFetch?: (fetch: Fetch) => OpenWebSocket
 }
 
 /** Made by `createClient`. */

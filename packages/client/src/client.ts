@@ -162,7 +162,8 @@ class LiveClient implements Client {
 
   /** Tabs share each connection of a tenant and `user`; a fragment of the address tells which. */
   #openSocket(host: Host): ConnectionsOptions['openSocket'] {
-    const { openSocket, tenant, user } = this.#options
+    const { openSocket: given, fetch, tenant, user } = this.#options
+    const openSocket = (fetch && given?.withFetch?.(fetch)) ?? given
     const name = encodeURI(user === undefined ? tenant : `${tenant}\n${user}`)
     const shared = this.#storage.tabs?.shareSocket(openSocket ?? openPlatformSocket, () => host.nowMs())
     if (shared === undefined) return openSocket && ((url) => openSocket(url))
