@@ -17,17 +17,20 @@ export function withoutDeletedCells(blocks: readonly MergedBlock[], versions: Ve
   const result: MergedBlock[] = []
   let left: MergedBlock[] = []
   for (const [i, block] of blocks.entries()) {
-    const depth = depthOf(block.inside, TABLE)
-    if (depth < 0 || !deleted.has(refOf(block.inside, CELL))) result.push(block)
-    else if (isLeaf(block) || !isBlank(block) || block.runs.some(({ embed }) => embed)) {
-      left.push({ ...block, inside: block.inside.slice(0, depth), unchanged: undefined })
-    }
+    if (depthOf(block.inside, TABLE) < 0 || !deleted.has(refOf(block.inside, CELL))) result.push(block)
+    else left.push(...outOfTable(block))
     if (left.length > 0 && refOf(blocks[i + 1]?.inside ?? [], TABLE) !== refOf(block.inside, TABLE)) {
       for (const each of left) result.push(each)
       left = []
     }
   }
   return result
+}
+
+/** A block of a deleted cell without its table, unless it is empty. */
+export function outOfTable(block: MergedBlock): MergedBlock[] {
+  if (!isLeaf(block) && isBlank(block) && !block.runs.some(({ embed }) => embed)) return []
+  return [{ ...block, inside: block.inside.slice(0, depthOf(block.inside, TABLE)), unchanged: undefined }]
 }
 
 /** The cells that the author saw and kept nothing of. */

@@ -4,6 +4,7 @@ import { extendsMark, mergeAttributes, mergeHead } from './attributes.ts'
 import { type Edits, isPassed } from './edits.ts'
 import { contentOf, type Line, NONE } from './flat-text.ts'
 import type { Versions } from './versions.ts'
+import { withWholeTables } from './whole-tables.ts'
 import { Wrappers } from './wrappers.ts'
 
 export interface MergedBlock extends Block {
@@ -53,10 +54,13 @@ class Builder {
       following[i] = drafts[i]?.isNew ? (following[i + 1] ?? []) : (drafts[i] as Draft).inside
     }
     let before: Block['inside'] = []
-    return drafts.map(({ isNew, ...draft }, i) => {
+    const blocks = drafts.map(({ isNew, ...draft }, i) => {
       before = isNew ? this.#wrappers.added(draft.inside, before, following[i] ?? []) : draft.inside
-      const inside = this.#wrappers.placed(before)
-      return { ...draft, inside, unchanged: inside === before ? draft.unchanged : undefined }
+      return { ...draft, inside: before }
+    })
+    return withWholeTables(blocks, this.#versions, this.#wrappers).map((block) => {
+      const inside = this.#wrappers.placed(block.inside)
+      return inside === block.inside ? block : { ...block, inside, unchanged: undefined }
     })
   }
 

@@ -38,20 +38,20 @@ export class Wrappers {
 
   /** The wrappers of a stored block that stays in them. Returns `current` itself if none has changed. */
   kept(current: Path): Path {
-    return current.some(({ ref }) => this.#merged.has(ref)) ? this.#stored(current) : current
+    return current.some(({ ref }) => this.#merged.has(ref)) ? this.stored(current) : current
   }
 
   /** The wrappers of a stored block that the author saw. */
   edited(shown: Path, sent: Path, current: Path): Path {
     const isSame =
       sent.length === shown.length && sent.every(({ ref }, i) => this.#shown.get(ref)?.ref === shown[i]?.ref)
-    return isSame ? this.kept(current) : this.#withHidden(this.#stored(sent), [current])
+    return isSame ? this.kept(current) : this.#withHidden(this.stored(sent), [current])
   }
 
   /** The wrappers of a new block between two others. */
   added(sent: Path, before: Path, after: Path): Path {
     const shared = before.filter(({ ref }, depth) => ref === after[depth]?.ref)
-    return this.#withHidden(this.#stored(sent), [shared])
+    return this.#withHidden(this.stored(sent), [shared])
   }
 
   /**
@@ -71,7 +71,8 @@ export class Wrappers {
     return placed.every((wrapper, depth) => wrapper === path[depth]) ? path : placed
   }
 
-  #stored(path: Path): Path {
+  /** The stored wrappers for those of `sent` that have one. */
+  stored(path: Path): Path {
     return path.map((wrapper) => this.#merged.get(wrapper.ref) ?? wrapper)
   }
 

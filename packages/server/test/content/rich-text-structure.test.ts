@@ -4,6 +4,7 @@
  */
 import {
   actorId,
+  type Block,
   Doc,
   defineSchema,
   HybridClock,
@@ -129,6 +130,66 @@ test.each(FORMATS)('a paragraph that is added to a cell moves with its row in %s
   const after = table('|A|B|', ...rows, '|Zed|1|')
   const body = merged(table('|A|B|', '|Zed|1|', ...rows), after, split, { format, isOffline: false })
   expect(toMarkdown(body.toJSON())).toBe(normal(after.replace('Zed', 'Zed X')))
+})
+
+/** A new cell of the same kind as that of a block. */
+const cellLike = ({ inside }: Block, text: string, row = inside[1]!): Block => ({
+  type: 'paragraph',
+  inside: [inside[0]!, row, { ...inside[2]!, ref: {} }],
+  runs: text === '' ? [] : [{ text, marks: {} }],
+})
+const addColumn = (x: number, texts: string) => (body: RichText) => {
+  for (const [y, text] of [...texts.split(',').entries()].reverse()) {
+    body.replace(2 * y + x, 2 * y + x, [cellLike(body.slice(2 * y, 2 * y + 1)[0]!, text)])
+  }
+}
+const addRow = (y: number, texts: string) => (body: RichText) => {
+  const model = body.slice(2, 3)[0]!
+  const row = { ...model.inside[1]!, ref: {} }
+  body.replace(
+    2 * y,
+    2 * y,
+    texts.split(',').map((text) => cellLike(model, text, row)),
+  )
+}
+const deleteRow = (y: number) => (body: RichText) => body.replace(2 * y, 2 * y + 2, [])
+
+describe.each(FORMATS)('rows and columns that the server has merge with a table in %s', (format) => {
+  const grid = (rows: string) => table(...rows.split(' ').map((row) => `|${row.replaceAll(',', '|')}|`))
+  const before = 'N,Q ant,1 bee,2 cat,3'
+  const result = (from: string, to: string, edit: (body: RichText) => void) =>
+    toMarkdown(merged(from, to, edit, { format, isOffline: false }).toJSON())
+
+  test.each([
+    ['N,Q cat,3 bee,2 ant,1', 'N,C,Q cat,z,3 bee,y,2 ant,x,1', addColumn(1, 'C,x,y,z')],
+    ['N,Q cat,3 bee,2 ant,1', 'N,Q,C cat,3,z bee,2, ant,1,x', addColumn(2, 'C,x,,z')],
+    ['N,Q bee,2 cat,3 ant,1', 'C,N,Q y,bee,2 z,cat,3 x,ant,1', addColumn(0, 'C,x,y,z')],
+    ['Q,N 1,ant 2,bee 3,cat', 'Q,N,C 1,ant,x 2,bee,y 3,cat,z', addColumn(1, 'C,x,y,z')],
+    ['N,Q ant,1 dog,4 bee,2 cat,3', 'N,C,Q ant,x,1 dog,,4 bee,y,2 cat,z,3', addColumn(1, 'C,x,y,z')],
+    ['N,Q ant,1 cat,3', 'N,C,Q ant,x,1 cat,z,3', addColumn(1, 'C,x,,z')],
+    ['Q,N 1,ant 2,bee 3,cat', 'Q,N 1,ant 2,bee , 3,cat', addRow(3, ',')],
+    ['Q,N 1,ant 2,bee 3,cat', 'Q,N 1,ant 2,bee 3,cat 4,dog', addRow(4, 'dog,4')],
+    ['N,Q cat,3 bee,2 ant,1', 'N,Q cat,3 bee,2 ant,1 dog,4', addRow(2, 'dog,4')],
+    ['N,C,Q ant,x,1 bee,y,2 cat,z,3', 'N,C,Q ant,x,1 dog,,4 bee,y,2 cat,z,3', addRow(2, 'dog,4')],
+    ['Q,N 3,cat 2,bee 1,ant', 'Q,N 3,cat 1,ant', deleteRow(2)],
+  ])('%s becomes %s', (sent, wanted, edit) => {
+    expect(result(grid(before), grid(sent), edit)).toBe(normal(grid(wanted)))
+  })
+
+  test.each([
+    ['N ant bee cat', 'N ant dog bee cat', '4', addRow(2, 'dog,4')],
+    ['N,Q ant,1 cat,3', 'N,C,Q ant,x,1 cat,z,3', 'y', addColumn(1, 'C,x,y,z')],
+    ['N,Q ant,1 bee,new cat,3', 'N,Q ant,1 cat,3', 'new', deleteRow(2)],
+  ])('%s becomes %s, followed by %s', (sent, wanted, left, edit) => {
+    expect(result(grid(before), grid(sent), edit)).toBe(normal(`${grid(wanted)}\n\n${left}`))
+  })
+
+  test('a new row moves with its table', () => {
+    const rest = Array.from({ length: 12 }, (_, i) => `line ${i}`).join('\n\n')
+    expect(result(`${grid(before)}\n\n${rest}`, `${rest}\n\n${grid(before)}`, addRow(2, 'dog,4'))).toBe(
+      normal(`${rest}\n\n${grid('N,Q ant,1 dog,4 bee,2 cat,3')}`),
+    )
+  })
 })
 
 test('typing that the server has stays in its row when more rows are sorted than it moves', () => {
