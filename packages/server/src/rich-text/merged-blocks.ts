@@ -33,6 +33,7 @@ class Builder {
   /** The names of the marks that the author has seen or sent. */
   readonly #known: ReadonlySet<string>
   readonly #drafts: Draft[] = []
+  readonly #leaders = new Map<Line, number>()
   /** The block that takes the next text. */
   #open: Draft | undefined
   #last: { readonly key: readonly unknown[]; readonly marks: Marks } | undefined
@@ -111,12 +112,36 @@ class Builder {
 
   #storedBlock(line: Line): Omit<Draft, 'sources'> {
     const { block } = line
-    const [shown, sent] = this.#linesFor(this.#edits.kept[line.start] as number)
+    const [shown, sent] = this.#linesFor(this.#originOf(line))
     const head = shown && sent ? mergeHead(shown, sent, block) : block
+    const [was, wanted] = this.#linesFor(this.#leaderOf(line))
     const inside =
-      shown && sent ? this.#wrappers.edited(shown.inside, sent.inside, block.inside) : this.#wrappers.kept(block.inside)
+      was && wanted ? this.#wrappers.edited(was.inside, wanted.inside, block.inside) : this.#wrappers.kept(block.inside)
     const unchanged = head === block && inside === block.inside ? line : undefined
     return { type: head.type, attrs: head.attrs ?? {}, inside, runs: [], unchanged, isNew: false }
+  }
+
+  /** A unit of `sent` in the block that a line is, or that others have split it from. */
+  #originOf(line: Line): number {
+    const { kept } = this.#edits
+    const text = this.#versions.isAdded(line) ? contentOf(line).find((unit) => kept[unit] !== NONE) : undefined
+    return kept[text ?? line.start] as number
+  }
+
+  /**
+   * A unit of `sent` in the block whose wrappers a line takes. A line that others have added in the container of the
+   * one before it goes with its text, or, if all of that is new, with a line of the same type before it.
+   */
+  #leaderOf(line: Line): number {
+    const versions = this.#versions
+    const origin = this.#originOf(line)
+    if (!versions.isAdded(line)) return origin
+    const previous = versions.current.lines[line.index - 1]
+    if (previous === undefined || previous.block.inside.at(-1)?.ref !== line.block.inside.at(-1)?.ref) return NONE
+    if (origin !== NONE || previous.block.type !== line.block.type) return origin
+    const leader = this.#leaders.get(previous) ?? this.#leaderOf(previous)
+    this.#leaders.set(line, leader)
+    return leader
   }
 
   /** The blocks of `shown` and `sent` that have a unit of `sent`. */

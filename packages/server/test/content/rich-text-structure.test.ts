@@ -192,6 +192,27 @@ describe.each(FORMATS)('rows and columns that the server has merge with a table 
   })
 })
 
+describe.each(FORMATS)('a paragraph that others have split follows a request in %s', (format) => {
+  const split = (index: number, first: string, second: string) => (body: RichText) => {
+    const block = body.slice(index, index + 1)[0]!
+    const parts = [first, second].map((text) => ({ ...block, runs: [{ text, marks: {} }] }))
+    body.replace(index, index + 1, parts)
+  }
+
+  test.each([
+    ['one a|two b', '# one a|two b', '# one|# X a|two b', split(0, 'one', 'X a')],
+    ['one a|two b', '# one a|two b', '# one a|X|two b', split(0, 'one a', 'X')],
+    ['one a|two b', '> one a\n>\n> two b', '> one a\n>\n> X\n>\n> two b', split(0, 'one a', 'X')],
+    ['one a|two b', 'one a|> two b', 'one a|> two\n>\n> X b', split(1, 'two', 'X b')],
+    ['one a|two b', '- one a\n- two b', '- one a|  X\n- two b', split(0, 'one a', 'X')],
+    ['> one a\n>\n> two b', 'one a|two b', 'one a|X|two b', split(0, 'one a', 'X')],
+  ])('from %j to %j, which gives %j', (before, after, wanted, edit) => {
+    const text = (blocks: string) => blocks.replaceAll('|', '\n\n')
+    const body = merged(text(before), text(after), edit, { format, isOffline: false })
+    expect(toMarkdown(body.toJSON())).toBe(normal(text(wanted)))
+  })
+})
+
 test('typing that the server has stays in its row when more rows are sorted than it moves', () => {
   const rows = Array.from({ length: 520 }, (_, i) => `|n${i}n||`)
   const after = table('|Name|Paid|', ...rows.toReversed())
