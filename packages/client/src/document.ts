@@ -126,6 +126,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       limits,
       doc,
       shelf,
+      isProvisional: (time) => !!this.#replica.state?.pending.some(({ timeMicros }) => timeMicros === time),
       isByTime: context.undoGrouping === 'time',
     })
     this.#endHide = onHide(() => void this.#undoHistory.flush())

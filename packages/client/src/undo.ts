@@ -23,6 +23,8 @@ export interface UndoHistoryOptions {
   readonly host: Host
   readonly limits: LiveLimits
   readonly doc: () => Undoable
+  /** Whether a time is that of a change which the server has not stored. */
+  readonly isProvisional: (timeMicros: number) => boolean
   /** Whether changes are grouped by time alone, whatever they edit. */
   readonly isByTime?: boolean
   /** Undefined where nothing can be saved. */
@@ -129,11 +131,12 @@ export class UndoHistory {
   /** Ignores steps that cannot be used. */
   #open(doc: Undoable, steps: JsonValue | undefined): GestureUndoManager {
     const manner = () => (this.#options.isByTime && this.#manner === typedIn ? undefined : this.#manner)
+    const options = { manner, isProvisional: this.#options.isProvisional }
     try {
-      return doc.undoManager(steps === undefined ? { manner } : { manner, steps }) as GestureUndoManager
+      return doc.undoManager(steps === undefined ? options : { ...options, steps }) as GestureUndoManager
     } catch {
       // The saved steps are damaged, or belong to another state of the document.
-      return doc.undoManager({ manner }) as GestureUndoManager
+      return doc.undoManager(options) as GestureUndoManager
     }
   }
 

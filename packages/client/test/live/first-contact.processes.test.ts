@@ -89,6 +89,21 @@ describe.each([
     await client.close()
   })
 
+  it('of a client that has undone a write', async () => {
+    const id = `undone-${name++}`
+    line.cut()
+    const client = open(line.url, `device-${name}`, { host })
+    const doc = await ready(client, id)
+    const { undo } = doc
+    await writeAround(id, doc)
+    doc.change(({ last }) => last.set(9))
+    undo.undo()
+    line.restore()
+    await doc.saved()
+    await expectRight(id)
+    await client.close()
+  })
+
   it('of a client that was restarted, also for what is opened later', async () => {
     const [first, second] = [`restarted-${name++}`, `restarted-${name++}`]
     const medium = memoryMedium()

@@ -64,7 +64,7 @@ function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
     const former = detail as JsonValue[]
     const others = former.filter((value) => valueKey(value) !== valueKey(first))
     const isOwn = others.length === 0 && former.length > 0
-    return isOwn ? [did, subject, second, ...rest] : [did, subject, others, later[3] as JsonValue]
+    return isOwn ? [did, subject, second, ...rest] : [did, subject, others, ...(later.slice(3) as JsonValue[])]
   }
   if (did === 'move' && does === did) return later[4] === second ? [did, first, detail, ...rest] : undefined
   if (does === 'assign') {

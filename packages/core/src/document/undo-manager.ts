@@ -29,6 +29,12 @@ export interface UndoOptions {
   readonly manner?: () => UndoManner | undefined
   /** Steps that `manager.steps()` answered in an earlier session. */
   readonly steps?: JsonValue
+  /**
+   * Whether a time is that of a change that may yet be restamped. Undo does not repeat such a time in a write, where
+   * correcting a wrong clock would miss it.
+   * @internal
+   */
+  readonly isProvisional?: (timeMicros: number) => boolean
 }
 
 /** Makes a change of the document. */
@@ -69,7 +75,7 @@ export class UndoManager {
   constructor(
     change: Change,
     root: Container,
-    { groupMs = 500, steps, manner }: UndoOptions = {},
+    { groupMs = 500, steps, manner, isProvisional }: UndoOptions = {},
     beforeReload: (() => void)[] = [],
     schema?: Spec,
   ) {
@@ -79,6 +85,7 @@ export class UndoManager {
     this.#schema = schema
     site.anchoring = anchoringIn(schema)
     site.joint ??= new SharedEdits()
+    site.joint.isProvisional = isProvisional
     this.#sharedEdits = site.joint
     this.#site = site
     this.#groupMicros = groupMs * 1000

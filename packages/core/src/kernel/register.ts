@@ -18,8 +18,9 @@ import type { Apply } from './contract.ts'
 import * as $ from './members.ts'
 import { readRegister } from './register-block.ts'
 import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
+import { knows } from './seen.ts'
 import { isSharedEdit, markSharedEdit, unmarkSharedEdit } from './shared-edit-marks.ts'
-import { after, checkStamp, RESTORED, type Stamp, type Write } from './writes.ts'
+import { after, checkStamp, compareWrites, RESTORED, type Stamp, type Write } from './writes.ts'
 
 /**
  * A register that keeps only its winning write cannot lose that. To undo its first write, it gets null with this name
@@ -38,6 +39,17 @@ type TimedValues = { readonly values: readonly JsonValue[]; readonly time?: numb
 
 export const withTime = (copied: CopiedWrites): TimedValues =>
   Array.isArray(copied) ? { values: copied } : (copied as TimedValues)
+
+/**
+ * How to undo a write: the values before it, whether others wrote any of them, how many values undo has restored beside
+ * it, and the time of the former winner. Redo steps and steps of formats 2 and 3 lack that time.
+ */
+type WriteNote = readonly [written: JsonValue, former: JsonValue[], shared: boolean, beside?: number, time?: number]
+
+/** Where a register keeps only its winner, the latest received write that lost. Undo of the winner restores it. */
+const losers = /* @__PURE__ */ new WeakMap<Register, Write>()
+
+const valuesOf = (write: Write): JsonValue[] => (isUnwritten(write) ? [] : [write.value])
 
 export abstract class Register extends CausalContainer {
   readonly #state: RegisterState
@@ -76,20 +88,21 @@ export abstract class Register extends CausalContainer {
   }
 
   /**
-   * Records how to undo the write that is about to be made: the values before it, and whether others wrote any of them.
+   * Records how to undo the write that is about to be made.
    * @param beside how many values undo is about to restore beside this one.
    * @internal
    */
-  [$.noteWrite](written: JsonValue, ...beside: number[]): void {
+  [$.noteWrite](written: JsonValue, beside = 0, isTimed = true): void {
     const former = this.#values()
     if (former.length === 0) unmarkSharedEdit(this)
     const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !isOwn(this, dot))
-    noteInverse(this, 'write', written, former, shared, ...beside)
+    noteInverse(this, 'write', written, former, shared, beside, ...(isTimed ? [this.#state.time] : []))
   }
 
   /** @internal */
-  override [$.revert]([does, value, ...needs]: Inverse): void {
-    if (does === 'write') this.#takeBack(value as JsonValue, ...(needs as [JsonValue[], boolean, number?]))
+  override [$.revert](inverse: Inverse): void {
+    const [does, value, ...needs] = this[$.renew](inverse)
+    if (does === 'write') this.#takeBack([value, ...needs] as unknown as WriteNote)
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
     else {
       // Redo writes anew. Undo restores, and must not hide the write of another user.
@@ -98,11 +111,19 @@ export abstract class Register extends CausalContainer {
     }
   }
 
+  /** The same inverse, but if a concurrent write is later than the value that it restores, with that. @internal */
+  [$.renew](inverse: Inverse): Inverse {
+    const [does, written, , , , time] = inverse as readonly [string, ...WriteNote]
+    const loser = losers.get(this)
+    if (does !== 'write' || loser === undefined || time === undefined || loser.time <= time) return inverse
+    return [does, written, valuesOf(loser), true, 0, loser.time]
+  }
+
   /**
    * Undoes a write that is still there. Values are compared, too, because an earlier undo may have restored, under this actor, what another
    * user wrote. Concurrent writes of others stay; they had replaced the former values as well.
    */
-  #takeBack(written: JsonValue, former: readonly JsonValue[], shared: boolean, beside = 0): void {
+  #takeBack([written, former, shared, beside = 0, time]: WriteNote): void {
     const live = this.#state.live()
     const own = live.find(
       ({ dot, by, value }) => (isOwn(this, dot) || by === RESTORED) && valueKey(value) === valueKey(written),
@@ -111,18 +132,34 @@ export abstract class Register extends CausalContainer {
     if (live.some((write) => write !== own && !isOwn(this, write.dot))) {
       this[$.touch]()
       noteInverse(this, 'write beside', written, own.time)
-      const { site, parent, step } = this[$.place]
-      this.#seeing(own.dot, () => this.#state.remove(site))
-      // Under a key, a value of another type may show now.
-      emitValue(parent?.[$.showsChild](this) === false ? (parent[$.find]?.(step) ?? this) : this)
+      this.#seeing(own.dot, () => this.#state.remove(this[$.place].site))
+      this.#emitShown()
     } else if (live.length > 1 + beside) {
       // Undo has restored concurrent writes as own ones. If it did so in this change, no removal could spare them.
       this.#writeAll(live.filter((write) => write !== own).map(({ value }) => value))
       markSharedEdit(this)
     } else if (former.length > 0) {
-      this.#writeAll(former, shared)
+      this.#writeAll(former, shared, this.#restoringTime(time))
       if (shared) markSharedEdit(this)
     } else this.#unwrite()
+  }
+
+  /**
+   * The earliest time at which undo can restore a value, so that it hides as few concurrent writes as possible.
+   * Undefined for the present time.
+   */
+  #restoringTime(former?: number): number | undefined {
+    const { joint } = this[$.place].site
+    const time = this.#keep === 'winner' ? this.#state.time : former
+    if (time === undefined || this.#keep === 'unseen' || joint?.isRedoing || joint?.isProvisional?.(time))
+      return undefined
+    return this.#keep === 'winner' ? after(time) : time
+  }
+
+  /** Under a key, a value of another type may show in place of this one. */
+  #emitShown(): void {
+    const { parent, step } = this[$.place]
+    emitValue(parent?.[$.showsChild](this) === false ? (parent[$.find]?.(step) ?? this) : this)
   }
 
   /** Runs a task whose author has seen only one write. */
@@ -139,7 +176,7 @@ export abstract class Register extends CausalContainer {
     const { parent } = this[$.place]
     if (this.#keep === 'winner') {
       noteInverse(this, 'rewrite', this[$.copy]())
-      unrecorded(this, () => this[$.write](null, this.#stampBy(UNWRITTEN)))
+      unrecorded(this, () => this[$.write](null, this.#stampBy(UNWRITTEN, this.#restoringTime())))
     } else if (parent?.[$.removeChild] === undefined) this.observedReset()
     else parent[$.removeChild](this)
   }
@@ -152,10 +189,14 @@ export abstract class Register extends CausalContainer {
   #writeAll([winner, ...others]: readonly JsonValue[], mayBeOthers = false, time?: number): void {
     if (winner === undefined) return
     this[$.touch]()
-    if (this[$.place].site.inverses !== undefined) this[$.noteWrite](winner, others.length)
+    const { site, parent } = this[$.place]
+    if (site.inverses !== undefined) this[$.noteWrite](winner, others.length, site.joint?.isRedoing === true)
+    const showed = parent?.[$.showsChild](this)
+    // A write with an earlier time would not replace the present ones.
+    if (time !== undefined && this.#keep === 'younger') this.#state.remove(site)
     unrecorded(this, () => this[$.write](winner, this.#stampBy(mayBeOthers ? RESTORED : undefined, time)))
-    for (const value of others) this.#state.add(this[$.place].site, value)
-    if (others.length > 0) emitValue(this)
+    for (const value of others) this.#state.add(site, value)
+    if (others.length > 0 || showed !== parent?.[$.showsChild](this)) this.#emitShown()
   }
 
   /** Among writes of one time the name of the replica decides, so one that follows in the same change is later. */
@@ -163,8 +204,11 @@ export abstract class Register extends CausalContainer {
     const { time, by } = this.#state
     const now = this[$.place].site.time()
     const named = replica === undefined ? undefined : { replica }
-    // Correcting a wrong clock shifts this time with that of the change, which must not make it negative.
-    if (former !== undefined) return { ...named, timeMicros: Math.min(now, Math.max(former, Math.floor(now / 2))) }
+    if (former !== undefined) {
+      // Correcting a wrong clock shifts this time with that of the change, which must not make it negative.
+      const timeMicros = this.#keep === 'winner' ? former : Math.min(now, Math.max(former, Math.floor(now / 2)))
+      return { ...named, timeMicros }
+    }
     const isTied = this.#keep === 'winner' && (replica ?? by) !== undefined && time === now
     return isTied ? { ...named, timeMicros: after(time) } : named
   }
@@ -211,7 +255,16 @@ export abstract class Register extends CausalContainer {
   [$.read](input: Decoder): Apply {
     const delta = readRegister(input)
     return () => {
+      if (this.#keep === 'winner' && input.site.joint !== undefined) this.#noteLosers(delta.writes)
       if (this.#state.join(input, delta, this.#keep)) emitValue(this)
+    }
+  }
+
+  #noteLosers(writes: readonly Write[]): void {
+    const { site } = this[$.place]
+    for (const write of writes) {
+      const loses = !knows(site, write.dot) && compareWrites(site, write, this.#state) < 0
+      if (loses && compareWrites(site, write, losers.get(this) ?? write) >= 0) losers.set(this, write)
     }
   }
 
@@ -238,5 +291,6 @@ export abstract class Register extends CausalContainer {
   /** @internal */
   [$.clear](): void {
     this.#state.clear()
+    losers.delete(this)
   }
 }

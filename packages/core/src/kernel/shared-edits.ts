@@ -15,6 +15,8 @@ export class SharedEdits {
   #replaced: { readonly at: Marks; readonly step: string | number; readonly former: Marks | undefined }[] = []
   /** True while redo runs, which deletes exactly what undo has restored. */
   isRedoing = false
+  /** See `UndoOptions`. @internal */
+  isProvisional: ((timeMicros: number) => boolean) | undefined
 
   get isEmpty(): boolean {
     return this.#root.size === 0
