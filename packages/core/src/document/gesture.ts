@@ -66,7 +66,10 @@ function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
     const isOwn = others.length === 0 && former.length > 0
     return isOwn ? [did, subject, second, ...rest] : [did, subject, others, ...(later.slice(3) as JsonValue[])]
   }
-  if (did === 'move' && does === did) return later[4] === second ? [did, first, detail, ...rest] : undefined
+  if (did === 'move' && does === did) {
+    // The new parent of a node is that of the later move.
+    return later[4] === second ? [did, first, detail, ...rest.slice(0, 3), ...later.slice(6)] : undefined
+  }
   if (does === 'assign') {
     const [former, written, replaced] = rest as [JsonValue, JsonValue[], JsonValue]
     return written.length === 1 ? [does, subject, 0, former, later[4] as JsonValue, replaced] : undefined

@@ -104,7 +104,7 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     if (moved === undefined) return
     const element = this[$.standIn](moved)
     const at = this[$.shownAt](element)
-    if (at === undefined || !this.#standsAt(element, put, element !== moved)) return
+    if (at === undefined || !(this.#standsAt(element, put, element !== moved) || this.#indexOfSlot(put) === at)) return
     const item = this[$.itemAt](at)
     const place = this.#idHere(left, (dot) => dot)
     const behind = place ?? this.#idHere(former, (dot) => this[$.slotOf](this[$.standIn](dot)))
@@ -125,6 +125,12 @@ export abstract class Movable extends Ordered<readonly Item[]> {
     const slot = this[$.standIn](this[$.slotOf](element))
     const there = findElementId(this[$.place].site, put)
     return (there !== undefined && slot === this[$.standIn](there)) || (isCopy && slot === element)
+  }
+
+  /** The index that a slot would have. Undo by another user returns an element to that, with a slot of its own. */
+  #indexOfSlot(id: string): number | undefined {
+    const slot = this.#idHere(id, (dot) => dot)
+    return slot && this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))
   }
 
   /** The id that `follow` finds, if this list has it. A copy of the list has other ids. */

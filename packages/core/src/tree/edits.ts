@@ -31,8 +31,11 @@ import { subtree } from './walks.ts'
 /** Whether a node is present, and whether it was deleted itself and not only with a node above it. */
 export type Showing = readonly [id: string, isPresent: boolean, mark: Mark]
 
-/** A node, the slot that it was moved to, and the parent and slot that it left. Steps of format 2 end there. */
-type MoveNote = readonly [id: string, put: string, parent: string, left: string, deletedAbove?: number]
+/**
+ * A node, the slot that it was moved to, and the parent and slot that it left. Steps of format 2 end there, and those
+ * of format 3 lack the new parent.
+ */
+type MoveNote = readonly [id: string, put: string, parent: string, left: string, deletedAbove?: number, to?: string]
 
 /** The other one of two nodes with the same id: a deleted node, and the new one that has replaced it. */
 type Replaced = readonly [mark: Mark, parent: string, slot: string, content: ContainerCopy]
@@ -99,7 +102,7 @@ export class TreeEdits {
     this.#nodes.move(node, parent, before, former)
     if (!isRecorded) return
     const [put, was] = [slotName(site, node.slot), slotName(site, left)]
-    noteInverse(this.#tree, 'move', node.id, put, from.id, was, deletedFrom(from))
+    noteInverse(this.#tree, 'move', node.id, put, from.id, was, deletedFrom(from), parent.id)
   }
 
   /** Deletes or restores nodes. @param states each node after its parent. */
@@ -232,14 +235,23 @@ export class TreeEdits {
   }
 
   /** Returns false if the former parent is now below the node. */
-  #tryMoveBack([id, put, parent, left, deletedAbove = Number.POSITIVE_INFINITY]: MoveNote): boolean {
+  #tryMoveBack([id, put, parent, left, deletedAbove = Number.POSITIVE_INFINITY, to]: MoveNote): boolean {
     const { shape, order } = this.#nodes
     const [node, above] = [shape.get(id), shape.get(parent)]
     if (node === undefined || above === undefined || hiddenFrom(above) > deletedAbove) return true
-    if (node.slot !== order.named(put)) return true
+    if (!this.#standsAt(node, order.named(put), to)) return true
     if (shape.isAbove(node, above)) return false
     this.move(node, above, undefined, order.named(left))
     return true
+  }
+
+  /** Whether a node is at a slot, or is the next sibling behind it, which is where undo by another user returns it. */
+  #standsAt(node: TreeNode, slot: number, parent: string | undefined): boolean {
+    if (node.slot === slot) return true
+    const { order } = this.#nodes
+    const rank = order.rank(slot)
+    if (rank === undefined || node.parent?.id !== parent) return false
+    return node.parent?.children.find((child) => (order.rank(child.slot) ?? rank) > rank) === node
   }
 }
 

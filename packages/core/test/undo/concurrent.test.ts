@@ -135,6 +135,50 @@ test('a value that undo restores beside concurrent writes keeps its rank among t
     for (const user of users) expect(user.values.slice(0, 3)).toEqual(Array(3).fill(isOverwritten ? 30 : 20))
   }))
 
+test('users who move in turn can undo their moves in reverse order', () =>
+  histories((users, random) => {
+    const [ann] = users
+    const ids = ['A', 'B', 'C', 'D']
+    ann.doc.change(({ list, tree }) =>
+      ids.slice(1).map((id, i) => [list.create({ x: i + 1 }), tree.create({}, { id })]),
+    )
+    ann.undo.clear()
+    const move = ({ list, tree }: User['doc']['root']): void => {
+      const [id, other] = random.shuffle(ids) as [string, string]
+      const from = random.below(4)
+      list.move(from, (from + 1 + random.below(3)) % 4)
+      const isBelow = tree.pathTo(other).some((node) => node.id === id)
+      tree.move(id, isBelow ? {} : random.below(3) === 0 ? { parent: other } : { before: other })
+    }
+    const steps: (readonly [User, before: JsonValue])[] = []
+    for (let left = 12; left > 0 || steps.length > 0; left -= 1) {
+      sync(users)
+      const step = left <= 0 || random.below(5) < 2 ? steps.pop() : undefined
+      const user = step?.[0] ?? (users[random.below(users.length)] as User)
+      if (random.below(8) === 0) user.restart()
+      if (step === undefined) {
+        steps.push([user, user.doc.toJSON()])
+        user.undo.beginStep()
+        for (let moves = 1 + random.below(2); moves > 0; moves -= 1) user.doc.change(move)
+      } else {
+        user.undo.undo()
+        expect(user.doc.toJSON()).toEqual(step[1])
+      }
+    }
+  }))
+
+test('undo leaves a node that another user has moved to the next slot, below another parent', () =>
+  histories((users) => {
+    const [ann, ben] = users
+    ann.doc.change(({ tree }) => ['B', 'C'].map((id) => tree.create({}, { id })))
+    ann.doc.change(({ tree }) => tree.move('A', 'B'))
+    sync(users)
+    ben.doc.change(({ tree }) => tree.move('A', 'C'))
+    sync(users)
+    ann.undo.undo()
+    expect(ann.doc.root.tree.parent('A')?.id).toBe('C')
+  }))
+
 test('undo does not repeat the time of a change that may be restamped', () => {
   const aheadMs = 86_400_000
   const doc = new Doc({ schema, incarnation: 'first', actor: testActor('ann', 0, wallMs + aheadMs) })
