@@ -7,6 +7,7 @@ import { CausalContainer } from './causal-container.ts'
 import {
   type Decoder,
   type Encoder,
+  emit,
   emitValue,
   type Inverse,
   isOwn,
@@ -84,7 +85,7 @@ export abstract class Register extends CausalContainer {
     const { site } = this[$.place]
     if (site.inverses !== undefined) this[$.noteWrite](normal)
     this.#state.set(site, normal, stamp, this.#keep)
-    if (site.patches !== undefined) emitValue(this)
+    this.#emit()
   }
 
   /**
@@ -160,6 +161,14 @@ export abstract class Register extends CausalContainer {
   #emitShown(): void {
     const { parent, step } = this[$.place]
     emitValue(parent?.[$.showsChild](this) === false ? (parent[$.find]?.(step) ?? this) : this)
+  }
+
+  /** A record leaves out a field without a write. In a list, whose steps are numbers, the element stays. */
+  #emit(): void {
+    const { site, step } = this[$.place]
+    if (site.patches === undefined) return
+    if (typeof step === 'string' && isUnwritten(this.#state)) emit(this, (path) => ({ type: 'unset', path }))
+    else emitValue(this)
   }
 
   /** Runs a task whose author has seen only one write. */
@@ -256,7 +265,7 @@ export abstract class Register extends CausalContainer {
     const delta = readRegister(input)
     return () => {
       if (this.#keep === 'winner' && input.site.joint !== undefined) this.#noteLosers(delta.writes)
-      if (this.#state.join(input, delta, this.#keep)) emitValue(this)
+      if (this.#state.join(input, delta, this.#keep)) this.#emit()
     }
   }
 
@@ -280,7 +289,7 @@ export abstract class Register extends CausalContainer {
     if (this.#keep === 'winner') refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
     if (this[$.place].site.inverses !== undefined) noteInverse(this, 'rewrite', this[$.copy]())
     this.#state.remove(this[$.place].site)
-    emitValue(this)
+    this.#emit()
   }
 
   /** @internal */
