@@ -45,12 +45,10 @@ export const withTime = (copied: CopiedWrites): TimedValues =>
  * How to undo a write: the values before it, whether others wrote any of them, how many values undo has restored beside
  * it, and the time of the former winner. Redo steps and steps of formats 2 and 3 lack that time.
  */
-type WriteNote = readonly [written: JsonValue, former: JsonValue[], shared: boolean, beside?: number, time?: number]
+type WriteNote = readonly [does: string, written: JsonValue, former: JsonValue[], shared: boolean, beside?: number, time?: number]
 
 /** Where a register keeps only its winner, the latest received write that lost. Undo of the winner restores it. */
 const losers = /* @__PURE__ */ new WeakMap<Register, Write>()
-
-const valuesOf = (write: Write): JsonValue[] => (isUnwritten(write) ? [] : [write.value])
 
 export abstract class Register extends CausalContainer {
   readonly #state: RegisterState
@@ -85,7 +83,7 @@ export abstract class Register extends CausalContainer {
     const { site } = this[$.place]
     if (site.inverses !== undefined) this[$.noteWrite](normal)
     this.#state.set(site, normal, stamp, this.#keep)
-    this.#emit()
+    if (site.patches !== undefined) this.#emit()
   }
 
   /**
@@ -102,29 +100,31 @@ export abstract class Register extends CausalContainer {
 
   /** @internal */
   override [$.revert](inverse: Inverse): void {
-    const [does, value, ...needs] = this[$.renew](inverse)
-    if (does === 'write') this.#takeBack([value, ...needs] as unknown as WriteNote)
+    const [does, value, former] = inverse
+    if (does === 'write') this.#takeBack(this[$.renew](inverse) as WriteNote)
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
     else {
       // Redo writes anew. Undo restores, and must not hide the write of another user.
-      const time = this[$.place].site.joint?.isRedoing ? undefined : (needs[0] as number | undefined)
+      const time = this[$.place].site.joint?.isRedoing ? undefined : (former as number | undefined)
       this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, time)))
     }
   }
 
   /** The same inverse, but if a concurrent write is later than the value that it restores, with that. @internal */
   [$.renew](inverse: Inverse): Inverse {
-    const [does, written, , , , time] = inverse as readonly [string, ...WriteNote]
     const loser = losers.get(this)
-    if (does !== 'write' || loser === undefined || time === undefined || loser.time <= time) return inverse
-    return [does, written, valuesOf(loser), true, 0, loser.time]
+    const [does, written, , , , time] = inverse as WriteNote
+    if (loser === undefined || time === undefined || loser.time <= time) return inverse
+    // Users who wrote the same expect the former value once all have undone that, but only the winner's undo writes.
+    if (valueKey(loser.value) === valueKey(written)) return inverse
+    return [does, written, isUnwritten(loser) ? [] : [loser.value], true, 0, loser.time]
   }
 
   /**
    * Undoes a write that is still there. Values are compared, too, because an earlier undo may have restored, under this actor, what another
    * user wrote. Concurrent writes of others stay; they had replaced the former values as well.
    */
-  #takeBack([written, former, shared, beside = 0, time]: WriteNote): void {
+  #takeBack([, written, former, shared, beside = 0, time]: WriteNote): void {
     const live = this.#state.live()
     const own = live.find(
       ({ dot, by, value }) => (isOwn(this, dot) || by === RESTORED) && valueKey(value) === valueKey(written),
@@ -165,9 +165,7 @@ export abstract class Register extends CausalContainer {
 
   /** A record leaves out a field without a write. In a list, whose steps are numbers, the element stays. */
   #emit(): void {
-    const { site, step } = this[$.place]
-    if (site.patches === undefined) return
-    if (typeof step === 'string' && isUnwritten(this.#state)) emit(this, (path) => ({ type: 'unset', path }))
+    if (typeof this[$.place].step === 'string' && isUnwritten(this.#state)) emit(this, (path) => ({ type: 'unset', path }))
     else emitValue(this)
   }
 
@@ -200,12 +198,11 @@ export abstract class Register extends CausalContainer {
     this[$.touch]()
     const { site, parent } = this[$.place]
     if (site.inverses !== undefined) this[$.noteWrite](winner, others.length, site.joint?.isRedoing === true)
-    const showed = parent?.[$.showsChild](this)
     // A write with an earlier time would not replace the present ones.
     if (time !== undefined && this.#keep === 'younger') this.#state.remove(site)
     unrecorded(this, () => this[$.write](winner, this.#stampBy(mayBeOthers ? RESTORED : undefined, time)))
     for (const value of others) this.#state.add(site, value)
-    if (others.length > 0 || showed !== parent?.[$.showsChild](this)) this.#emitShown()
+    if (others.length > 0 || parent?.[$.showsChild](this) === false) this.#emitShown()
   }
 
   /** Among writes of one time the name of the replica decides, so one that follows in the same change is later. */
