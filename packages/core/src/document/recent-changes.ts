@@ -8,13 +8,9 @@ import { readUint32 } from '../codec/numbers.ts'
 import { Reader } from '../codec/reader.ts'
 import { startsWith } from './beginnings.ts'
 import { openChange } from './change.ts'
+import { BEGINNING_BYTES_MAX, PAYLOAD_BYTES_MAX, REACH_MAX } from './short-bundle-layout.ts'
 
-/** A change refers to one that is less than this far back. */
-export const REACH_MAX = 16
-/** Longer payloads are not kept. */
-export const PAYLOAD_BYTES_MAX = 64
-/** Changes with a longer beginning are not kept. */
-export const BEGINNING_BYTES_MAX = 512
+export { BEGINNING_BYTES_MAX, PAYLOAD_BYTES_MAX, REACH_MAX }
 
 /** What changes begin with: kind, flags, incarnation and actors. */
 export interface SharedBeginning {

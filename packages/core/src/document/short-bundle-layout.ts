@@ -10,3 +10,10 @@ export const SLAB_BYTES = 4096
 
 /** What stands before a bundle, and before each of its changes. */
 export const PREFIX_BYTES_MAX = 8
+
+/** A change refers to one that is less than this far back. */
+export const REACH_MAX = 16
+/** Longer payloads are not kept. */
+export const PAYLOAD_BYTES_MAX = 64
+/** Changes with a longer beginning are not kept. */
+export const BEGINNING_BYTES_MAX = 512

@@ -12,17 +12,13 @@ import { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
+import { KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE } from './block-layout.ts'
 import { Decoder, Encoder, unknownTypes } from './codec.ts'
 import type { Encodable, State } from './contract.ts'
 import * as $ from './members.ts'
 import { SELF, type Site } from './site.ts'
 
-/** First byte of a block: format 1 in the high half, the kind of block in the low half. */
-export const KIND_STATE = 0x11
-export const KIND_DELTA = 0x12
-export const KIND_CHANGE = 0x13
-export const KIND_SNAPSHOT = 0x14
-export const KIND_BUNDLE = 0x15
+export { KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE }
 
 /** An actor id is a replica id, a separator and an epoch. */
 const ACTOR_BYTES_MAX = limits.replicaIdBytesMax + 17

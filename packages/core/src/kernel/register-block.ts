@@ -5,6 +5,7 @@
  */
 import { readJson, writeJson } from '../codec/json.ts'
 import * as limits from '../limits.ts'
+import { HAS_REPLICA, HAS_TIME } from './block-layout.ts'
 import type { Decoder, Encoder } from './codec.ts'
 import { Ascending, dotOrder, readDots, readOwnDot, writeDot, writeDots } from './dots.ts'
 import type { Write } from './writes.ts'
@@ -14,9 +15,6 @@ export interface RegisterDelta {
   readonly writes: readonly Write[]
   readonly removed: readonly number[]
 }
-
-const HAS_TIME = 1
-const HAS_REPLICA = 2
 
 /** @param time of the change, which writes of the same time leave out; undefined outside a change. */
 export function writeRegister(

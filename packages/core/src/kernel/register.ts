@@ -45,7 +45,14 @@ export const withTime = (copied: CopiedWrites): TimedValues =>
  * How to undo a write: the values before it, whether others wrote any of them, how many values undo has restored beside
  * it, and the time of the former winner. Redo steps and steps of formats 2 and 3 lack that time.
  */
-type WriteNote = readonly [does: string, written: JsonValue, former: JsonValue[], shared: boolean, beside?: number, time?: number]
+type WriteNote = readonly [
+  does: string,
+  written: JsonValue,
+  former: JsonValue[],
+  shared: boolean,
+  beside?: number,
+  time?: number,
+]
 
 /** Where a register keeps only its winner, the latest received write that lost. Undo of the winner restores it. */
 const losers = /* @__PURE__ */ new WeakMap<Register, Write>()
@@ -165,7 +172,8 @@ export abstract class Register extends CausalContainer {
 
   /** A record leaves out a field without a write. In a list, whose steps are numbers, the element stays. */
   #emit(): void {
-    if (typeof this[$.place].step === 'string' && isUnwritten(this.#state)) emit(this, (path) => ({ type: 'unset', path }))
+    if (typeof this[$.place].step === 'string' && isUnwritten(this.#state))
+      emit(this, (path) => ({ type: 'unset', path }))
     else emitValue(this)
   }
 

@@ -11,6 +11,7 @@ import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import * as limits from '../limits.ts'
 import { RunColumns } from '../sequence/run-columns.ts'
 import type { Placement, VisibleRun } from '../sequence/sequence.ts'
+import { OTHER, RIGHT } from './block-layout.ts'
 import type { Decoder, Encoder } from './codec.ts'
 import { checkMentioned, readDot } from './dots.ts'
 
@@ -32,9 +33,6 @@ export interface Run extends Ids {
 /** An id and its parent. */
 type PlacedId = Pick<VisibleRun, 'actor' | 'counter' | 'parentActor' | 'parentCounter' | 'side'>
 
-/** Flags of an encoded parent. */
-const RIGHT = 1
-const OTHER = 2
 export const ROOT: Placement = { parentActor: -1, parentCounter: 0, side: 1 }
 
 export function firstDot({ actor, counter }: Ids): number {

@@ -13,12 +13,12 @@ import * as limits from '../limits.ts'
 import type { OnRead } from '../reads/root-fields.ts'
 import type { Copies } from './copies.ts'
 import type { Patch } from './patch.ts'
+import { SELF } from './self.ts'
 import type { SharedEdits } from './shared-edits.ts'
 
-const UNKNOWN = -1
+export { SELF }
 
-/** Index of the local actor. Its dots are therefore plain counters. */
-export const SELF = 0
+const UNKNOWN = -1
 
 export class Site {
   readonly actors: ActorTable = new ActorTable()

@@ -4,12 +4,12 @@
  */
 
 import { firstWhere } from '../search.ts'
+import { ROOT } from '../tree/root.ts'
+
+export { ROOT }
 
 /** Among so few siblings a node is found by looking at each. */
 const FEW = 100
-
-/** The parent of the uppermost nodes. No node has this id. */
-export const ROOT = ''
 
 export class TreeNode {
   readonly id: string

@@ -1,0 +1,4 @@
+// Bundlers inline constants only from modules without imports.
+
+/** Index of the local actor. Its dots are therefore plain counters. */
+export const SELF = 0
