@@ -19,9 +19,8 @@ import type { Apply } from './contract.ts'
 import * as $ from './members.ts'
 import { readRegister } from './register-block.ts'
 import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
-import { knows } from './seen.ts'
 import { isSharedEdit, markSharedEdit, unmarkSharedEdit } from './shared-edit-marks.ts'
-import { after, checkStamp, compareWrites, RESTORED, type Stamp, type Write } from './writes.ts'
+import { after, checkStamp, RESTORED, type Stamp, type Write } from './writes.ts'
 
 /**
  * A register that keeps only its winning write cannot lose that. To undo its first write, it gets null with this name
@@ -43,7 +42,7 @@ export const withTime = (copied: CopiedWrites): TimedValues =>
 
 /**
  * How to undo a write: the values before it, whether others wrote any of them, how many values undo has restored beside
- * it, and the time of the former winner. Redo steps and steps of formats 2 and 3 lack that time.
+ * it, and the time of the former winner. Steps of formats 2 and 3 lack that time.
  */
 type WriteNote = readonly [
   does: string,
@@ -53,9 +52,6 @@ type WriteNote = readonly [
   beside?: number,
   time?: number,
 ]
-
-/** Where a register keeps only its winner, the latest received write that lost. Undo of the winner restores it. */
-const losers = /* @__PURE__ */ new WeakMap<Register, Write>()
 
 export abstract class Register extends CausalContainer {
   readonly #state: RegisterState
@@ -98,33 +94,23 @@ export abstract class Register extends CausalContainer {
    * @param beside how many values undo is about to restore beside this one.
    * @internal
    */
-  [$.noteWrite](written: JsonValue, beside = 0, isTimed = true): void {
+  [$.noteWrite](written: JsonValue, beside = 0): void {
     const former = this.#values()
     if (former.length === 0) unmarkSharedEdit(this)
     const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !isOwn(this, dot))
-    noteInverse(this, 'write', written, former, shared, beside, ...(isTimed ? [this.#state.time] : []))
+    noteInverse(this, 'write', written, former, shared, beside, this.#state.time)
   }
 
   /** @internal */
   override [$.revert](inverse: Inverse): void {
     const [does, value, former] = inverse
-    if (does === 'write') this.#takeBack(this[$.renew](inverse) as WriteNote)
+    if (does === 'write') this.#takeBack(inverse as WriteNote)
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
     else {
       // Redo writes anew. Undo restores, and must not hide the write of another user.
       const time = this[$.place].site.joint?.isRedoing ? undefined : (former as number | undefined)
       this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, time)))
     }
-  }
-
-  /** The same inverse, but if a concurrent write is later than the value that it restores, with that. @internal */
-  [$.renew](inverse: Inverse): Inverse {
-    const loser = losers.get(this)
-    const [does, written, , , , time] = inverse as WriteNote
-    if (loser === undefined || time === undefined || loser.time <= time) return inverse
-    // Users who wrote the same expect the former value once all have undone that, but only the winner's undo writes.
-    if (valueKey(loser.value) === valueKey(written)) return inverse
-    return [does, written, isUnwritten(loser) ? [] : [loser.value], true, 0, loser.time]
   }
 
   /**
@@ -205,7 +191,7 @@ export abstract class Register extends CausalContainer {
     if (winner === undefined) return
     this[$.touch]()
     const { site, parent } = this[$.place]
-    if (site.inverses !== undefined) this[$.noteWrite](winner, others.length, site.joint?.isRedoing === true)
+    if (site.inverses !== undefined) this[$.noteWrite](winner, others.length)
     // A write with an earlier time would not replace the present ones.
     if (time !== undefined && this.#keep === 'younger') this.#state.remove(site)
     unrecorded(this, () => this[$.write](winner, this.#stampBy(mayBeOthers ? RESTORED : undefined, time)))
@@ -269,16 +255,7 @@ export abstract class Register extends CausalContainer {
   [$.read](input: Decoder): Apply {
     const delta = readRegister(input)
     return () => {
-      if (this.#keep === 'winner' && input.site.joint !== undefined) this.#noteLosers(delta.writes)
       if (this.#state.join(input, delta, this.#keep)) this.#emit()
-    }
-  }
-
-  #noteLosers(writes: readonly Write[]): void {
-    const { site } = this[$.place]
-    for (const write of writes) {
-      const loses = !knows(site, write.dot) && compareWrites(site, write, this.#state) < 0
-      if (loses && compareWrites(site, write, losers.get(this) ?? write) >= 0) losers.set(this, write)
     }
   }
 
@@ -305,6 +282,5 @@ export abstract class Register extends CausalContainer {
   /** @internal */
   [$.clear](): void {
     this.#state.clear()
-    losers.delete(this)
   }
 }

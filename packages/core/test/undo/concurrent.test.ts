@@ -110,15 +110,14 @@ test('after a user has undone all of their writes, the latest concurrent write o
       isHidden = author === ann
       if (!isHidden) latest = 10 * (i + 1)
     }
-    const isOffline = random.below(2) === 0
-    if (!isOffline) for (const other of random.shuffle(others)) ann.receive(other)
+    if (random.below(2) === 0) for (const other of random.shuffle(others)) ann.receive(other)
     while (ann.undo.canUndo) {
       if (random.below(3) === 0) ann.restart()
       ann.undo.undo()
     }
     sync(users)
     // The guide lists this limit: a register that keeps only its winner cannot give way to an earlier write.
-    const kept = isOffline && isHidden ? 0 : latest
+    const kept = isHidden ? 0 : latest
     for (const user of users) expect(user.values).toEqual([latest, latest, latest, kept, kept])
   }))
 
