@@ -3,6 +3,8 @@
  * same ids for the nodes of trees and graphs, and unrelated nodes would merge. The bytes of a seed must not change,
  * because all releases have to make the same ones. Therefore the seed that comes second is rewritten when it meets
  * another, with the edits that build on it. Devices with the same seed rewrite it in the same way.
+ *
+ * A seed can also be emptied. Its dots remain, so that edits which have overwritten its values stay valid.
  */
 import type { ActorId } from '../causality/actor.ts'
 import { SEED_REPLICA, unnamed } from '../causality/reserved-actors.ts'
@@ -19,14 +21,21 @@ const SLASH = 0x2f
 /**
  * Returns the changes with other ids for the nodes of the seed.
  * @param changes a seed, followed by all edits that were made on top of it. None has left this device.
- * @param content the plain data of the seed.
+ * @param content the plain data of the seed. Without it the seed is emptied, unless an edit has one of its ids as text.
  */
-export function separateSeed(changes: readonly Uint8Array[], content: JsonValue): readonly Uint8Array[] {
+export function separateSeed(changes: readonly Uint8Array[], content?: JsonValue): readonly Uint8Array[] {
   const opened = changes.map((bytes) => openChange(bytes))
-  const seed = opened[0] as Change
+  let seed = opened[0] as Change
   const before = seed.header.actor
   const shared = `.${shortName(unnamed(SEED_REPLICA))}`
   const own = `.${shortName(before)}`.padEnd(shared.length, '0').slice(0, shared.length)
+  if (content === undefined) {
+    // The content of an empty change is the number of its fields.
+    opened[0] = seed = { ...seed, bytes: Uint8Array.of(0), payloadAt: 0 }
+    for (const { bytes, payloadAt } of opened) {
+      for (const id of [shared, before]) if ([...offsetsOf(bytes, id, payloadAt)].length > 0) return changes
+    }
+  }
   const ids = new Set(nodeIdsIn(content))
   const renamed = (change: Change): Change => {
     const { bytes, payloadAt } = change
@@ -51,7 +60,7 @@ export function separateSeed(changes: readonly Uint8Array[], content: JsonValue)
 }
 
 /** The ids of tree nodes, and the keys of graphs. Rich text has ids of the same form, which must stay. */
-function* nodeIdsIn(value: JsonValue): Generator<string> {
+function* nodeIdsIn(value?: JsonValue): Generator<string> {
   if (typeof value !== 'object' || value === null) return
   const { id, children } = value as Readonly<Record<string, JsonValue>>
   if (typeof id === 'string' && children !== undefined) yield id
