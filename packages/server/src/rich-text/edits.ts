@@ -1,7 +1,10 @@
 /** What an author has inserted and deleted, in terms of the units of the current text. */
+import type { Block } from '@joinery/core'
 import { isBlank, isCode, sharedDepth } from './block-kinds.ts'
 import { contentOf, type Line, NONE, range } from './flat-text.ts'
+import { followers } from './followers.ts'
 import type { Versions } from './versions.ts'
+import type { Wrappers } from './wrappers.ts'
 
 /** A unit of `sent`, or a line of `current` that moves. */
 export type Insertion = number | Line
@@ -15,7 +18,7 @@ export interface Edits {
   readonly kept: Int32Array
 }
 
-export function editsOf(versions: Versions): Edits {
+export function editsOf(versions: Versions, wrappers: Wrappers): Edits {
   const { shown, sent, current } = versions
   const kept = new Int32Array(current.length).fill(NONE)
   const isKept = new Uint8Array(shown.length)
@@ -29,7 +32,7 @@ export function editsOf(versions: Versions): Edits {
   for (const line of shown.lines) deleteIn(versions, line, (unit) => isKept[unit] === 1, deleted)
   for (const unit of leftovers(versions, kept)) deleted.add(unit)
   keepMarkers(versions, deleted, kept)
-  return { deleted, kept, ...insertions(versions, deleted) }
+  return { deleted, kept, ...insertions(versions, wrappers, deleted) }
 }
 
 /**
@@ -110,7 +113,11 @@ function keepMarkers({ current }: Versions, deleted: Set<number>, kept: Int32Arr
   }
 }
 
-function insertions(versions: Versions, deleted: ReadonlySet<number>): Pick<Edits, 'inserted' | 'moved'> {
+function insertions(
+  versions: Versions,
+  wrappers: Wrappers,
+  deleted: ReadonlySet<number>,
+): Pick<Edits, 'inserted' | 'moved'> {
   const { shown, sent, current } = versions
   const inserted = new Map<number, Insertion[]>()
   const moved = new Set<Line>()
@@ -150,12 +157,14 @@ function insertions(versions: Versions, deleted: ReadonlySet<number>): Pick<Edit
   for (const line of sent.lines) {
     const anchors = range(line.start, line.end).map(anchorOf)
     const sources = new Set(anchors.filter((unit) => unit !== NONE).map((unit) => current.lineAt(unit)))
+    const path = wrappers.stored(line.block.inside)
     // A new block goes after all that the block before it has by now.
     const isAtEnd = anchor !== NONE && lastKept.get(current.lineAt(anchor)) === anchor
     if (isAtEnd && (sources.size === 0 || versions.isMoved(line))) {
       const last = current.lineAt(anchor)
       const isBeside = line.block.inside.some(({ ref }) => ref === sent.lines[line.index - 1]?.block.inside.at(-1)?.ref)
-      anchor = (isBeside || last.block.inside.length === 0 ? last : (followers(versions, last).at(-1) ?? last)).end - 1
+      const passed = followers(versions, last, (added, depth) => sharedDepth(path, added) < depth)
+      anchor = (isBeside || last.block.inside.length === 0 ? last : (passed.at(-1) ?? last)).end - 1
     }
     if (!versions.isMoved(line)) {
       anchor = insertUnits(line, anchor)
@@ -163,8 +172,11 @@ function insertions(versions: Versions, deleted: ReadonlySet<number>): Pick<Edit
     }
     // Where others have joined it to another block, it stays.
     const isJoined = !isNew(line.start) && anchorOf(line.start) === NONE
+    // An added item goes along if the line stays in its list, and ends the item before it.
+    const open = sharedDepth(line.block.inside, sent.lines[line.index + 1]?.block.inside ?? [])
+    const takes = (added: Block['inside'], depth: number): boolean => open <= depth && sharedDepth(path, added) >= depth
     for (const source of isJoined ? [] : sources) {
-      for (const each of moved.has(source) ? [] : [source, ...followers(versions, source)]) {
+      for (const each of moved.has(source) ? [] : [source, ...followers(versions, source, takes)]) {
         insert(anchor, each)
         moved.add(each)
       }
@@ -172,22 +184,6 @@ function insertions(versions: Versions, deleted: ReadonlySet<number>): Pick<Edit
     movedAnchor = insertUnits(line, sources.size === 0 && !isNew(line.start) ? anchor : movedAnchor)
   }
   return { inserted, moved }
-}
-
-/**
- * The lines behind one of `current` that belong with it, though the author did not see them: those in its container,
- * and outside containers those that others have added.
- */
-function followers(versions: Versions, { index, block }: Line): Line[] {
-  const { lines } = versions.current
-  const follows = (line: Line | undefined): boolean =>
-    line !== undefined &&
-    sharedDepth(block.inside, line.block.inside) === block.inside.length &&
-    range(line.start, line.end).every((unit) => versions.currentInShown(unit) === NONE) &&
-    (block.inside.length > 0 || versions.isAdded(line))
-  let end = index + 1
-  while (follows(lines[end])) end += 1
-  return lines.slice(index + 1, end)
 }
 
 /** For each unit of `shown`, the unit of `current` after which an insertion behind it goes. */

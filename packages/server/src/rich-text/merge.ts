@@ -8,6 +8,7 @@ import { type Edits, editsOf } from './edits.ts'
 import { contentOf, type Line } from './flat-text.ts'
 import { mergedBlocks } from './merged-blocks.ts'
 import { Versions } from './versions.ts'
+import { Wrappers } from './wrappers.ts'
 import { moveLines, withFewMoves, writeBlocks } from './write-blocks.ts'
 
 const ATTEMPTS_MAX = 3
@@ -22,8 +23,9 @@ export interface Revision {
 
 export function mergeInto(target: RichText, { base, shown, sent }: Revision): void {
   const versions = new Versions(base, shown, sent, target)
-  const edits = editsOf(versions)
-  const blocks = withFewMoves(withoutDeletedCells(mergedBlocks(versions, edits), versions, edits))
+  const wrappers = new Wrappers(versions)
+  const edits = editsOf(versions, wrappers)
+  const blocks = withFewMoves(withoutDeletedCells(mergedBlocks(versions, wrappers, edits), versions, edits))
   const { lines } = versions.current
   if (blocks.length === lines.length && blocks.every(({ unchanged }, i) => unchanged === lines[i])) return
   const order = moveLines(target, lines, blocks)

@@ -5,7 +5,7 @@ import { type Edits, isPassed } from './edits.ts'
 import { contentOf, type Line, NONE } from './flat-text.ts'
 import type { Versions } from './versions.ts'
 import { withWholeTables } from './whole-tables.ts'
-import { Wrappers } from './wrappers.ts'
+import type { Wrappers } from './wrappers.ts'
 
 export interface MergedBlock extends Block {
   /** The line of the current text that it equals, and whose place it has. */
@@ -22,8 +22,8 @@ interface Draft extends Omit<Block, 'runs'> {
   readonly isNew: boolean
 }
 
-export function mergedBlocks(versions: Versions, edits: Edits): MergedBlock[] {
-  return new Builder(versions, edits).build()
+export function mergedBlocks(versions: Versions, wrappers: Wrappers, edits: Edits): MergedBlock[] {
+  return new Builder(versions, wrappers, edits).build()
 }
 
 class Builder {
@@ -38,10 +38,10 @@ class Builder {
   #open: Draft | undefined
   #last: { readonly key: readonly unknown[]; readonly marks: Marks } | undefined
 
-  constructor(versions: Versions, edits: Edits) {
+  constructor(versions: Versions, wrappers: Wrappers, edits: Edits) {
     this.#versions = versions
     this.#edits = edits
-    this.#wrappers = new Wrappers(versions)
+    this.#wrappers = wrappers
     const runs = [...versions.shown.lines, ...versions.sent.lines].flatMap(({ block }) => block.runs)
     this.#known = new Set(runs.flatMap(({ marks }) => Object.keys(marks)))
   }

@@ -213,6 +213,22 @@ describe.each(FORMATS)('a paragraph that others have split follows a request in 
   })
 })
 
+test.each(['ant', 'ape', 'asp', 'bee', 'cod', 'cow'])('an item that is added behind %s moves with it', (name) => {
+  const items = { A: ['ant', 'ape', 'asp'], B: ['bee'], C: ['cod', 'cow'] }
+  const list = (order: string) =>
+    [...order].map((key) => [`- ${key}`, ...items[key as 'A'].map((item) => `  - ${item}`)].join('\n')).join('\n')
+  const add = (body: RichText) => {
+    const index = body.blocks().findIndex(({ runs }) => runs[0]?.text === name)
+    const { inside } = body.slice(index, index + 1)[0]!
+    const item = { type: 'paragraph', inside: inside.with(-1, { ...inside.at(-1)!, ref: {} }) }
+    body.replace(index + 1, index + 1, [{ ...item, runs: [{ text: 'X', marks: {} }] }])
+  }
+  for (const order of ['ACB', 'BAC', 'BCA', 'CAB', 'CBA']) {
+    const body = merged(list('ABC'), list(order), add, { format: 'markdown', isOffline: false })
+    expect(toMarkdown(body.toJSON()), order).toBe(normal(list(order).replace(name, `${name}\n  - X`)))
+  }
+})
+
 test('typing that the server has stays in its row when more rows are sorted than it moves', () => {
   const rows = Array.from({ length: 520 }, (_, i) => `|n${i}n||`)
   const after = table('|Name|Paid|', ...rows.toReversed())
