@@ -5,22 +5,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-const unsetPatch = {
-  reason: 'A register that `toJSON()` leaves out has the patch `unset`.',
-  edits: [
-    [
-      'packages/core/test/document/patches.test.ts',
-      "{ type: 'set', path: ['map', 'k', 'name'], value: null }",
-      "{ type: 'unset', path: ['map', 'k', 'name'] }",
-    ],
-  ],
-}
-
 /** @type {Record<string, { reason: string, edits: [file: string, from: string | RegExp, to: string][] }[]>} */
 const amendments = {
-  ab281bc: [unsetPatch],
   '6d19412f': [
-    unsetPatch,
     {
       reason: 'An async function in `change` compiles again, as in the first release.',
       edits: [

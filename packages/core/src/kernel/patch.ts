@@ -7,7 +7,7 @@ export type Path = readonly (string | number)[]
 export type Patch =
   /** A register, flag or counter has another value. */
   | { readonly type: 'set'; readonly path: Path; readonly value: JsonValue }
-  /** A key was removed, or a register or flag in a record has no value any more. */
+  /** A key was removed. */
   | { readonly type: 'unset'; readonly path: Path }
   /** An element was added to a set. */
   | { readonly type: 'add'; readonly path: Path; readonly elem: JsonValue }

@@ -7,7 +7,6 @@ import { CausalContainer } from './causal-container.ts'
 import {
   type Decoder,
   type Encoder,
-  emit,
   emitValue,
   type Inverse,
   isOwn,
@@ -86,7 +85,7 @@ export abstract class Register extends CausalContainer {
     const { site } = this[$.place]
     if (site.inverses !== undefined) this[$.noteWrite](normal)
     this.#state.set(site, normal, stamp, this.#keep)
-    if (site.patches !== undefined) this.#emit()
+    if (site.patches !== undefined) emitValue(this)
   }
 
   /**
@@ -154,13 +153,6 @@ export abstract class Register extends CausalContainer {
   #emitShown(): void {
     const { parent, step } = this[$.place]
     emitValue(parent?.[$.showsChild](this) === false ? (parent[$.find]?.(step) ?? this) : this)
-  }
-
-  /** A record leaves out a field without a write. In a list, whose steps are numbers, the element stays. */
-  #emit(): void {
-    if (typeof this[$.place].step === 'string' && isUnwritten(this.#state))
-      emit(this, (path) => ({ type: 'unset', path }))
-    else emitValue(this)
   }
 
   /** Runs a task whose author has seen only one write. */
@@ -255,7 +247,7 @@ export abstract class Register extends CausalContainer {
   [$.read](input: Decoder): Apply {
     const delta = readRegister(input)
     return () => {
-      if (this.#state.join(input, delta, this.#keep)) this.#emit()
+      if (this.#state.join(input, delta, this.#keep)) emitValue(this)
     }
   }
 
@@ -271,7 +263,7 @@ export abstract class Register extends CausalContainer {
     if (this.#keep === 'winner') refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
     if (this[$.place].site.inverses !== undefined) noteInverse(this, 'rewrite', this[$.copy]())
     this.#state.remove(this[$.place].site)
-    this.#emit()
+    emitValue(this)
   }
 
   /** @internal */

@@ -76,7 +76,7 @@ describe('patches', () => {
     b.doc.apply(undo.undo() as Uint8Array)
     b.doc.apply(a.doc.change(({ map }) => map.open('k').votes.observedReset()) as Uint8Array)
     expect(a.patches).toEqual([
-      { type: 'unset', path: ['map', 'k', 'name'] },
+      { type: 'set', path: ['map', 'k', 'name'], value: null },
       { type: 'set', path: ['map', 'k', 'votes'], value: 0 },
     ])
     expect(b.patches).toEqual(a.patches)

@@ -1,5 +1,5 @@
 /** Undo beside what other users do to the same value, with two and three replicas. */
-import { historyRuns, historySeed, Mirror, type SeededRandom, seededRandom } from '@joinery/testing'
+import { historyRuns, historySeed, type SeededRandom, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import {
   Doc,
@@ -16,7 +16,7 @@ import {
 } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 
-const shape = struct({ x: lww<number>(), y: lww<number>() })
+const shape = struct({ x: lww<number>() })
 const schema = defineSchema({
   map: orMap(shape),
   tree: tree(shape),
@@ -176,32 +176,6 @@ test('undo leaves a node that another user has moved to the next slot, below ano
     sync(users)
     ann.undo.undo()
     expect(ann.doc.root.tree.parent('A')?.id).toBe('C')
-  }))
-
-test('patches leave out the registers that `toJSON()` leaves out', () =>
-  histories((users, random) => {
-    // No patch says that `toJSON()` leaves out an empty map.
-    for (const { doc, undo } of users) {
-      doc.change(({ map }) => map.set('B', { x: 0 }))
-      undo.clear()
-    }
-    const mirrors = users.map(({ doc }) => {
-      const mirror = new Mirror(doc.toJSON())
-      doc.subscribe(({ patches }) => mirror.apply(patches))
-      return mirror
-    })
-    const edits: ((user: User, value: number) => unknown)[] = [
-      (user, value) => user.set(value),
-      ({ doc }, value) => doc.change(({ map, list }) => [map.open('A').y.set(value), list.get(0)?.y.set(value)]),
-      ({ doc }) => doc.change(({ map }) => map.delete('A')),
-      ({ undo }) => undo.undo(),
-      ({ undo }) => undo.redo(),
-      (user) => user.receive(users[random.below(users.length)] as User),
-    ]
-    for (let i = 1; i < 30; i += 1) {
-      edits[random.below(edits.length)]?.(users[random.below(users.length)] as User, i)
-      expect(mirrors.map((mirror) => mirror.toJSON())).toEqual(users.map(({ doc }) => doc.toJSON()))
-    }
   }))
 
 test('undo does not repeat the time of a change that may be restamped', () => {
