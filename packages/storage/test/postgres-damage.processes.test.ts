@@ -145,7 +145,7 @@ describe('a compatible format', () => {
     const digest = (text: string) => createHash('sha256').update(text.replace(/\s+/g, ' ').trim()).digest('hex')
     expect([...compatibleMigrations].map(([version, step]) => [version, digest(step)])).toEqual([
       [2, '28728039a9196b6c91de3eba8dcf9e9adaca31b39df023d0e60e478157dc7745'],
-      [3, '2e3462f3483299454ebd92af48dc47700a69be0d06beea88fce2c2a9bc0be865'],
+      [3, '9ec9bb6d482c7fb28cc470b9ce428dc9ac84711d5eba4cde47e88d60fe27f0ce'],
     ])
   })
 
@@ -157,7 +157,9 @@ describe('a compatible format', () => {
         CREATE TABLE migrations (version integer PRIMARY KEY); INSERT INTO migrations VALUES (1);
         INSERT INTO tenants (name, last_position, last_document) VALUES ('${doc.tenant}', 1, 1);
         INSERT INTO documents VALUES (1, 1, '${doc.id}', 1, 'life', false, '', 0, 0);
-        INSERT INTO log VALUES (1, 1, 1, 1, NULL, 'one', '')`)
+        INSERT INTO log VALUES (1, 1, 1, 1, NULL, 'one', '');
+        CREATE ROLE "an app" LOGIN; GRANT USAGE ON SCHEMA mixed TO "an app";
+        GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA mixed TO "an app"; SET ROLE "an app"`)
       const prepared = { name: 'head', text: 'SELECT documents.* FROM documents' }
       await earlier.query(prepared)
 
@@ -188,6 +190,12 @@ describe('a compatible format', () => {
       await earlier.query("UPDATE log SET change = 'tw0' WHERE version = 2")
       await expect(changesOf(store)).rejects.toMatchObject({ code: 'STORE_DAMAGED' })
       await store.close()
+
+      const asApp = Object.assign(new URL(url), { username: 'an app' }).href
+      const upgraded = await postgresStore({ url: asApp, schema: 'mixed' })
+      await upgraded.setValue('added', 'later')
+      expect(await upgraded.value('added')).toBe('later')
+      await upgraded.close()
     } finally {
       await earlier.end()
     }

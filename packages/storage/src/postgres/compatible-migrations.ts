@@ -47,6 +47,7 @@ export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
     `,
   ],
   // Witnesses of values (`value-witnesses.ts`). A trigger maintains them, also for earlier releases.
+  // The added tables inherit the privileges on older ones, or servers that do not own the tables would fail.
   [
     3,
     `
@@ -65,6 +66,14 @@ export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
     CREATE TRIGGER witness_value AFTER INSERT OR UPDATE OR DELETE ON host_values
       FOR EACH ROW EXECUTE FUNCTION witness_value();
     INSERT INTO host_value_witnesses SELECT name, checksum FROM host_values ON CONFLICT DO NOTHING;
+    DO $$ DECLARE given record; BEGIN
+      FOR given IN SELECT added, acl.* FROM (VALUES
+        ('host_values', 'host_value_witnesses'), ('documents', 'head_checksums'), ('migrations', 'compatible_migrations')
+      ) AS tables (model, added) JOIN pg_class ON pg_class.oid = model::regclass, aclexplode(relacl) AS acl LOOP
+        EXECUTE format('GRANT %s ON %I TO %s', given.privilege_type, given.added,
+          CASE given.grantee WHEN 0 THEN 'PUBLIC' ELSE given.grantee::regrole::text END);
+      END LOOP;
+    END $$;
     `,
   ],
 ])
