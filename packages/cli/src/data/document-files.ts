@@ -67,9 +67,9 @@ export class DocumentFiles {
   readonly #lost: LostFile[] = []
   /** The folders of documents whose files are not written. */
   readonly #skipped = new Set<string>()
-  /** The documents that an archive has files of, by their folders. */
   /** The folders of the files that were written. */
   readonly #brought = new Set<string>()
+  /** The documents that an archive has files of, by their folders. */
   readonly #documents = new Map<string, DocumentKey>()
   /** The files that are left out on request. */
   #omitted: DamagedFile[] = []
@@ -163,9 +163,7 @@ export class DocumentFiles {
     for await (const piece of readFiles(this.#store, { scope, deletions: this.#deletions, onDamaged })) {
       this.#proceed('reading files')
       yield piece
-      if (!isEndOfFile(piece)) return
-      this.#count += 1
-      this.#brought.add(piece.name.slice(0, piece.name.lastIndexOf('/') + 1))
+      if (isEndOfFile(piece)) this.#count += 1
     }
     yield* notesOf(this.#damaged, this.#missing)
   }
@@ -217,7 +215,9 @@ export class DocumentFiles {
     }
     await this.#mark(this.#store)
     await writePiece(this.#store, piece)
-    if (isEndOfFile(piece)) this.#count += 1
+    if (!isEndOfFile(piece)) return
+    this.#count += 1
+    this.#brought.add(piece.name.slice(0, piece.name.lastIndexOf('/') + 1))
   }
 
   async copyTo(target: DocumentFiles): Promise<void> {
