@@ -4,6 +4,7 @@
  * removed as unused stays in it until its document is deleted, so that a late reference to it is noticed too.
  */
 import { type DocumentHead, type DocumentKey, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
+import { hasLostGrants } from '../damage/lost-grants.ts'
 import { unlessDamaged } from '../damage/watched-store.ts'
 import { boundTo, isBoundElsewhere, lastBoundVersion } from './bindings.ts'
 import { type DocumentState, hasEnded, isDeletedSince, readState } from './deletions.ts'
@@ -89,7 +90,9 @@ export async function isAwaited(
 ): Promise<boolean> {
   const entry = await readAnyEntry(store, folderOfFile(head.key, hash))
   const isLater = entry === undefined ? lastBoundVersion(record, head) > head.version : entry.isAwaited
-  return isLater === true && !(await referencesOf(store, head.key)(hash))
+  // A document that a backup has left out comes back closed, and gets the files that were restored without it.
+  if (!isLater || (entry === undefined && (await hasLostGrants(store, head.key)))) return false
+  return !(await referencesOf(store, head.key)(hash))
 }
 
 interface Listing {
