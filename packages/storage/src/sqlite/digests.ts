@@ -69,9 +69,12 @@ export interface Comparison {
 export function compareDigests(database: SqliteDatabase, comparesAll: boolean): Comparison {
   if (!hasDigests(database)) return { isMixed: false, accept: () => createDigests(database) }
   const differing = (comparesAll ? TABLES : SMALL_TABLES).filter((table) => differs(database, table))
+  const isMixed = differing.some((table) => !hasOnlyDamagedChecksums(database, table))
+  // Cached pages would hide later damage to the file from `verify`.
+  database.exec('PRAGMA shrink_memory')
   const sums = differing.map((table) => `${table} = ${sumOf(table)}`).join(', ')
   return {
-    isMixed: differing.some((table) => !hasOnlyDamagedChecksums(database, table)),
+    isMixed,
     accept: () => void (differing.length > 0 && database.exec(`UPDATE digests SET ${sums}`)),
   }
 }
