@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** `joinery serve` as a process: its output, its address, and stopping without loss. */
 import { writeFileSync } from 'node:fs'
 import { Agent, request } from 'node:http'

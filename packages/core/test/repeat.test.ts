@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /** Edits that are made again on a document that lacks others. */
 import { documentTypes, testActor } from '@joinery/testing'
 import fc from 'fast-check'

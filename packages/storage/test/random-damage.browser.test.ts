@@ -1,3 +1,4 @@
+// Release test: many random histories.
 import { test } from 'vitest'
 import type { Dice } from '../src/testing/random.ts'
 import { storePages } from './indexeddb/browser.ts'

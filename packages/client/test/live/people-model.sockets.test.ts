@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /**
  * People sign in and out at random while tabs that share a slow storage keep editing, close and open. Then each person
  * signs in through a new tab, while the old ones stay open and untouched. These follow, every copy opens, and every

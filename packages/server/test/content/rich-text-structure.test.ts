@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /**
  * Tables, lists and sections that are rewritten while somebody types. Typing in a block that the request keeps stays in
  * that block; typing in one that it deletes changes no other.

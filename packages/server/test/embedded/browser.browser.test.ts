@@ -1,3 +1,4 @@
+// Release test: opens many pages.
 /** Cookies in a real browser: they authenticate pages of the application, and do not help pages of other origins. */
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'

@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /** The engine of a node, a few of them at a time. What random histories show is the simulator's affair. */
 import { Doc, readChange } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
