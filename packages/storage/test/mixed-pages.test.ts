@@ -3,7 +3,7 @@ import { copyFileSync, cpSync, readdirSync, readFileSync, rmSync, writeFileSync 
 import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
 import { ClassicLevel } from 'classic-level'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { openDamagedStore } from '../src/internal.ts'
 import { headKey } from '../src/leveldb/keys.ts'
 import { levelStore } from '../src/leveldb.ts'
@@ -128,6 +128,16 @@ describe('SQLite', { timeout: 600_000 }, () => {
     expect(await using(open(folder), missingSteps)).toBeUndefined()
     putBack(folder, earlier, 'the rules of')
     expect(await using(open(folder), missingSteps)).toBe(1)
+  })
+
+  test('a store that cannot get digests opens with a warning', async () => {
+    const { folder } = await twoMoments()
+    // The triggers remain, so their names are taken.
+    await inShell(folder, 'ALTER TABLE digests RENAME TO other')
+    const warned = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+    onTestFinished(() => warned.mockRestore())
+    await using(open(folder), () => {})
+    expect(warned.mock.calls).toEqual([[expect.stringContaining('cannot detect outdated pages')]])
   })
 })
 

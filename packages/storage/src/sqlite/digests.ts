@@ -90,8 +90,9 @@ function hasOnlyDamagedChecksums(database: SqliteDatabase, table: Table): boolea
 function createDigests(database: SqliteDatabase): void {
   try {
     database.exec(`BEGIN; ${CREATE} COMMIT`)
-  } catch {
-    // A full disk or a damaged page, which writes and reads report themselves. The next opening tries again.
+  } catch (error) {
+    // A store on a full disk or with a damaged page must still open, so that it can be backed up.
     rollBack(database)
+    process.emitWarning(`The SQLite store cannot detect outdated pages until it is opened again (${String(error)})`)
   }
 }
