@@ -36,8 +36,12 @@ test.each(['none', 'reader'])('a file that was refused with the role %s is sent 
 })
 
 test("a commenter's file is sent when a rule opens a field to commenters", async () => {
-  const { world, attachAs } = await start()
-  await attachAs('commenter')
+  const { world, ben, doc, grant } = await start()
+  await grant('commenter')
+  await expect.poll(() => doc.access.role).toBe('commenter')
+  // Without a refused edit, the document stays live, and only its rights change.
+  await ben.files.add(doc, new Blob(['photo']))
+  await expect.poll(() => ben.files.uploads.list[0]?.state).toBe('refused')
   const rule = { documents: 'x', who: 'user:ben', role: 'commenter', fields: { comments: 'commenter' } }
   expect(await world.call('backend', 'PUT', 'access/rules', rule)).toMatchObject({ status: 200 })
   await expect.poll(() => world.get('ann', 'x', 'photo')).toBe(200)
