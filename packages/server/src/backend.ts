@@ -4,6 +4,7 @@ import { HybridClock } from '@joinery/core'
 import { boundedLog, shownFailure } from '@joinery/http'
 import type { DamagedRecordError, FileStore, SessionLimits, Store } from '@joinery/sync'
 import type { Logger } from 'pino'
+import { AccessLease, leasedStore } from './access/lease.ts'
 import { openSignOuts } from './access/sign-outs.ts'
 import { createDocumentService } from './api/service.ts'
 import type { AuditLog } from './audit/audit.ts'
@@ -20,7 +21,7 @@ import { type KeyRing, openKeyRing } from './keys.ts'
 import { defaultServerLimits } from './limits.ts'
 import type { ServerMetrics } from './metrics/metrics.ts'
 import type { PeerNetwork } from './peers/network.ts'
-import { openRuleBook, type RuleBook } from './permissions/rule-book.ts'
+import { openRuleBook } from './permissions/rule-book.ts'
 import type { PreviewingPolicy } from './policy/policy.ts'
 import { openQuotas } from './quotas/open-quotas.ts'
 import type { LimitAdmin } from './quotas.ts'
@@ -93,6 +94,8 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
   const instance = store.identity.seat ?? store.identity.storeId
   const onFailure = (cause: unknown): void => onWarning('traces were not delivered', cause)
   const tracer = options.traces && new EditTracer({ ...options.traces, instance, nowMs, onFailure })
+  const reads = [keys, rules, signOuts].map((each) => () => each.refresh())
+  const lease = store.watch && new AccessLease({ reads, nowMs: () => performance.now() })
   const service = createDocumentService({
     tracer,
     quotas,
@@ -100,7 +103,8 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
     rules,
     signOuts,
     keys,
-    store,
+    lease,
+    store: lease ? leasedStore(store, lease) : store,
     observer: metrics,
     actor,
     servers: await serverActors(settings),
@@ -118,7 +122,11 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
   await network?.open(settings)
   const purge = setInterval(() => purgeReceipts(options), PURGE_MS).unref()
   const search = setInterval(() => collectFiles(service, logger), SEARCH_MS).unref()
-  const stopRefresh = refreshShared(options, { rules, 'sign-outs': signOuts, limits: quotas, webhooks })
+  const stopRefresh = refreshShared(options, {
+    'keys, rules or sign-outs': async () => lease?.renew(),
+    limits: () => quotas.refresh(),
+    webhooks: () => webhooks.refresh(),
+  })
   const close = (): void => {
     clearInterval(purge)
     clearInterval(search)
@@ -131,12 +139,12 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
 /** Other servers on the same store may change these. What cannot be read stays as it was. */
 function refreshShared(
   { store, logger }: BackendOptions,
-  shared: Readonly<Record<string, Pick<RuleBook, 'refresh'>>>,
+  shared: Readonly<Record<string, () => Promise<void>>>,
 ): () => void {
   if (store.watch === undefined) return () => {}
   const refresh = (): void => {
-    for (const [what, each] of Object.entries(shared)) {
-      each.refresh().catch((error: unknown) => {
+    for (const [what, read] of Object.entries(shared)) {
+      read().catch((error: unknown) => {
         logger.warn({ failure: shownFailure(error) }, `${what} could not be read: they stay as they were`)
       })
     }

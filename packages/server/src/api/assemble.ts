@@ -81,7 +81,7 @@ interface Parts {
 }
 
 export function assemble(options: DocumentServiceOptions): Parts {
-  const { actor, nowMs, observer, onWarning, quotas, webhooks, tracer, audit } = options
+  const { actor, nowMs, observer, onWarning, quotas, webhooks, tracer, audit, lease } = options
   const { scheduler = nodeScheduler(nowMs) } = options
   const limits = { ...serviceLimits, ...options.limits }
   const sessions = { ...sessionLimits, ...options.sessionLimits }
@@ -103,7 +103,7 @@ export function assemble(options: DocumentServiceOptions): Parts {
     nowMs: () => scheduler.nowMs(),
   })
   const presence = new Budget(sessions.presenceTotalBytesMax, sessions.presenceTenantBytesMax)
-  const shared = { ...context, limits: sessions, scheduler, gate, transfers, presence }
+  const shared = { ...context, limits: sessions, scheduler, gate, transfers, presence, lease }
   const newDocument = (incarnation = options.newIncarnation()): Doc => new Doc({ actor, incarnation })
   const previews = new Previews({
     newDocument,
@@ -185,13 +185,14 @@ function compactorOf(
 
 /** The other servers, if this one is connected with them. The parts exist when the first message arrives. */
 function peersOf(
-  { network, store, newIncarnation, observer, tracer, onWarning }: DocumentServiceOptions,
+  { network, store, lease, newIncarnation, observer, tracer, onWarning }: DocumentServiceOptions,
   parts: () => Pick<Parts, 'registry' | 'writer' | 'live'>,
 ): DocumentPeers | undefined {
   if (network === undefined) return undefined
   return new DocumentPeers({
     network,
     store,
+    lease,
     observer,
     tracer,
     onWarning,

@@ -1,6 +1,7 @@
 /** What the document service is made of. */
 import type { Actor, ActorId } from '@joinery/core'
 import type { Scheduler, SessionLimits, Store } from '@joinery/sync'
+import type { AccessLease } from '../access/lease.ts'
 import type { SignOuts } from '../access/sign-outs.ts'
 import type { AuditLog } from '../audit/audit.ts'
 import type { ServiceLimits } from '../documents/limits.ts'
@@ -37,6 +38,8 @@ export interface DocumentServiceOptions {
   readonly keys?: KeyRing
   /** Tokens that were taken back. */
   readonly signOuts?: SignOuts
+  /** @internal Where other servers can change keys, rules and sign-outs. */
+  readonly lease?: AccessLease | undefined
   /** Limits of the tenants. By default, there are none. */
   readonly quotas?: Quotas
   /** Sends events about changes of documents. */

@@ -40,6 +40,7 @@ export function createDocumentService(
     live,
     ...offered,
     signOuts: options.signOuts,
+    lease: options.lease,
     files,
     versions,
     history: { read: (caller, id, query) => measured('log', () => history.read(caller, id, query)) },

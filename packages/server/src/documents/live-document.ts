@@ -11,8 +11,10 @@ import {
   type HostedDocument,
   type LogEntry,
   PresenceBoard,
+  SessionRefusal,
   type Store,
 } from '@joinery/sync'
+import type { AccessLease } from '../access/lease.ts'
 import { nameAuthors } from './author.ts'
 import { CatchUps } from './catch-up.ts'
 import { Inbox, type InboxOptions } from './inbox.ts'
@@ -35,6 +37,7 @@ export interface LiveDocumentOptions extends InboxOptions {
   readonly presence: Budget
   /** Bytes of updates that all feeds keep. */
   readonly feedsKept: FeedsKept
+  readonly lease?: Pick<AccessLease, 'isValid'> | undefined
   readonly peers?: Pick<Peers, 'routed'> | undefined
   /** Runs a task while it holds the lock of the document, which is not loaded for it. */
   readonly find: <A>(task: (found: FoundDocument | undefined) => Promise<A>) => Promise<A>
@@ -43,6 +46,12 @@ export interface LiveDocumentOptions extends InboxOptions {
 }
 
 const NOTHING = new Uint8Array(0)
+
+/** The client sends its changes again, unless its session has ended by then. */
+async function withoutLease({ retryAfterMs }: InboxOptions['limits']): ReturnType<HostedDocument['submit']> {
+  const refusal = new SessionRefusal('unavailable', 'the permissions could not be read', { retryAfterMs })
+  return { accepted: 0, version: 0, refusal }
+}
 
 export class LiveDocument implements HostedDocument {
   readonly key: DocumentKey
@@ -78,7 +87,8 @@ export class LiveDocument implements HostedDocument {
     )
     this.#inbox = new Inbox(this, options)
     const store: HostedDocument['submit'] = (submission) => this.#inbox.submit(submission)
-    this.submit = options.peers?.routed(this, store) ?? store
+    const submit = options.peers?.routed(this, store) ?? store
+    this.submit = (submission) => (options.lease?.isValid === false ? withoutLease(limits) : submit(submission))
     this.#options = options
   }
 

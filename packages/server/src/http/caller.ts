@@ -11,13 +11,14 @@ import type { AppOptions, ResolvedOptions } from './context.ts'
 
 type HttpContext = Context<HttpEnv>
 
-export async function callerOf(c: HttpContext, { access, limits }: ResolvedOptions): Promise<Caller> {
+export async function callerOf(c: HttpContext, { access, limits, service }: ResolvedOptions): Promise<Caller> {
   const state = c.get('state')
   const tenant = sent(c, { name: 'X-Tenant-ID', bytesMax: limits.tenantIdBytesMax })
   state.about = { tenant }
   const named = sent(c, { name: 'X-Node-ID', bytesMax: limits.nodeIdBytesMax })
   const bearer = /^Bearer (\S+)$/i.exec(c.req.header('authorization') ?? '')?.[1]
   const claim = { tenant, node: named, key: c.req.header('x-api-key'), ...(bearer !== undefined && { bearer }) }
+  if (service.lease?.isValid === false) await service.lease.require()
   const admitted = await access.admit(claim, senderOf(c))
   const node = admitted.node ?? named
   if (node === undefined) throw new ServerError('HEADER_MISSING', 'X-Node-ID is missing')

@@ -2,6 +2,7 @@
 
 import { isSnapshot } from '@joinery/core'
 import type { DocumentHead, DocumentKey, LogEntry, Store, Submission, Verdict } from '@joinery/sync'
+import type { AccessLease } from '../access/lease.ts'
 import { labelOf, nameOf } from '../documents/document-name.ts'
 import { reach, type StoredNews, takeNews } from '../documents/other-servers.ts'
 import type { FollowedDocument, Peers, Submit } from '../documents/peers.ts'
@@ -23,6 +24,7 @@ import { SharedPresence } from './shared-presence.ts'
 export interface DocumentPeersOptions {
   readonly network: PeerNetwork
   readonly store: Store
+  readonly lease?: Pick<AccessLease, 'isValid'> | undefined
   /** These exist when the first message arrives. */
   readonly registry: () => DocumentRegistry
   readonly writes: () => Parameters<typeof carryOut>[0]
@@ -256,9 +258,10 @@ export class DocumentPeers implements Peers, PeerEvents {
       source?.[0] === network.self ? this.#numbered.get(source[1]) : undefined,
     )
     const news: StoredNews = { head, entries: stored, sources }
-    takeNews(news, { store, registry: registry(), tracer }).catch((error: unknown) =>
-      onWarning?.(`news of ${labelOf(head.key)} could not be used`, error),
-    )
+    const into = { store, registry: registry(), tracer }
+    // Reading the store renews the lease.
+    const taken = this.#options.lease?.isValid === false ? reach(head.key, head.version, into) : takeNews(news, into)
+    taken.catch((error: unknown) => onWarning?.(`news of ${labelOf(head.key)} could not be used`, error))
   }
 
   counted(running: number, unreachable: number): void {

@@ -1,0 +1,83 @@
+/**
+ * A server holds keys, rules and sign-outs in memory, and other servers on its store may change them. So it accepts and
+ * delivers changes only for a limited time after it has read them. Otherwise a server without its database would go on
+ * through its peers, or serve a client first when the database returns.
+ */
+import { DamagedStoreError, type Store, StoreError } from '@joinery/sync'
+import { overriding } from '../damage/watched-store.ts'
+
+/** Longer than the time between two reads, so that a slow one does not interrupt anything. */
+const LEASE_MS = 5_000
+
+export interface AccessLeaseOptions {
+  /** Read one kind of setting each. */
+  readonly reads: readonly (() => Promise<void>)[]
+  /** Its clock is never set back. */
+  readonly nowMs: () => number
+}
+
+export class AccessLease {
+  readonly #options: AccessLeaseOptions
+  #untilMs: number
+  #renewal: Promise<void> | undefined
+
+  /** The settings must just have been read. */
+  constructor(options: AccessLeaseOptions) {
+    this.#options = options
+    this.#untilMs = options.nowMs() + LEASE_MS
+  }
+
+  get isValid(): boolean {
+    return this.#options.nowMs() < this.#untilMs
+  }
+
+  /** Reads the settings. Rejects if one cannot be read; the lease ends only if the store is unavailable. */
+  async renew(): Promise<void> {
+    const { reads, nowMs } = this.#options
+    const untilMs = nowMs() + LEASE_MS
+    const results = await Promise.allSettled(reads.map((read) => read().catch((error) => this.#fail(error))))
+    const failures = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []))
+    const outage = failures.find(isOutage)
+    if (outage === undefined) this.#untilMs = Math.max(this.#untilMs, untilMs)
+    if (failures.length > 0) throw outage ?? failures[0]
+  }
+
+  /** Renews the lease if it has ended. Rejects with the `StoreError` that prevents this. */
+  async require(): Promise<void> {
+    // A read that is under way may have begun too long ago.
+    if (!this.isValid) await this.#renewOnce()
+    if (!this.isValid) await this.#renewOnce()
+  }
+
+  #renewOnce(): Promise<void> {
+    this.#renewal ??= this.renew()
+      .catch((error: unknown) => {
+        // The regular renewal reports other failures.
+        if (isOutage(error)) throw error
+      })
+      .finally(() => {
+        this.#renewal = undefined
+      })
+    return this.#renewal
+  }
+
+  #fail(error: unknown): never {
+    if (isOutage(error)) this.#untilMs = Number.NEGATIVE_INFINITY
+    throw error
+  }
+}
+
+/** A damaged setting is no reason to stop serving: it stays as it was. */
+const isOutage = (error: unknown): boolean => error instanceof StoreError && !(error instanceof DamagedStoreError)
+
+/** A store whose documents are returned only under a valid lease. Renewing it first ends the sessions that are revoked. */
+export function leasedStore(store: Store, lease: AccessLease): Store {
+  const leased = <T>(result: T): T | Promise<T> => (lease.isValid ? result : lease.require().then(() => result))
+  return overriding(store, {
+    head: (key) => store.head(key).then(leased),
+    log: (key, options) => store.log(key, options).then(leased),
+    snapshot: (key) => store.snapshot(key).then(leased),
+    documents: (tenant, options) => store.documents(tenant, options).then(leased),
+    tenantLog: (tenant, options) => store.tenantLog(tenant, options).then(leased),
+  })
+}
