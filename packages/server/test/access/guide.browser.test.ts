@@ -120,4 +120,19 @@ test('two people sign in, and write one text', async () => {
     ben.waitForRequest((request) => request.url().startsWith(`${issuer}/auth?`)),
     signOut(ben, server.url),
   ])
+
+  // Another tab has made the library forget Anna, and with her the refresh token.
+  await secondTab.evaluate(() => {
+    for (const key of Object.keys(localStorage)) if (key.startsWith('oidc.user')) localStorage.removeItem(key)
+  })
+  const [renewal] = await Promise.all([
+    anna.waitForRequest((request) => request.url().startsWith(`${issuer}/auth?`)),
+    invite(anna, 'dora'),
+  ])
+  expect(renewal.frame()).toBe(anna.mainFrame())
+
+  const carla = await (await browser.browser.newContext()).newPage()
+  await carla.goto(origin)
+  const [refusal] = await Promise.all([carla.waitForEvent('pageerror'), carla.click('text=Cancel')])
+  expect(refusal.message).toContain('aborted')
 }, 120_000)
