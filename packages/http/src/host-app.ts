@@ -102,6 +102,7 @@ function refuse(c: Context<HttpEnv>, thrown: unknown, { limits, log, asRefusal }
     const { retryAfterSeconds = limits.retryAfterSeconds } = error.extra
     c.header('Retry-After', String(retryAfterSeconds))
   }
+  if (error.status === 416 && 'size' in error.extra) c.header('Content-Range', `bytes */${error.extra.size}`)
   if (error.code === 'UNAUTHENTICATED') c.header('WWW-Authenticate', 'ApiKey header="X-API-Key"')
   // The rest of a body that is too large need not be received, and a stopping server keeps no connections.
   if (error.code === 'BODY_TOO_LARGE' || error.code === 'SHUTTING_DOWN') c.header('Connection', 'close')

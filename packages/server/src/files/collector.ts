@@ -13,6 +13,7 @@ import type { FileLocks } from './file-locks.ts'
 import { advanceToken } from './history-token.ts'
 import { ownedSinceMs } from './ownership.ts'
 import { folderOfDocument, folderOfTenant } from './pieces.ts'
+import { forgetRecipient } from './recipient.ts'
 import { type Binding, DAMAGED, readRecord, writeRecord } from './record.ts'
 import { isInHistory, type KeptReferences, keptReferences, readReferrer } from './referrer.ts'
 import { type RemovalContext, removeListed } from './removal.ts'
@@ -151,7 +152,9 @@ export class Sweep {
       if (verdict.action === 'update') await writeRecord(files, folder, verdict.record)
       if (verdict.action !== 'remove') return
       await removeListed(this.#options, verdict.listed, { reason: verdict.reason, key, renew })
-      if (isWhole(verdict)) this.removed += 1
+      if (!isWhole(verdict)) return
+      this.removed += 1
+      await forgetRecipient(store, folder)
     })
   }
 

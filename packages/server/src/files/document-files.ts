@@ -44,10 +44,17 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     await requireOrigin(this.#options, head, file)
     // The file belongs to the incarnation whose permissions were checked, however long its bytes take.
     const bound = head?.deleted === false && { incarnation: head.incarnation }
+    const lastDeletion = (await this.#options.store.tombstone(key))?.version ?? 0
+    const recipient = { incarnation: file.incarnation, ...bound, lastDeletion, sender: caller.subject }
     const slot = this.#transfers.take(caller.tenant)
     try {
       const content = whileMoving(file.content, slot)
-      const progress = await new Upload(this.#options, key, { ...file, ...bound, content, requirePermission }).receive()
+      const progress = await new Upload(this.#options, key, {
+        ...file,
+        recipient,
+        content,
+        requirePermission,
+      }).receive()
       return { storeId: this.#options.store.identity.storeId, hash, size, ...progress, ...bound }
     } finally {
       slot.release()

@@ -63,6 +63,13 @@ export async function isListed(store: Store, folder: string, state: DocumentStat
   return entry !== undefined && state.head?.deleted === false && !isDeletedSince(entry, state)
 }
 
+/** Whether a file was uploaded completely to the present incarnation of its document. */
+export async function hasHadFile(store: Store, folder: string, state: DocumentState): Promise<boolean> {
+  const entry = await readEntry(store, folder)
+  if (entry === undefined || state.head?.deleted !== false || isDeletedSince(entry, state)) return false
+  return (entry.incarnation ?? state.head.incarnation) === state.head.incarnation
+}
+
 /**
  * Whether a file belongs to a document that a restore has lost, and whose id another one has taken. The list knows
  * better than the record if a store that shares the place has bound the file since it was uploaded here.

@@ -1,6 +1,7 @@
 /** The files in a place, complete or not, one after the other. Anything that a server did not name is passed over. */
 import type { FileStore, StoredPiece } from '@joinery/sync'
 import { isMark } from './marks.ts'
+import { beginningOf, type Piece, pieceNamed } from './pieces.ts'
 import { RECORD } from './record.ts'
 
 /** When a server last looked for unused files. */
@@ -46,4 +47,19 @@ export async function* storedFiles(
 export async function storedFile(store: FileStore, folder: string): Promise<StoredFile | undefined> {
   for await (const file of storedFiles(store, folder)) return file
   return undefined
+}
+
+/** The pieces that form the beginning of a file of this size. */
+export function arrived(listed: StoredFile | undefined, size: number): readonly Piece[] {
+  const pieces = listed?.pieces.flatMap(({ name }) => pieceNamed(name.slice(listed.folder.length)) ?? []) ?? []
+  return beginningOf(pieces.filter(({ start, length }) => start + length <= size))
+}
+
+/** The stored pieces that end after a position. */
+export function beyond(listed: StoredFile | undefined, position: number): StoredFile['pieces'] {
+  if (listed === undefined) return []
+  return listed.pieces.filter(({ name }) => {
+    const piece = pieceNamed(name.slice(listed.folder.length))
+    return piece !== undefined && piece.start + piece.length > position
+  })
 }

@@ -7,20 +7,22 @@ import type { DocumentKey, Store } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import type { FileUpload } from '../files.ts'
 import { boundTo, isBoundElsewhere, keepingBindings } from './bindings.ts'
-import { hasEnded, readState, readTombstone } from './deletions.ts'
+import { cutIntoPieces } from './cut-into-pieces.ts'
+import { type DocumentState, hasEnded, readState, readTombstone } from './deletions.ts'
 import { FileError } from './errors.ts'
 import { examine } from './examine.ts'
-import { listFile } from './expected-files.ts'
+import { hasHadFile, listFile } from './expected-files.ts'
 import type { FileLocks, Renew } from './file-locks.ts'
 import type { FileLimits } from './limits.ts'
 import { requireIncarnation } from './origin.ts'
 import { type Part, withoutKnown } from './overlap.ts'
 import { filesOwner, markFiles, standingOf } from './ownership.ts'
-import { beginningOf, endOf, folderOfFile, nameOfPiece, type Piece, pieceNamed } from './pieces.ts'
+import { endOf, folderOfFile, nameOfPiece, type Piece } from './pieces.ts'
+import { forgetRecipient, mayContinue, noteRecipient, type Recipient, readRecipient } from './recipient.ts'
 import { type FileRecord, piecesOf, RECORD, readRecord, writeRecord } from './record.ts'
 import { type RemovalContext, type RemovalReason, removeListed } from './removal.ts'
 import { copyPieces, stagingFolder } from './staging.ts'
-import { type StoredFile, storedFile } from './stored-files.ts'
+import { arrived, beyond, type StoredFile, storedFile } from './stored-files.ts'
 import type { Reservation } from './usage.ts'
 
 export interface UploadContext extends RemovalContext {
@@ -39,7 +41,8 @@ export interface Progress {
 
 type Content = Pick<FileRecord, 'size' | 'pieces' | 'imageType'>
 
-export interface PermittedUpload extends FileUpload {
+export interface PermittedUpload extends Omit<FileUpload, 'incarnation'> {
+  readonly recipient: Recipient
   /** Throws if the sender may no longer add the file. */
   readonly requirePermission: () => Promise<unknown>
 }
@@ -58,6 +61,8 @@ export class Upload {
   #staging: string | undefined
   /** What the last review found in the target of an incomplete file. */
   #listed: StoredFile | undefined
+  /** Whether it found pieces there that were sent to another recipient. */
+  #hasForeignPieces = false
 
   constructor(context: UploadContext, key: DocumentKey, file: PermittedUpload) {
     this.#context = context
@@ -92,6 +97,7 @@ export class Upload {
   async #store(sentPart: Part, received: number): Promise<Progress> {
     const { files, store, fileLimits } = this.#context
     const { size } = this.#file
+    if (this.#hasForeignPieces) await this.#discardForeign()
     const rest = await withoutKnown(sentPart, arrived(this.#listed, size), (piece) => this.#read(piece))
     // Earlier uploads had other bytes, or named a larger size.
     if (rest.from < received) await this.#discardBeyond(rest.from)
@@ -158,9 +164,53 @@ export class Upload {
     })
   }
 
+  #discardForeign(): Promise<void> {
+    const { files, locks } = this.#context
+    return locks.run(this.#folder, async (renew) => {
+      const listed = await storedFile(files, this.#target)
+      if (listed?.record === undefined && !(await this.#mayUseTarget())) await this.#discard(listed, renew)
+    })
+  }
+
+  /** Pieces count if they were sent to this recipient, or if the document has had the whole file. */
+  async #mayUseTarget(): Promise<boolean> {
+    const { store } = this.#context
+    if (mayContinue(this.#file.recipient, await readRecipient(store, this.#target))) return true
+    return await hasHadFile(store, this.#folder, await readState(store, this.#key))
+  }
+
+  /** Notes whose the pieces in the target are. Returns false if it has those of another recipient. */
+  async #claimTarget(): Promise<boolean> {
+    const { files, store } = this.#context
+    const { recipient } = this.#file
+    const noted = await readRecipient(store, this.#target)
+    if (mayContinue(recipient, noted) && noted?.incarnation === recipient.incarnation) return true
+    if ((await storedFile(files, this.#target)) !== undefined && !(await this.#mayUseTarget())) return false
+    await noteRecipient(store, this.#target, recipient)
+    return true
+  }
+
+  /** What has arrived in the target for this recipient. */
+  async #listTarget(): Promise<StoredFile | undefined> {
+    const listed = await storedFile(this.#context.files, this.#target)
+    this.#hasForeignPieces = listed !== undefined && !(await this.#mayUseTarget())
+    return this.#hasForeignPieces ? undefined : listed
+  }
+
+  /** Throws if the recipient has been deleted or replaced. */
+  async #presentState(): Promise<DocumentState> {
+    const { store } = this.#context
+    const { incarnation, lastDeletion } = this.#file.recipient
+    const head = await store.head(this.#key)
+    const tombstone = await readTombstone(store, this.#key)
+    requireIncarnation(incarnation, head)
+    if (incarnation !== undefined || (tombstone?.version ?? 0) === lastDeletion) return { head, tombstone }
+    throw new ServerError('GONE', `the document "${this.#key.id}" was deleted during the upload`)
+  }
+
   async #trim(listed: StoredFile, position: number, renew: Renew): Promise<void> {
     const pieces = beyond(listed, position)
-    if (pieces.length > 0) await this.#discard({ ...listed, record: undefined, pieces }, renew)
+    if (pieces.length > 0) await this.#remove({ ...listed, record: undefined, pieces }, renew, 'invalid')
   }
 
   /** Another device may have completed the file, whose verified pieces are never replaced. */
@@ -169,6 +219,7 @@ export class Upload {
     return locks.run(this.#folder, async (renew) => {
       if ((await files.read(this.#target + RECORD)) !== undefined) return
       await renew()
+      if (!(await this.#claimTarget())) return
       await files.write(this.#target + nameOfPiece(piece), bytes)
       room.written(piece.length)
     })
@@ -179,12 +230,12 @@ export class Upload {
     const { files, store, locks } = this.#context
     return locks.run(this.#folder, async (renew) => {
       this.#staging ??= await stagingFolder(store, this.#key, this.#file.hash)
+      const state = await this.#presentState()
       this.#target = this.#staging
-      const staged = await storedFile(files, this.#staging)
+      const staged = await this.#listTarget()
       if (arrived(staged, Number.POSITIVE_INFINITY).length > 0) return await this.#assemble(staged, renew)
       const record = await readRecord(files, this.#folder)
       const isValid = typeof record === 'object'
-      const state = await readState(store, this.#key)
       // Knowing its hash must not yield the file of a deleted or lost document: it has to be sent again.
       const needsContent = isValid && (hasEnded(record, state) || isBoundElsewhere(record, state))
       if (needsContent) return await this.#assemble(staged, renew)
@@ -199,9 +250,9 @@ export class Upload {
       if (record !== undefined) {
         // A damaged file makes way. Without a valid record, its pieces may still be the file.
         const stored = await storedFile(files, this.#folder)
-        await this.#discard(isValid ? stored : stored && { ...stored, pieces: [] }, renew)
+        if (stored !== undefined) await this.#remove(isValid ? stored : { ...stored, pieces: [] }, renew, 'invalid')
       }
-      return await this.#assemble(await storedFile(files, this.#folder), renew)
+      return await this.#assemble(await this.#listTarget(), renew)
     })
   }
 
@@ -250,68 +301,29 @@ export class Upload {
     const { files, store, nowMs } = this.#context
     const { tenant, id: document } = this.#key
     await markFiles(files, store)
-    const head = await store.head(this.#key)
-    requireIncarnation(this.#file.incarnation, head)
-    const bound = boundTo({ head, tombstone: await readTombstone(store, this.#key) }, nowMs())
+    const present = boundTo(await this.#presentState(), nowMs())
+    // The request may name an incarnation that a restore has lost.
+    const bound = { ...present, incarnation: this.#file.recipient.incarnation ?? present.incarnation }
     const record = { tenant, document, size, pieces, imageType, ...bound, unusedSinceMs: nowMs() }
     const previous = await readRecord(files, this.#folder)
     await this.#file.requirePermission()
     await renew()
     await writeRecord(files, this.#folder, typeof previous === 'object' ? keepingBindings(record, previous) : record)
     await listFile(store, { tenant, document, hash: this.#file.hash }, bound)
+    await forgetRecipient(store, this.#folder)
   }
 
   async #discard(listed: StoredFile | undefined, renew: Renew, reason: RemovalReason = 'invalid'): Promise<void> {
     if (listed === undefined) return
+    await this.#remove(listed, renew, reason)
+    await forgetRecipient(this.#context.store, listed.folder)
+  }
+
+  async #remove(listed: StoredFile, renew: Renew, reason: RemovalReason): Promise<void> {
     await removeListed(this.#context, { ...listed, hash: this.#file.hash }, { reason, key: this.#key, renew })
   }
 }
 
-/** The pieces that form the beginning of a file of this size. */
-function arrived(listed: StoredFile | undefined, size: number): readonly Piece[] {
-  const pieces = listed?.pieces.flatMap(({ name }) => pieceNamed(name.slice(listed.folder.length)) ?? []) ?? []
-  return beginningOf(pieces.filter(({ start, length }) => start + length <= size))
-}
-
-/** The stored pieces that end after a position. */
-function beyond(listed: StoredFile | undefined, position: number): StoredFile['pieces'] {
-  if (listed === undefined) return []
-  return listed.pieces.filter(({ name }) => {
-    const piece = pieceNamed(name.slice(listed.folder.length))
-    return piece !== undefined && piece.start + piece.length > position
-  })
-}
-
 function elsewhere(received: number, why: string): FileError {
   return new FileError('UPLOAD_ELSEWHERE', `${received} bytes have arrived, and ${why}`, { extra: { received } })
-}
-
-async function cutIntoPieces(
-  content: AsyncIterable<Uint8Array>,
-  { size, from, pieceBytesMax }: { readonly size: number; readonly from: number; readonly pieceBytesMax: number },
-  write: (piece: Piece, bytes: Uint8Array) => Promise<void>,
-): Promise<void> {
-  // Chunks are copied: kept separately, small ones would take many times their size.
-  const buffer = Buffer.allocUnsafeSlow(Math.max(0, Math.min(pieceBytesMax, size - from)))
-  let [start, length] = [from, 0]
-  const flush = async (): Promise<void> => {
-    if (length === 0) return
-    await write({ start, length }, buffer.subarray(0, length))
-    start += length
-    length = 0
-  }
-  try {
-    for await (const chunk of content) {
-      if (start + length + chunk.length > size) throw new ServerError('BODY_INVALID', `more than ${size} bytes arrived`)
-      for (let rest = chunk; rest.length > 0; ) {
-        const taken = rest.subarray(0, buffer.length - length)
-        buffer.set(taken, length)
-        length += taken.length
-        rest = rest.subarray(taken.length)
-        if (length === buffer.length) await flush()
-      }
-    }
-  } finally {
-    await flush()
-  }
 }

@@ -109,7 +109,8 @@ describe('reading', () => {
       expect(answer.headers.get('content-range')).toBe(`bytes ${from}-${to! - 1}/2200000`)
       expect(Buffer.from(await answer.arrayBuffer()).equals(content.subarray(from, to))).toBe(true)
     }
-    expect((await get(content, { headers: { Range: 'bytes=2200000-' } })).status).toBe(416)
+    const beyond = await get(content, { headers: { Range: 'bytes=2200000-' } })
+    expect([beyond.status, beyond.headers.get('content-range')]).toEqual([416, 'bytes */2200000'])
     const etag = (await get(content)).headers.get('etag')!
     expect((await get(content, { headers: { 'If-None-Match': etag } })).status).toBe(304)
   })
