@@ -71,7 +71,7 @@ export interface Client {
   delete(id: string): Promise<void>
   /**
    * Removes a document from this device; the server keeps it. Rejects with `CLIENT_DOCUMENT_OPEN` where it is open, in this client or another
-   * tab, and with `CLIENT_UNSENT` where it has unsent edits.
+   * tab, and with `CLIENT_UNSENT` where it has unsent edits. After `openFiles`, it also removes its files, except those in `uploads.list`.
    */
   forget(id: string, options?: ForgetOptions): Promise<void>
   /**

@@ -53,12 +53,13 @@ export function openFiles(client: Client, options: FilesOptions = {}): Files {
   if (before !== undefined && !before.isClosed) return before.facade
   const files = new ClientFiles(own, options)
   opened.set(own, files)
-  const close = own.close
+  const { close, forget } = own
   // The client does not know of its files, so that pages without files need not load anything of them.
   own.close = async () => {
     await files.close()
     await close()
   }
+  own.forget = (id, options) => files.forgetWith(id, () => forget(id, options))
   return files.facade
 }
 
@@ -188,6 +189,23 @@ class ClientFiles implements Files {
     await this.#refresh()
     if (this.#owner.isUndecided) this.#requireOpen()
     return this.#uploads.saved(turn)
+  }
+
+  /** Removes the copies of a document's files once `forget` has removed the document. Those in the queue stay. */
+  async forgetWith(document: string, forget: () => Promise<void>): Promise<void> {
+    // `forget` begins at once, so that it keeps its order with calls of `open`.
+    const [scope] = await Promise.all([this.#owner.scope(), forget()])
+    if (this.isClosed) return
+    try {
+      const scopes = [scope, ...(await this.#owner.formerScopes(document))]
+      this.#ledger.refresh()
+      for (const file of await this.#ledger.list()) {
+        if (file.document !== document || !scopes.includes(file.scope)) continue
+        await this.#ledger.remove(file, ({ upload }) => upload === undefined)
+      }
+    } catch (error) {
+      throw storageError(error)
+    }
   }
 
   async close(): Promise<void> {

@@ -33,17 +33,14 @@ export class Attempt {
     this.#with = parts
   }
 
-  /**
-   * Records that the server has the file or has refused it, or returns why it has to wait. Rejects otherwise.
-   * @param waited why it had to wait before.
-   */
-  async run(waited: ClientError | undefined): Promise<Wait | undefined> {
+  /** Records that the server has the file or has refused it, or returns why it has to wait. Rejects otherwise. */
+  async run(): Promise<Wait | undefined> {
     const { parts, transfer } = this.#with
     transfer.requireOnline()
     const present = await presentOrigin(parts, this.#file.document)
     this.#origin = originOf(this.#file, present, parts.context.nodeId)
     try {
-      return await this.#send(waited)
+      return await this.#send()
     } catch (error) {
       const refusal = refusalOf(error)
       if (refusal === undefined || transfer.isClosed) throw error
@@ -51,7 +48,7 @@ export class Attempt {
     }
   }
 
-  async #send(waited: ClientError | undefined): Promise<Wait | undefined> {
+  async #send(): Promise<Wait | undefined> {
     const { parts, transfer, ledger } = this.#with
     const [file, origin] = [this.#file, this.#origin]
     // With an origin, the server accepts the file only if it has the document.
@@ -59,8 +56,8 @@ export class Attempt {
       const reason = origin === undefined ? await missingDocument(parts, transfer, file) : undefined
       return reason && { reason, cause: file.document }
     }
-    // Asking about the document costs the server less than confirming the file again.
-    const before = waited && (await missing())
+    // Whoever creates the document first would get a file that is sent ahead of it.
+    const before = await missing()
     if (before) return before
     const send = () => sendFile(file, { ...this.#with, origin })
     const state = await send()

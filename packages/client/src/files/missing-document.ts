@@ -1,6 +1,6 @@
 /**
- * The server accepts a file before its document, but serves it only with the document, and removes it if no reference
- * follows. So a file is not saved while the document that this device has edited is missing there.
+ * The server accepts a file before its document, but gives it to whoever creates that, and removes it if no reference
+ * follows. So a file is neither sent nor saved while the document that this device has edited is missing there.
  */
 import type { ClientError } from '@joinery/http-client/common'
 import { unsentIn } from '../local/load.ts'
@@ -12,24 +12,31 @@ import { refusalOf, type Transfer } from './transfer.ts'
 
 /**
  * Returns the server's reason if it lacks the document of a file while this device has unsent edits of it.
- * Throws that reason if the edits were refused, since the document will not arrive then.
+ * Throws that reason if the document will not arrive: the edits were refused, or the file needs it and there are none.
  */
 export async function missingDocument(
   parts: ClientParts,
   transfer: Transfer,
   file: KeptFile,
 ): Promise<ClientError | undefined> {
-  const { context } = parts
+  const needsDocument = file.upload?.needsDocument === true
   const open = openDocument(parts, file.document)
-  if (open?.status.pending === 0 && open.refused.list.length === 0) return undefined
+  const isSettled = open?.status.pending === 0 && open.refused.list.length === 0
+  if (isSettled && !needsDocument) return undefined
   const reason = await askServer(transfer, file)
   if (reason === undefined) return undefined
-  if (open === undefined) {
-    const storage = await usableStorage(context)
-    return storage !== undefined && (await unsentIn(storage, context)).includes(file.document) ? reason : undefined
+  if (open === undefined || isSettled) {
+    if (open === undefined && (await hasUnsentEdits(parts, file.document))) return reason
+    if (needsDocument) throw reason
+    return undefined
   }
   if (open.status.connection === 'refused' || (open.status.pending === 0 && open.refused.list.length > 0)) throw reason
   return reason
+}
+
+async function hasUnsentEdits({ context }: ClientParts, id: string): Promise<boolean> {
+  const storage = await usableStorage(context)
+  return storage !== undefined && (await unsentIn(storage, context)).includes(id)
 }
 
 /** Returns the refusal if it says that the document is unknown or deleted. */

@@ -58,7 +58,9 @@ function partSender(kept: KeptFile, { ledger, transfer, owner, origin }: Sending
       // The device may have synced the document since this attempt began.
       const incarnation = bound === undefined ? (await ledger.get(kept))?.incarnation : undefined
       if (incarnation !== undefined) bound = { incarnation, seen: {} }
-      const conditions = hasConditions && { ...bound, by: transfer.subject }
+      // With `seen`, the server requires a document, which may have been deleted since it was asked.
+      const required = kept.upload?.needsDocument && { seen: {} }
+      const conditions = hasConditions && { ...required, ...bound, by: transfer.subject }
       return sendPart({ ...file, ...conditions }, part, options).catch((error: unknown) => {
         if (!conditions || refusalOf(error)?.problem?.code !== 'BODY_INVALID') throw error
         // Servers of earlier releases do not know the parameters.

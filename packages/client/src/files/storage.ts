@@ -34,6 +34,8 @@ export interface PendingUpload {
   readonly isAgain?: boolean
   /** The incarnation that the application has taken it out of. The device's copy may still be of that one. */
   readonly movedFrom?: string | undefined
+  /** It was refused because its document had ended, so it is not sent to an id that has no document. */
+  readonly needsDocument?: boolean | undefined
   /** Why the server does not take it. */
   readonly refusal?: { readonly message: string; readonly problem?: unknown }
 }

@@ -37,7 +37,12 @@ export interface UploadQueueOptions {
 const FAILURES = 4
 
 /** Refusals that `retry` overrides: the application has decided that the file belongs in the present document. */
-const OF_ORIGIN: ReadonlySet<string | undefined> = new Set(['GONE', 'INCARNATION_MISMATCH', 'DOCUMENT_BEHIND'])
+const OF_ORIGIN: ReadonlySet<string | undefined> = new Set([
+  'GONE',
+  'NOT_FOUND',
+  'INCARNATION_MISMATCH',
+  'DOCUMENT_BEHIND',
+])
 
 /** Failures that the next file would probably meet too, so the queue pauses before it goes on. */
 const OF_SERVER: ReadonlySet<string | undefined> = new Set([
@@ -177,6 +182,7 @@ export class UploadQueue implements Uploads {
       const upload = {
         addedMs: each.upload.addedMs,
         movedFrom: isMoved ? (each.incarnation ?? each.upload.movedFrom) : each.upload.movedFrom,
+        needsDocument: isMoved || each.upload.needsDocument,
       }
       const retried = { upload, ...(isMoved && { incarnation: undefined, storeId: undefined, seen: {} }) }
       await this.#options.ledger.update(each, (kept) => (isRefused(kept) ? { ...kept, ...retried } : undefined))
@@ -314,7 +320,7 @@ export class UploadQueue implements Uploads {
       this.#turn?.release()
     })
     try {
-      return await new Attempt(next, { ...this.#options, onProgress }).run(this.#holds.of(next)?.reason)
+      return await new Attempt(next, { ...this.#options, onProgress }).run()
     } finally {
       unwatch()
       if (isReleased) this.#passTurn()

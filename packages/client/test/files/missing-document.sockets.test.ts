@@ -64,6 +64,31 @@ test('a file of a document that was deleted meanwhile is refused, and can be sen
   expect((await openFiles(server.client('bob')).read('plan', photo)).size).toBe(3)
 })
 
+test.each(['open', 'forgotten'])('a retried file stays refused while its id has no document: %s', async (state) => {
+  const { server, start, photo } = await addOffline({ exists: true })
+  await server.client('backend').delete('plan')
+  const { client, files } = start()
+  if (state === 'open') client.open('plan', schema)
+  else await client.forget('plan', { unsent: 'drop' })
+  for (let round = 0; round < 3; round += 1) {
+    await files.uploads.retry()
+    await expect(files.saved()).rejects.toMatchObject({ problem: { code: 'GONE' } })
+  }
+  await server.call('bob', 'PUT', 'docs/plan', { type: 'doc', value: {} })
+  expect(await server.call('bob', 'GET', `docs/plan/files/${photo.hash}`)).toMatchObject({ status: 404 })
+})
+
+test('a file that waits for its document does not reach a closed one of somebody else', async () => {
+  const { server, start, photo } = await addOffline({ exists: false })
+  const { files } = start()
+  await expect.poll(() => files.uploads.list).toMatchObject([{ error: { problem: { code: 'NOT_FOUND' } } }])
+  await files.close()
+  await server.call('bob', 'PUT', 'docs/plan', { type: 'doc', value: {} })
+  await server.call('bob', 'PUT', 'docs/plan/access/user:bob', { role: 'owner' })
+  await expect(start().files.saved()).rejects.toMatchObject({ problem: { code: 'PERMISSION_DENIED' } })
+  expect(await server.call('bob', 'GET', `docs/plan/files/${photo.hash}`)).toMatchObject({ status: 404 })
+})
+
 test('a file does not go into a document that has replaced its own, until it is sent again', async () => {
   const { server, start, photo } = await addOffline({ exists: true })
   await server.client('backend').delete('plan')
