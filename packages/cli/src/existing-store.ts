@@ -1,6 +1,6 @@
 /** What commands do about a store that does not exist: refuse it, create it, or warn. */
-import { existsSync, readdirSync, statSync } from 'node:fs'
-import { formatStoreUrl, openStore, type StoreUrl } from '@joinery/storage/url'
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
+import { formatStoreUrl, openStore, type StoreUrl, storePath } from '@joinery/storage/url'
 import { type Store, StoreError } from '@joinery/sync'
 import { UsageError } from './failure.ts'
 import type { Output } from './output.ts'
@@ -8,6 +8,13 @@ import type { Output } from './output.ts'
 /** Whether opening an embedded store would create it. For a database, opening checks this itself. */
 export function isMissing(url: StoreUrl): boolean {
   return (url.kind === 'sqlite' && isNewFile(url.path)) || (url.kind === 'leveldb' && isNewDirectory(url.path))
+}
+
+/** The paths that the process with a store may know it by: the given one, and the one without symbolic links. */
+export function pathsOf(url: StoreUrl): string[] {
+  const path = storePath(url)
+  if (path === undefined) return []
+  return existsSync(path) ? [...new Set([path, realpathSync(path)])] : [path]
 }
 
 /** Opens an existing store, and refuses a missing one: a mistyped address must not look like an empty store. */

@@ -1,8 +1,8 @@
 /** Access to a store: directly, or through the running server that has it open. */
 import { type ControlClient, connectControl, controlSocketPath } from '@joinery/server'
-import { type StoreUrl, storePath } from '@joinery/storage/url'
+import type { StoreUrl } from '@joinery/storage/url'
 import { type Store, StoreError } from '@joinery/sync'
-import { openExisting } from './existing-store.ts'
+import { openExisting, pathsOf } from './existing-store.ts'
 import type { Output } from './output.ts'
 
 export type Opened = { readonly store: Store } | { readonly running: ControlClient }
@@ -47,7 +47,9 @@ function isLocked(error: unknown): boolean {
 }
 
 async function runningServer(url: StoreUrl): Promise<ControlClient | undefined> {
-  const place = storePath(url)
-  const path = place === undefined ? undefined : controlSocketPath(place)
-  return path === undefined ? undefined : await connectControl(path)
+  for (const path of pathsOf(url).flatMap((place) => controlSocketPath(place) ?? [])) {
+    const running = await connectControl(path)
+    if (running !== undefined) return running
+  }
+  return undefined
 }

@@ -32,7 +32,7 @@ import type { DocumentKey, FileStore, Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { printable } from '../printable.ts'
 import { LACKS_FILES_WARNING, nameOfFile, requireIntact } from './damaged-files.ts'
-import { type KnownFiles, openPlace, placeOfFiles, requireFilesOf } from './files-source.ts'
+import { besideFiles, type KnownFiles, openPlace, placeOfFiles, requireFilesOf } from './files-source.ts'
 import { interrupted } from './interruption.ts'
 import {
   boundDocument,
@@ -105,7 +105,8 @@ export class DocumentFiles {
   }
 
   /** The same for a store that is read. Also throws if the files that it has written are not there. */
-  async openFrom(store: StoreUrl, place: FilesFlag & KnownFiles, scope: FileScope = {}): Promise<void> {
+  async openFrom(given: StoreUrl, place: FilesFlag & KnownFiles, scope: FileScope = {}): Promise<void> {
+    const store = besideFiles(given, place)
     const url = await this.open(store, place)
     if (!url || !this.#store) return
     await requireFilesOf(this.#store, { ...place, store, url, advice: ADVICE }, this.#work.environment)
@@ -188,7 +189,14 @@ export class DocumentFiles {
     if (lacking) this.#coming.push(...lacking.filter((file) => this.#isWantedFile(file, scope)))
     if (lacking || !isEndOfFile(piece) || !this.#isWanted(piece.name, scope)) return
     const key = boundDocument(piece)
-    if (!(key && (await guard.withholds(key)))) this.#coming.push(fileOfRecord(piece))
+    if (key && (await guard.withholds(key))) return
+    if (key) this.#documents.set(folderOfScope(key), key)
+    this.#coming.push(fileOfRecord(piece))
+  }
+
+  /** The documents that the noted or written files belong to. */
+  get documents(): Iterable<DocumentKey> {
+    return this.#documents.values()
   }
 
   /** Call it before documents are imported, so that the store misses their files if the import is interrupted. */
@@ -239,7 +247,7 @@ export class DocumentFiles {
     await this.#rememberPlace(this.#target)
     const nowMs = this.#work.environment.nowMs()
     // An export does not say what it has left out, and the name of a damaged document may be unknown.
-    await markLostGrants(this.#target, this.#documents.values())
+    await markLostGrants(this.#target, this.documents)
     await listLostFiles(this.#target, [...this.#lost, ...this.#omitted], nowMs)
     if (this.#store)
       await listServedFiles(this.#target, this.#store, { scope, nowMs, backupMs, brought: this.#brought })

@@ -14,6 +14,7 @@ import { type FilesUrl, filesBeside, formatFilesUrl, openFileStore, parseFilesUr
 import type { StoreUrl } from '@joinery/storage/url'
 import type { FileStore } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
+import { pathsOf } from '../existing-store.ts'
 import { UsageError } from '../failure.ts'
 import { mayHaveFiles } from '../files-place.ts'
 import type { Opened } from '../running.ts'
@@ -62,6 +63,17 @@ export function placeOfFiles(store: StoreUrl, place: string | undefined, advice:
   }
   if (place === 'memory:') throw new UsageError('the files of this store are in the memory of its server', advice)
   return place === undefined ? filesBeside(store) : lastingFiles(place)
+}
+
+/** The address of a store that its files are beside. If it is given as a symbolic link, they may be beside its target. */
+export function besideFiles(store: StoreUrl, { owner }: KnownFiles): StoreUrl {
+  if (!('path' in store) || !owner?.hasWritten) return store
+  const hasFolder = (url: StoreUrl): boolean => {
+    const files = filesBeside(url)
+    return files.kind === 'folder' && existsSync(files.path)
+  }
+  const addresses = pathsOf(store).map((path) => ({ ...store, path }))
+  return addresses.find(hasFolder) ?? store
 }
 
 /** Opens a place and reads from it, so that a wrong bucket, key or schema throws `UsageError` before anything is written. */

@@ -55,12 +55,12 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
       async onFilled() {
         await files.copyTo(copies)
         await carryMissingWrites(source, target)
+        await copies.list()
       },
       onProgress: ({ phase, done, total }) => shown.update(phase, done, total),
     })
     const migrated = await migrating.finally(shown.end)
     if (migrated.isResumed) stderr.write('Continued an interrupted migration.\n')
-    await copies.list()
     said.end(migrated, files.count)
     files.requireIntact()
   }

@@ -1,12 +1,5 @@
 /** `joinery restore` and `joinery import`: write the content of an archive into a store. */
-import {
-  documentsAmong,
-  ImportGuard,
-  type LeftOut,
-  leftOutValue,
-  markLostGrants,
-  restoredInvitations,
-} from '@joinery/server/internal'
+import { documentsAmong, ImportGuard, type LeftOut, leftOutValue, restoredInvitations } from '@joinery/server/internal'
 import { importArchive, restore, type Scope } from '@joinery/storage/archive'
 import { requireImportable } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore } from '@joinery/storage/url'
@@ -50,6 +43,14 @@ export async function restoreStore(
     await files.openFor(to, url, options)
     return to
   }
+  const withdraw = options.withdrawInvitations === true
+  let invitations = 0
+  let leftOut: LeftOut | undefined
+  const onFilled = async (): Promise<void> => {
+    invitations = await restoredInvitations(to!, { nowMs: Date.now(), withdraw })
+    await files.list({}, backupMs)
+    leftOut = await takeLeftOut(to!)
+  }
   await files.checkTarget(url, options)
   try {
     const restoring = restore({
@@ -57,33 +58,35 @@ export async function restoreStore(
       to: openTarget,
       signal,
       onPiece: (piece) => files.write(piece),
+      onFilled,
       onHash: said.onHash,
       onProgress: ({ phase, done, total }) => shown.update(phase, done, total),
     })
     const restored = await restoring.finally(shown.end)
     if (restored.isResumed) environment.stderr.write('Continued an interrupted restore.\n')
-    const withdraw = options.withdrawInvitations === true
-    const invitations = await restoredInvitations(to!, { nowMs: Date.now(), withdraw })
     environment.stderr.write(restoreWarning(invitations, withdraw))
-    await files.list({}, backupMs)
     said.end(restored, files.count)
     environment.stderr.write(NO_WEBHOOKS_IN_BACKUPS)
     files.reportLeftOut(options.file)
     files.reportLost()
-    await requireWhole(to!, environment)
+    requireWhole(leftOut, environment)
   } finally {
     await (to?.close() ?? Promise.resolve()).finally(() => files.close())
   }
 }
 
-/** Throws `DamagedDataError` if the backup was made of a damaged store. */
-async function requireWhole(restored: Store, { stderr }: Environment): Promise<void> {
+/** Reads and removes the list of what the backup has left out: backups of the restored store leave out nothing. */
+async function takeLeftOut(restored: Store): Promise<LeftOut | undefined> {
   const text = await restored.value(leftOutValue)
-  if (text === undefined) return
-  const leftOut = JSON.parse(text) as LeftOut
-  printLeftOut(stderr, leftOut)
-  // Backups of the restored store leave out nothing.
+  if (text === undefined) return undefined
   await restored.setValue(leftOutValue, undefined)
+  return JSON.parse(text) as LeftOut
+}
+
+/** Throws `DamagedDataError` if the backup was made of a damaged store. */
+function requireWhole(leftOut: LeftOut | undefined, { stderr }: Environment): void {
+  if (leftOut === undefined) return
+  printLeftOut(stderr, leftOut)
   throw new DamagedDataError('the backup was made of a damaged store, and is incomplete', leftOutAdvice(leftOut))
 }
 
@@ -114,6 +117,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
     if (isNew) environment.stderr.write(`Created the store ${formatStoreUrl(url)}.\n`)
     let leftOut: LeftOut | undefined
     const guard = new ImportGuard(to!)
+    const isInScope = ({ tenant, id }: DocumentKey) => tenant === (scope.tenant ?? tenant) && id === (scope.id ?? id)
     const importing = importArchive({
       open,
       to: to!,
@@ -129,7 +133,10 @@ export async function importDocuments(options: ImportOptions, environment: Envir
       },
       onUnrelated: (key) => files.skip(key),
       onPieceFound: (piece) => files.note(piece, scope, guard),
-      onAccepted: () => files.announce(),
+      async onAccepted() {
+        await guard.markLeftOut([...documentsAmong(leftOut?.records ?? []).filter(isInScope), ...files.documents])
+        await files.announce()
+      },
       onPiece: (piece) => files.write(piece, scope, guard),
       onHash: said.onHash,
       onProgress: ({ phase, done }) => shown.update(phase, done),
@@ -137,8 +144,6 @@ export async function importDocuments(options: ImportOptions, environment: Envir
     const { imported, skipped } = await importing
       .finally(shown.end)
       .finally(() => printGuarded(environment.stderr, guard))
-    const isInScope = ({ tenant, id }: DocumentKey) => tenant === (scope.tenant ?? tenant) && id === (scope.id ?? id)
-    await markLostGrants(to!, documentsAmong(leftOut?.records ?? []).filter(isInScope))
     await files.list(scope)
     const text = `${imported} documents imported, ${skipped} skipped${files.count > 0 ? `, ${files.count} files` : ''}`
     printLine(environment.stdout, json ? { imported, skipped, ...(files.count > 0 && { files: files.count }) } : text)

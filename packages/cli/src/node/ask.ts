@@ -1,11 +1,13 @@
 /** `joinery node status|join|ls|get|set|…`: sends requests to the running node over its control socket. */
 
+import { existsSync } from 'node:fs'
 import type { NodeStatus } from '@joinery/node'
 import { type NodeControlClient, nodeControlClient } from '@joinery/node/control'
 import { controlSocketPath } from '@joinery/server/control-path'
 import { parseStoreUrl, storePath } from '@joinery/storage/url'
 import type { Operation } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
+import { pathsOf } from '../existing-store.ts'
 import { UsageError } from '../failure.ts'
 import { objectArgument } from '../json-argument.ts'
 import { printLine } from '../output.ts'
@@ -29,7 +31,9 @@ export function controlPathOf({ store, control }: NodeTarget): string {
 }
 
 function node(target: NodeTarget): NodeControlClient {
-  return nodeControlClient(controlPathOf(target))
+  const places = target.control === undefined ? pathsOf(parseStoreUrl(target.store)) : []
+  const found = places.flatMap((place) => controlSocketPath(place) ?? []).find((path) => existsSync(path))
+  return nodeControlClient(found ?? controlPathOf(target))
 }
 
 export async function printStatus(target: NodeTarget, json: boolean, { stdout }: Environment): Promise<void> {

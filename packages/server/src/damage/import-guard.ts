@@ -8,7 +8,7 @@ import type { DocumentHead, DocumentKey, LogEntry, Store, StoredDocument } from 
 import { documentAttributes, grantsOf, listingOf, writeDocumentAttributes } from '../documents/attributes.ts'
 import { originOf } from '../features/history/origin.ts'
 import { Slots, slotsOf } from '../features/history/slots.ts'
-import { hasLostGrants } from './lost-grants.ts'
+import { hasLostGrants, markLostGrants } from './lost-grants.ts'
 import { CLOSED } from './repair.ts'
 import { unlessDamaged } from './watched-store.ts'
 
@@ -44,6 +44,15 @@ export class ImportGuard {
     if (present === undefined && (await this.#hasLaterRemains(copy))) verdict = 'closed'
     if (present !== undefined && (await this.#hasOutdatedGrants(present, copy))) verdict = 'withheld'
     this.#verdicts.set(nameOf(copy.head.key), verdict)
+  }
+
+  /**
+   * Marks those of some documents that neither the archive nor the store has. Call it before their kept versions and
+   * files are written: the store may be served during an import, or after an interrupted one.
+   */
+  markLeftOut(keys: readonly DocumentKey[]): Promise<void> {
+    const leftOut = keys.filter((key) => !this.#verdicts.has(nameOf(key)))
+    return markLostGrants(this.#store, leftOut)
   }
 
   /** The document as it is to be stored. A closed one keeps no grants, so that reopening it brings none back. */

@@ -76,7 +76,11 @@ async function judge(files: FileStore, marks: readonly Mark[], owner: FilesOwner
 export async function markFiles(files: FileStore, store: Values & Pick<Store, 'identity' | 'setValue'>): Promise<void> {
   const { storeId } = store.identity
   const marks = await readMarks(files)
-  if (marks.some((mark) => isMarkOf(mark, storeId))) return
+  if (marks.some((mark) => isMarkOf(mark, storeId))) {
+    // An earlier call may have been interrupted between its two writes.
+    if ((await markedBy(store)) === undefined) await remember(store)
+    return
+  }
   const standing = await judge(files, marks, await filesOwner(store))
   if (standing === 'missing') await remember(store, { hasGap: true })
   await writeMark(files, storeId, standing === 'empty' ? 'owner' : 'guest')

@@ -100,14 +100,20 @@ export async function dropValues(target: Store): Promise<void> {
   }
 }
 
-/** Removes the mark if source and target are equal. Otherwise throws `DATA_DIFFERS`, and the mark stays. */
-export async function finishFilling(target: Store, found: Totals, expected: Totals): Promise<void> {
+/** Runs the caller's last steps and removes the mark, if source and target are equal. Otherwise throws `DATA_DIFFERS`. */
+export async function finishFilling(
+  target: Store,
+  found: Totals,
+  expected: Totals,
+  onFilled: (() => Promise<void>) | undefined,
+): Promise<void> {
   if (!sameTotals(found, expected)) {
     throw new DataError(
       'DATA_DIFFERS',
       `the target has ${describeTotals(found)}, the source has ${describeTotals(expected)}`,
     )
   }
+  await onFilled?.()
   await target.setValue(unfinishedValue, undefined)
 }
 

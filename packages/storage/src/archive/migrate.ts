@@ -83,7 +83,6 @@ export async function migrate(options: MigrateOptions): Promise<Migrated> {
       checked()
     }),
   ])
-  await options.onFilled?.()
-  await finishFilling(to, target, source)
+  await finishFilling(to, target, source, options.onFilled)
   return { ...target, isResumed }
 }

@@ -31,6 +31,11 @@ export interface RestoreOptions {
   readonly onHash?: HashListener
   /** Writes the files of the archive, piece by piece. Until the last one is written, the target is unfinished. */
   readonly onPiece?: PieceListener | undefined
+  /**
+   * Called when the target equals the archive. Until it resolves, the target is unfinished. It may change values and
+   * the attributes of documents: a resumed restore puts those back first.
+   */
+  readonly onFilled?: () => Promise<void>
   /** Stops at the next document. The same call resumes the copy. */
   readonly signal?: AbortSignal | undefined
   readonly limits?: Partial<ArchiveLimits> | undefined
@@ -69,7 +74,7 @@ export async function restore(
     onHash?.(key, hash)
     count()
   })
-  await finishFilling(to, found, totals)
+  await finishFilling(to, found, totals, options.onFilled)
   return { ...found, isResumed }
 }
 
