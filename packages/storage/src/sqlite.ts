@@ -11,6 +11,7 @@ import { adapterStore } from './common/adapter-store.ts'
 import { currentReads } from './common/current-records.ts'
 import { type DiskSpace, fullDisk, withSpaceCheck } from './common/disk-space.ts'
 import { possibleLoss } from './common/loss.ts'
+import { type Presence, watchPresence } from './common/presence.ts'
 import { platformRandom, type RandomBytes } from './common/random.ts'
 import { type Select, sqlReads } from './common/sql-reads.ts'
 import { saveCounters, withStructure } from './common/structure.ts'
@@ -19,7 +20,7 @@ import { storeFailure } from './sqlite/failure.ts'
 import { Group } from './sqlite/group.ts'
 import { defaultSqliteLimits, type SqliteLimits } from './sqlite/limits.ts'
 import { type LogFile, openLogFile } from './sqlite/log-file.ts'
-import { type OpenedStore, openStore, releaseDatabase } from './sqlite/open.ts'
+import { type OpenedStore, openStore, releaseDatabase, releaseMovedDatabase } from './sqlite/open.ts'
 import { scrub } from './sqlite/scrub.ts'
 import { selectFrom } from './sqlite/select.ts'
 import { sqliteStructure } from './sqlite/structure.ts'
@@ -56,7 +57,8 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
     const opened = openStore({ path, driver, random, limits, openLog })
     const full = fullDisk(dirname(opened.file), limits.freeBytesMin, space)
     const { lost, lose } = possibleLoss()
-    const group = new Group({ ...opened, lose })
+    const presence = watchPresence(() => opened.findFileGone() ?? opened.findLogGone(), lose)
+    const group = new Group({ ...opened, presence, lose })
     const adapter: Adapter<Select, SqliteTransaction> = {
       identity: opened.identity,
       lost,
@@ -70,7 +72,7 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
       usage: (tenant) => readUsage(opened, tenant),
       scrub: async () => group.read(() => scrub(opened)),
       failure: storeFailure,
-      release: () => release(opened),
+      release: () => release(opened, presence),
     }
     const store = adapterStore(adapter, { limits, schedule })
     const structure = sqliteStructure(opened, () => saveCounters(store))
@@ -80,10 +82,12 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
   }
 }
 
-function release({ log, database, file, fence }: OpenedStore): void {
+function release({ log, database, file, fence, findFileGone }: OpenedStore, presence: Presence): void {
+  presence.close()
   try {
     log.close()
-    releaseDatabase(database, file)
+    if (findFileGone() === undefined) releaseDatabase(database, file)
+    else releaseMovedDatabase(database)
   } finally {
     fence.close()
   }

@@ -15,8 +15,8 @@ export type StoreErrorCode =
   /** No space is left: the disk, or the quota of the browser, is full. Nothing of the commit was stored. */
   | 'STORE_FULL'
   /**
-   * The data was deleted while the store was open: by the user, the browser or another program. Nothing of the commit was
-   * stored. Open the store again; it is a new one, with another store id.
+   * The data was deleted, moved or replaced while the store was open: by the user, the browser or another program. Nothing of
+   * the commit may be assumed stored. Open the store again; it may be a new one, with another store id.
    */
   | 'STORE_GONE'
   /** The connection was lost during the commit, or the browser did not answer, and whether it was stored could not be found out. Read before trying again. */

@@ -21,6 +21,7 @@ import { markOutdatedHeads } from './outdated-heads.ts'
 import { decodeStore } from './records.ts'
 import { storeOver } from './store.ts'
 import { TableGuard } from './table-guard.ts'
+import { watchFiles } from './watch-files.ts'
 
 export function openDamagedCopy(path: string): Promise<DamagedCopy> {
   return inTemporaryDirectory(async (directory) => {
@@ -39,7 +40,8 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
         const established = { identity, mark, fence: { advance() {}, close() {} } }
         const tables = new TableGuard(directory, limits)
         await markOutdatedHeads({ database, tables, limits })
-        return { database, tables, established, counters: { lastPosition: mark.lastPosition }, driveCache: undefined }
+        const counters = { lastPosition: mark.lastPosition }
+        return { database, tables, established, counters, driveCache: undefined, findGone: watchFiles(directory) }
       } catch (error) {
         await database.close()
         throw error

@@ -3,6 +3,7 @@ import type { Write } from '../common/adapter.ts'
 import type { DriveCache } from '../common/drive-cache.ts'
 import type { Established } from '../common/identity.ts'
 import { type Outcome, refused } from '../common/outcome.ts'
+import type { Presence } from '../common/presence.ts'
 import { Batch } from './batch.ts'
 import type { Database } from './database.ts'
 import { storeFailure } from './failure.ts'
@@ -16,6 +17,7 @@ export interface GroupOptions {
   readonly tables: TableGuard
   readonly established: Established
   readonly counters: { lastPosition: number }
+  readonly presence: Presence
   /** There where LevelDB's own flush leaves something to do. */
   readonly driveCache?: DriveCache | undefined
   /** Nothing is written any more until the store was opened again. */
@@ -25,12 +27,22 @@ export interface GroupOptions {
 /** Stores the writes of a turn as one batch with one flush. */
 export type Group = (writes: readonly Write<LevelTransaction>[]) => Promise<readonly Outcome[]>
 
-export function groupOver({ database, tables, established, counters, driveCache, lose }: GroupOptions): Group {
+export function groupOver({
+  database,
+  tables,
+  established,
+  counters,
+  presence,
+  driveCache,
+  lose,
+}: GroupOptions): Group {
   const { mark, fence } = established
   let transactions = mark.transactions
   let broken: StoreError | undefined
 
   return async (writes) => {
+    // Also beforehand: a write can make LevelDB create and delete files by name, in what may be another store by now.
+    broken ??= presence.check()
     if (broken) return writes.map(() => refused(broken!))
     const batch = new Batch(database, tables.begin())
     const transaction = new LevelTransaction(batch, counters.lastPosition)
@@ -48,10 +60,13 @@ export function groupOver({ database, tables, established, counters, driveCache,
       // Whether the failed batch is in LevelDB's log is unknown, and what is written behind it may be lost when that log is
       // read again. So nothing more is written until the store was opened anew.
       const { message } = storeFailure(error, 'the batch failed; open the store again')
-      broken = new StoreError('STORE_IO', message, { cause: error })
+      broken = presence.check() ?? new StoreError('STORE_IO', message, { cause: error })
       lose(broken)
       return writes.map(() => refused(broken!))
     }
+    // Before the fence advances: its file may belong to another store by now.
+    broken = presence.check()
+    if (broken) return writes.map(() => refused(broken!))
     fence.advance(transactions)
     return outcomes
   }

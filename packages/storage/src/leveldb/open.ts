@@ -13,6 +13,7 @@ import {
   newMark,
   type StoreMark,
 } from '../common/identity.ts'
+import type { FindGone } from '../common/presence.ts'
 import type { RandomBytes } from '../common/random.ts'
 import { type Database, openDatabase, requireUnlocked } from './database.ts'
 import { type InspectOptions, inspect } from './inspect.ts'
@@ -21,6 +22,7 @@ import type { LevelLimits } from './limits.ts'
 import { outerFencePath, withOuterFence } from './outer-fence.ts'
 import { decodeStore, decodeValue, encodeStore, encodeValue, format, type StoreRecord } from './records.ts'
 import { TableGuard } from './table-guard.ts'
+import { watchFiles } from './watch-files.ts'
 
 export interface OpenedStore {
   readonly database: Database
@@ -29,6 +31,7 @@ export interface OpenedStore {
   /** Stored with every batch. */
   readonly counters: { lastPosition: number }
   readonly driveCache: DriveCache | undefined
+  readonly findGone: FindGone
 }
 
 export interface OpenOptions {
@@ -55,6 +58,7 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
     return await openDatabase({ path: databasePath, limits })
   })
   try {
+    const findGone = watchFiles(databasePath)
     const tables = new TableGuard(databasePath, limits)
     for (const key of [markKey, valueKey(missingStepsValue)]) tables.begin().key(key)
     const stored = await database.get(markKey)
@@ -75,7 +79,7 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
     const inner = continueIdentity(options) ?? (await establish(database, options, record))
     const established = withOuterFence(inner, directory)
     const driveCache = process.platform === 'darwin' ? driveCacheOf(databasePath) : undefined
-    return { database, tables, established, counters: { lastPosition: record.lastPosition }, driveCache }
+    return { database, tables, established, counters: { lastPosition: record.lastPosition }, driveCache, findGone }
   } catch (error) {
     await database.close()
     throw error

@@ -5,6 +5,7 @@ import { adapterStore } from '../common/adapter-store.ts'
 import { currentReads } from '../common/current-records.ts'
 import { type DiskSpace, fullDisk, withSpaceCheck } from '../common/disk-space.ts'
 import { possibleLoss } from '../common/loss.ts'
+import { type Presence, watchPresence } from '../common/presence.ts'
 import { platformRandom, type RandomBytes } from '../common/random.ts'
 import { saveCounters, withStructure } from '../common/structure.ts'
 import { storeFailure } from './failure.ts'
@@ -39,21 +40,27 @@ export async function storeOver(
     const source = { database: opened.database, tables: opened.tables, limits }
     const full = fullDisk(path, limits.freeBytesMin, space)
     const { lost, lose } = possibleLoss()
+    const presence = watchPresence(opened.findGone, lose)
+    const guard = <T>(read: () => T): T => {
+      if (presence.gone !== undefined) throw presence.gone
+      return read()
+    }
     const adapter: Adapter<ReadContext, LevelTransaction> = {
       identity: opened.established.identity,
       lost: Promise.race([lost, opened.tables.damaged]),
       full,
       reads: currentReads(levelReads),
       source,
-      flush: withSpaceCheck(full, groupOver({ ...opened, lose })),
+      guard,
+      flush: withSpaceCheck(full, groupOver({ ...opened, presence, lose })),
       async purge(nowMs, limit, submit) {
         const expiries = await readDueExpiries(source, nowMs, limit)
         return submit({ isSmall: true, run: (transaction) => transaction.purgeReceipts(expiries) })
       },
       // It merges all tables, which would hide their damage.
-      scrub: () => opened.tables.checkAll().then(() => scrub(opened.database)),
+      scrub: () => guard(() => opened.tables.checkAll()).then(() => scrub(opened.database)),
       failure: storeFailure,
-      release: () => release(opened),
+      release: () => release(opened, presence),
     }
     const store = adapterStore(adapter, { limits, schedule })
     const raiseTo = (position: number) => {
@@ -66,7 +73,8 @@ export async function storeOver(
   }
 }
 
-async function release({ database, established, driveCache }: OpenedStore): Promise<void> {
+async function release({ database, established, driveCache }: OpenedStore, presence: Presence): Promise<void> {
+  presence.close()
   try {
     await database.close()
   } finally {

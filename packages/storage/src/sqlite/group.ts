@@ -6,6 +6,7 @@ import { StoreError } from '@joinery/sync'
 import type { Answer, Write } from '../common/adapter.ts'
 import type { Fence } from '../common/fence.ts'
 import { type Outcome, refused, runWrite } from '../common/outcome.ts'
+import type { Presence } from '../common/presence.ts'
 import { indexMany, type LogContext } from './deferred-index.ts'
 import { storeFailure } from './failure.ts'
 import type { LogFile } from './log-file.ts'
@@ -15,6 +16,7 @@ import { SqliteTransaction } from './transaction.ts'
 export interface GroupContext extends LogContext {
   readonly fence: Fence
   readonly log: LogFile
+  readonly presence: Presence
   /** Nothing is written any more until the store was opened again. */
   readonly lose: (reason: StoreError) => void
 }
@@ -22,10 +24,14 @@ export interface GroupContext extends LogContext {
 export class Group {
   readonly #context: GroupContext
   #flushing: Promise<unknown> | undefined
-  #broken: StoreError | undefined
+  #failure: StoreError | undefined
 
   constructor(context: GroupContext) {
     this.#context = context
+  }
+
+  get #broken(): StoreError | undefined {
+    return this.#failure ?? this.#context.presence.gone
   }
 
   /** Stores writes. One call at a time. */
@@ -39,18 +45,21 @@ export class Group {
   }
 
   #flush(outcomes: readonly Outcome[]): Promise<readonly Outcome[]> {
-    const { counters, fence, log, lose } = this.#context
+    const { counters, fence, log, presence, lose } = this.#context
     return new Promise((resolve) => {
       log.flush((cause) => {
         this.#flushing = undefined
-        if (cause === null) {
+        // Before the fence advances: its file may belong to another store by now.
+        const gone = presence.check()
+        if (cause === null && gone === undefined) {
           fence.advance(counters.transactions)
           resolve(outcomes)
           return
         }
         // A flush that failed may have lost what it was about, and a later one would not say so.
-        const broken = new StoreError('STORE_IO', 'the log could not be flushed; open the store again', { cause })
-        this.#broken = broken
+        const broken =
+          gone ?? new StoreError('STORE_IO', 'the log could not be flushed; open the store again', { cause })
+        this.#failure = broken
         lose(broken)
         resolve(outcomes.map((outcome) => (outcome.ok ? refused(broken) : outcome)))
       })

@@ -13,6 +13,7 @@ import {
   newMark,
   type StoreMark,
 } from '../common/identity.ts'
+import { type FindGone, watchFile } from '../common/presence.ts'
 import type { RandomBytes } from '../common/random.ts'
 import { toBytes, toText } from '../common/text.ts'
 import { checksumStatements } from './add-checksums.ts'
@@ -32,6 +33,9 @@ export interface OpenedStore {
   readonly statements: Statements
   readonly fence: Fence
   readonly log: LogFile
+  /** Looks for the database file. */
+  readonly findFileGone: FindGone
+  readonly findLogGone: FindGone
   readonly counters: Counters
   readonly identity: StoreIdentity
   readonly limits: SqliteLimits
@@ -67,8 +71,9 @@ export function openStore({ path, driver, random, limits, openLog }: OpenOptions
     const established = establishIdentity(database, statements, { file, random, isMixed: digests.isMixed })
     try {
       digests.accept()
+      const [findFileGone, findLogGone] = [watchFile(file), watchFile(`${file}-wal`)]
       const log = takeOverFlushes(database, () => openLog(`${file}-wal`))
-      return { file, database, statements, ...established, log, limits }
+      return { file, database, statements, ...established, log, findFileGone, findLogGone, limits }
     } catch (error) {
       established.fence.close()
       throw error
@@ -307,6 +312,19 @@ export function releaseDatabase(database: SqliteDatabase, file: string): void {
   )
   unreleased.delete(file)
   database.close()
+}
+
+/**
+ * Closes a database whose file is no longer at its path. Ending write-ahead logging would delete the log by its name,
+ * which may be that of another store by now. A checkpoint uses only open files: it completes a database that was moved,
+ * and empties a log that was left beside another one.
+ */
+export function releaseMovedDatabase(database: SqliteDatabase): void {
+  try {
+    database.exec('PRAGMA wal_checkpoint(TRUNCATE)')
+  } finally {
+    database.close()
+  }
 }
 
 /** By their real paths. */

@@ -1,0 +1,28 @@
+/** The files that show whether a database is still in its place: its lock, and the log that takes its writes. */
+import { existsSync, readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { type FindGone, isGone, watchFile } from '../common/presence.ts'
+import { LOG } from './inspect.ts'
+
+const BEFORE_ALL = '000000.log'
+
+export function watchFiles(directory: string): FindGone {
+  const findLock = watchFile(join(directory, 'LOCK'))
+  let log = newestLog(directory, BEFORE_ALL) ?? BEFORE_ALL
+  // LevelDB removes a log only after it has begun one with a higher number.
+  const lacksLog = (): boolean => {
+    if (existsSync(join(directory, log))) return false
+    const newest = newestLog(directory, log)
+    log = newest ?? log
+    return newest === undefined
+  }
+  return () => findLock() ?? (isGone(lacksLog) ? join(directory, log) : undefined)
+}
+
+/** The name of the newest log, unless that is older than `since`. */
+function newestLog(directory: string, since: string): string | undefined {
+  const logs = readdirSync(directory).filter((name) => LOG.test(name) && numberOf(name) >= numberOf(since))
+  return logs.toSorted((a, b) => numberOf(a) - numberOf(b)).at(-1)
+}
+
+const numberOf = (name: string): number => Number.parseInt(name, 10)
