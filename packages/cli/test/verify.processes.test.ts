@@ -1,8 +1,9 @@
 /** `joinery verify`, and backups of a damaged store. */
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createSyncServer, folderOfScope } from '@joinery/server'
+import { DatabaseSync } from '@photostructure/sqlite'
 import { describe, expect, test } from 'vitest'
 import { withStore } from './data-helpers.ts'
 import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
@@ -166,4 +167,40 @@ test('a server starts although the record of its place for files is damaged', as
   expect(found.stderr).toContain('Replace it with --repair')
   await (await start()).stop()
   expect((await joineryHere(['verify', ...store])).code).toBe(0)
+})
+
+test('a damaged named version is named, and its repair is reported as a deletion', async () => {
+  const path = join(temporaryDirectory(), 'data.sqlite')
+  const store = `sqlite:${path}`
+  const post = ({ url }: Serving, body: object) =>
+    fetch(`${url}/v1/docs/bill/versions`, { method: 'POST', headers, body: JSON.stringify(body) })
+  const first = await serve(['--store', store])
+  await put(first, 'bill', JSON.stringify({ type: 'lww', value: 'pay 100' }))
+  await post(first, { name: 'Approved' })
+  await put(first, 'bill', JSON.stringify({ type: 'lww', value: 'pay 200' }))
+  await first.stop()
+  const database = new DatabaseSync(path)
+  database.exec(`UPDATE log SET checksum = checksum + 1
+    WHERE document = (SELECT document FROM documents WHERE CAST(id AS TEXT) = '"bill"/0')`)
+  database.close()
+  const version = 'named version 1 "Approved" of the document "bill" of tenant "acme": its content is lost'
+
+  const found = await joineryHere(['verify', '--store', store])
+  expect(found).toMatchObject({ code: 3, stdout: expect.stringContaining(`damaged ${version}`) })
+  expect(found.stderr).toContain('--repair deletes it. Afterwards name that version again')
+  const server = await serve(['--store', store])
+  const repaired = await joineryHere(['verify', '--store', store, '--repair'])
+  expect(repaired).toMatchObject({ code: 0, stdout: expect.stringContaining(`deleted ${version}`) })
+  expect((await post(server, { name: 'Approved', version: 1 })).ok).toBe(true)
+  await server.stop()
+})
+
+test('a symbolic link leads to the running server of a store, and to its files', async () => {
+  const { directory, path, store } = await written()
+  const link = join(directory, 'link')
+  symlinkSync(path, link)
+  const server = await serve(['--store', store])
+  const backup = await joineryHere(['backup', '--store', `sqlite:${link}`, join(directory, 'backup.jsonl')])
+  expect(backup).toMatchObject({ code: 0, stdout: expect.stringMatching(/^2 documents, .* 1 files/) })
+  await server.stop()
 })

@@ -1,4 +1,5 @@
 /** What the commands that read a whole store do about its damage. */
+import type { Finding } from '@joinery/server/internal'
 import { openCheckedStore, openDamagedStore } from '@joinery/storage/internal'
 import type { StoreUrl } from '@joinery/storage/url'
 import { type DamagedRecord, DamagedStoreError, type Store } from '@joinery/sync'
@@ -45,10 +46,16 @@ export function adviseToStop(opened: Opened, error: unknown): unknown {
   )
 }
 
-export function describeRecord({ type, tenant, id }: DamagedRecord): string {
+function describeKept(kept: Finding['kept']): string {
+  if (kept === undefined) return 'kept version'
+  if (kept.name === undefined) return `checkpoint ${kept.version}`
+  return `named version ${kept.version} ${JSON.stringify(kept.name)}`
+}
+
+export function describeRecord({ type, tenant, id }: DamagedRecord, kept?: Finding['kept']): string {
   if (tenant !== undefined && isCompanionTenant(tenant)) {
     const owner = ownerOf({ tenant, id })
-    if (owner.tenant !== tenant) return `kept version of the ${describeRecord({ type: 'head', ...owner })}`
+    if (owner.tenant !== tenant) return `${describeKept(kept)} of the ${describeRecord({ type: 'head', ...owner })}`
   }
   const kind = type === 'value' ? 'setting' : type === 'receipt' ? type : 'document'
   return `${kind} ${JSON.stringify(id)}${tenant === undefined ? '' : ` of tenant ${JSON.stringify(tenant)}`}`

@@ -46,9 +46,17 @@ const KINDS = {
     'changes are lost',
     'A running server that has the document in memory repairs it now: run joinery verify again. Otherwise lost changes come back when an owner opens the document on a device that has them. If no device has them, save what is readable with --extract FILE, then accept the loss with --repair.',
   ],
+  version: [
+    'its content is lost',
+    'Neither a device nor an import brings back a kept version, and --repair deletes it. Afterwards name that version again, if the history of its document still reaches it. Otherwise restore an earlier backup into a new store, and read the version there.',
+  ],
   everything: [
     'nothing of it is readable',
     'For an unreadable document, make a backup and restore it into a new store. Devices then bring the document back, or import it from an earlier backup.',
+  ],
+  unreadableVersion: [
+    'nothing of it is readable',
+    'To get rid of an unreadable kept version, make a backup and restore it into a new store. Only an earlier backup still has the version.',
   ],
   receipt: ['repeating its request fails', 'A damaged receipt is removed when it expires.'],
   value: [
@@ -95,6 +103,12 @@ const UNKNOWN_SETTING =
 
 type Kind = keyof typeof KINDS
 
+function kindOf({ record: { type, tenant = '' }, lost }: Finding): Kind {
+  if (lost === undefined) return type === 'value' ? type : 'receipt'
+  if (!isCompanionTenant(tenant) || lost === 'nothing') return lost
+  return lost === 'grants' ? 'name' : lost === 'changes' ? 'version' : 'unreadableVersion'
+}
+
 /** Prints each damage, and remembers the kinds that remain. */
 class Findings {
   readonly #print: (text: string, json: object) => void
@@ -105,7 +119,8 @@ class Findings {
   }
 
   add(kind: Kind, name: string, json: object, isRepaired = false): void {
-    this.#print(printable(`${isRepaired ? 'repaired' : 'damaged'} ${name}: ${KINDS[kind][0]}`), json)
+    const done = kind === 'version' ? 'deleted' : 'repaired'
+    this.#print(printable(`${isRepaired ? done : 'damaged'} ${name}: ${KINDS[kind][0]}`), json)
     if (!isRepaired) this.#remaining.push(kind)
   }
 
@@ -185,13 +200,13 @@ async function verifyOpened(
   const shown = progress(environment)
   const files = new DocumentFiles({ environment, shown, signal })
   let extracted: FileHandle | undefined
-  const onFinding = async ({ record, lost, value, isRepaired = false }: Finding): Promise<void> => {
+  const onFinding = async (finding: Finding): Promise<void> => {
+    const { record, lost, value, kept, isRepaired = false } = finding
     const { type, tenant, id } = record
     if (value !== undefined) await extracted?.appendFile(`${JSON.stringify({ tenant, id, lost, value })}\n`)
     if (type === 'value' && isRepaired) return findings.addReplaced(record)
-    const isNameLost = lost === 'grants' && isCompanionTenant(tenant ?? '')
-    const kind = isNameLost ? 'name' : (lost ?? (type === 'value' ? type : 'receipt'))
-    findings.add(kind, describeRecord(record), { damaged: type, tenant, id, lost, isRepaired }, isRepaired)
+    const json = { damaged: type, tenant, id, lost, kept, isRepaired }
+    findings.add(kindOf(finding), describeRecord(record, kept), json, isRepaired)
   }
   try {
     const known = await filesUnlessDamaged(opened, environment)

@@ -10,8 +10,9 @@ import {
   documentValue,
   type Store,
 } from '@joinery/sync'
-import { missingStepsValue } from '@joinery/sync/internal'
+import { isCompanionTenant, missingStepsValue } from '@joinery/sync/internal'
 import { documentAttributes } from '../documents/attributes.ts'
+import { describedBy } from '../features/history/slots.ts'
 import { announceDamage } from './announce.ts'
 import { REPAIR_NODE } from './damaged-documents.ts'
 import { withMissingSettings } from './missing-settings.ts'
@@ -31,6 +32,8 @@ export interface Finding {
   readonly lost?: 'nothing' | 'grants' | 'changes' | 'everything'
   /** The value of the document as far as it is readable, if that was asked for. */
   readonly value?: unknown
+  /** Which kept version it is, if its head is intact. A checkpoint has no name. */
+  readonly kept?: { readonly version: number; readonly name?: string }
   readonly isRepaired?: boolean
 }
 
@@ -149,7 +152,7 @@ async function findingOf(store: Store, record: DamagedRecord, options: VerifyOpt
   if (remains === undefined) {
     return (await isIntact(store, key)) ? { record, lost: 'nothing', isRepaired: true } : { record, lost: 'everything' }
   }
-  const finding = describe(record, remains, options.extracts)
+  const finding = { ...describe(record, remains, options.extracts), ...describeKept(remains) }
   return options.repair === undefined ? finding : { ...finding, isRepaired: await repaired(store, key, options.repair) }
 }
 
@@ -178,6 +181,13 @@ function describe(record: DamagedRecord, remains: Remains, extracts: boolean): F
   if (!extracts) return { record, lost }
   const type = head === undefined ? typeOf(content.doc) : documentAttributes(head).type
   return { record, lost, value: documentValue(content.doc, type) }
+}
+
+function describeKept({ key, head }: Remains): Pick<Finding, 'kept' | 'lost'> {
+  const kept = head !== undefined && isCompanionTenant(key.tenant) ? describedBy(head) : undefined
+  if (kept === undefined) return {}
+  if (kept === 'empty') return { lost: 'nothing' }
+  return { kept: { version: kept.version, ...('name' in kept && { name: kept.name }) } }
 }
 
 /** Repairs a document with what is left of it, in a store that this process has to itself or shares with servers. */

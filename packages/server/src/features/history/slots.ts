@@ -184,6 +184,12 @@ export class Slots {
   }
 }
 
+/** The version that the head of a slot describes: `empty` if there is none, undefined if a repair has lost the description. */
+export function describedBy({ attributes }: DocumentHead): Kept | 'empty' | undefined {
+  const { slot } = JSON.parse(attributes) as SlotAttributes
+  return slot?.format === FORMAT ? (slot.kept ?? 'empty') : undefined
+}
+
 /** Whether `clear` has run to its end on a slot, and nothing was stored there since. */
 export function isClear({ version, compactedVersion, attributes }: DocumentHead): boolean {
   const { slot } = JSON.parse(attributes) as SlotAttributes
