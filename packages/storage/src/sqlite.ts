@@ -14,6 +14,7 @@ import { possibleLoss } from './common/loss.ts'
 import { type Presence, watchPresence } from './common/presence.ts'
 import { platformRandom, type RandomBytes } from './common/random.ts'
 import { type Select, sqlReads } from './common/sql-reads.ts'
+import { withStandIn } from './common/stand-in.ts'
 import { saveCounters, withStructure } from './common/structure.ts'
 import { loadDriver, type SqliteDriver } from './sqlite/driver.ts'
 import { storeFailure } from './sqlite/failure.ts'
@@ -76,7 +77,7 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
     }
     const store = adapterStore(adapter, { limits, schedule })
     const structure = sqliteStructure(opened, () => saveCounters(store))
-    return withStructure(store, structure, storeFailure)
+    return withStructure(withStandIn(store, presence), structure, storeFailure)
   } catch (error) {
     throw storeFailure(error, `cannot open ${path}`)
   }

@@ -27,11 +27,14 @@ export interface StorageManagerOptions extends Pick<ClientOptions, 'tenant' | 'n
 const WITHOUT_STORAGE =
   'Edits are kept in memory only: those that were not sent are lost when this page or process ends.'
 
+const statusOf = (durable: boolean): StorageStatus => ({ durable, warning: durable ? undefined : WITHOUT_STORAGE })
+
 export class StorageManager {
   readonly #options: StorageManagerOptions
   readonly #provider: StorageProvider | undefined
   #opened: Promise<OpenStorage | undefined>
   #moving = false
+  #isDurable = true
   #failures = 0
   #closed = false
   #cancelRetry: (() => void) | undefined
@@ -41,8 +44,7 @@ export class StorageManager {
   constructor(options: StorageManagerOptions) {
     this.#options = options
     this.#provider = providerOf(options.storage)
-    const durable = this.#provider !== undefined
-    this.#status = { durable, warning: durable ? undefined : WITHOUT_STORAGE }
+    this.#status = statusOf(this.#provider !== undefined)
     this.#opened = this.#begin()
     this.#opened.catch(() => {
       // Documents that read from it fail with the same error, and the status has it.
@@ -98,7 +100,7 @@ export class StorageManager {
     try {
       const storage = await this.#open()
       if (storage === undefined && this.#provider !== undefined) {
-        this.#status = { durable: false, warning: WITHOUT_STORAGE }
+        this.#status = statusOf(false)
         this.#tryLater()
       }
       return storage
@@ -114,7 +116,9 @@ export class StorageManager {
 
   async #open(): Promise<OpenStorage | undefined> {
     const { onOpen } = this.#options
-    const store = await this.#provider?.open()
+    const opened = await this.#provider?.open()
+    const store = opened?.standIn?.() ?? opened
+    this.#isDurable = store === opened
     if (store === undefined) return undefined
     try {
       const epoch = await claimStore(store, this.#options)
@@ -144,7 +148,7 @@ export class StorageManager {
       this.#opened = Promise.resolve(storage)
       this.#error = undefined
       const isWritten = (): void => {
-        this.#status = { durable: true, warning: undefined }
+        this.#status = statusOf(this.#isDurable)
         this.#options.onStatus()
       }
       this.#options.onMoved(storage).then(isWritten, () => {

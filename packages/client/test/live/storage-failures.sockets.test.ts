@@ -1,6 +1,10 @@
 /** Failures of the storage in work that runs in the background. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { defineSchema, text } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'
+import { sqliteStore } from '@joinery/storage/sqlite'
 import { DamagedRecordError, StoreError } from '@joinery/sync'
 import { expect, test, vi } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
@@ -32,6 +36,22 @@ test('who uses the device is written again after a failure, which the status sho
   failing.mockRestore()
   await expect.poll(() => storage.value(userName('acme'))).toContain('ann')
   await expect.poll(() => ann.status.lastError).toBeUndefined()
+})
+
+test('a client whose files are deleted goes on in memory, and says so', async () => {
+  const server = await startPeople()
+  const folder = mkdtempSync(join(tmpdir(), 'joinery-gone-'))
+  const storage = await sqliteStore({ path: join(folder, 'store') })
+  const ann = server.client('ann', { storage })
+  const doc = ann.open('diary', schema)
+  await doc.ready
+  rmSync(folder, { recursive: true })
+  doc.change((root) => root.body.insert(0, 'still sent'))
+  await doc.saved()
+  await write(ann, 'later')
+  await expect.poll(() => ann.status.storage).toEqual({ durable: false, warning: expect.stringContaining('in memory') })
+  await ann.close()
+  await expect(storage.value('any')).rejects.toMatchObject({ code: 'STORE_CLOSED' })
 })
 
 test('forget rejects if a full storage keeps the content, and removes it the next time', async () => {

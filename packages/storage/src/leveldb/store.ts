@@ -7,6 +7,7 @@ import { type DiskSpace, fullDisk, withSpaceCheck } from '../common/disk-space.t
 import { possibleLoss } from '../common/loss.ts'
 import { type Presence, watchPresence } from '../common/presence.ts'
 import { platformRandom, type RandomBytes } from '../common/random.ts'
+import { withStandIn } from '../common/stand-in.ts'
 import { saveCounters, withStructure } from '../common/structure.ts'
 import { storeFailure } from './failure.ts'
 import { groupOver } from './group.ts'
@@ -67,7 +68,7 @@ export async function storeOver(
       opened.counters.lastPosition = Math.max(opened.counters.lastPosition, position)
       return saveCounters(store)
     }
-    return withStructure(store, levelStructure(source, raiseTo), storeFailure)
+    return withStructure(withStandIn(store, presence), levelStructure(source, raiseTo), storeFailure)
   } catch (error) {
     throw storeFailure(error, `cannot open ${path}`)
   }

@@ -295,6 +295,12 @@ export interface Store {
   readonly lost?: Promise<StoreError>
 
   /**
+   * After `STORE_GONE`, a store in memory for a client, which cannot open this one again and still has to send its edits.
+   * Closing it closes this one. Undefined until then.
+   */
+  standIn?(): Store | undefined
+
+  /**
    * The error with which writes are refused while the disk is full; reading goes on. Undefined while there is room. Only where that is
    * known before something is written.
    */

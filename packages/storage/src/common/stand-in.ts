@@ -1,0 +1,19 @@
+import type { Store } from '@joinery/sync'
+import { memoryStore } from '../memory.ts'
+import type { Presence } from './presence.ts'
+
+/** Adds `standIn` to a store with files. */
+export function withStandIn(store: Store, presence: Presence): Store {
+  let made: Store | undefined
+  const make = (): Store => {
+    const memory = memoryStore()
+    const close = memory.close.bind(memory)
+    memory.close = () => close().finally(() => store.close())
+    return memory
+  }
+  const standIn = (): Store | undefined => {
+    if (presence.gone !== undefined) made ??= make()
+    return made
+  }
+  return Object.assign(store, { standIn })
+}
