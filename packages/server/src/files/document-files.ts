@@ -17,6 +17,7 @@ import { damagedFile, FileError } from './errors.ts'
 import { isAwaited, isWithheld } from './expected-files.ts'
 import { type OriginParts, requireOrigin } from './origin.ts'
 import { folderOfFile } from './pieces.ts'
+import { senderOf } from './recipient.ts'
 import { DAMAGED, readRecord } from './record.ts'
 import { Transfers, whileMoving } from './transfers.ts'
 import { Upload, type UploadContext } from './uploads.ts'
@@ -45,7 +46,7 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     // The file belongs to the incarnation whose permissions were checked, however long its bytes take.
     const bound = head?.deleted === false && { incarnation: head.incarnation }
     const lastDeletion = (await this.#options.store.tombstone(key))?.version ?? 0
-    const recipient = { incarnation: file.incarnation, ...bound, lastDeletion, sender: caller.subject }
+    const recipient = { incarnation: file.incarnation, ...bound, lastDeletion, sender: senderOf(caller.subject) }
     const slot = this.#transfers.take(caller.tenant)
     try {
       const content = whileMoving(file.content, slot)

@@ -2,6 +2,7 @@
  * The pieces of an unfinished upload count only for the incarnation that they were sent to. Their names do not tell
  * which one that is, so the store has a note for each folder, from before its first piece until the file is complete.
  */
+import { createHash } from 'node:crypto'
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import { unlessDamaged } from '../damage/watched-store.ts'
 
@@ -13,8 +14,13 @@ export interface Recipient {
   readonly incarnation?: string | undefined
   /** The version of the last deletion of the document, or 0. */
   readonly lastDeletion: number
+  /** See `senderOf`. */
   readonly sender?: string | undefined
 }
+
+/** A hash, because erasing a person does not search these notes. */
+export const senderOf = (subject: string | undefined): string | undefined =>
+  subject && createHash('sha256').update(subject).digest('base64url')
 
 /** Pieces that were sent before the document existed are their sender's, until a document with that id is deleted. */
 export function mayContinue(recipient: Recipient, noted: Recipient | undefined): boolean {
