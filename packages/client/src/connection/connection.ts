@@ -38,6 +38,9 @@ export class Connection {
   /** Why the present connection fails, where the platform said so. */
   #cause: unknown
   #renewal: Renewal | undefined
+  /** Whom the server has named since `auth` was last asked. A connection that tabs share may be somebody else's. */
+  readonly #named = new Set<string | undefined>()
+  #refusedKey: string | undefined
   /** Why this client has no connection of its own. */
   error: ClientError | undefined
 
@@ -59,16 +62,22 @@ export class Connection {
   }
 
   #react(): void {
-    const { session, auth } = this.#options
+    const { session, auth, key } = this.#options
     if (session.online) {
       this.#attempts = 0
       this.error = undefined
+      this.#refusedKey = undefined
+      this.#named.add(session.welcome?.subject)
       if (typeof auth === 'function') void this.#renew(auth)
     } else {
       this.#failed = true
       this.#renewal?.stop()
-      this.error = this.#failure()
-      if (this.error.code === 'CLIENT_UNAUTHENTICATED' && typeof auth === 'function') this.#askLater()
+      const failure = this.#failure()
+      // Of tabs that share an attempt, only one gets the refusal.
+      if (session.goodbye || key() !== this.#refusedKey) this.error = failure
+      const isRefused = this.error?.code === 'CLIENT_UNAUTHENTICATED'
+      this.#refusedKey = isRefused ? key() : undefined
+      if ((isRefused || this.#named.size > 1) && typeof auth === 'function') this.#askLater()
     }
   }
 
@@ -193,6 +202,7 @@ export class Connection {
       const limit = session.credentialBytesMax
       if (bytesOf(key) > limit) throw new RangeError(`it has ${bytesOf(key)} bytes, and the limit is ${limit}`)
       onKey(key)
+      this.#named.clear()
       if (!this.#closed) this.#socket = this.#open()
     } catch (cause) {
       this.#failed = true

@@ -1,6 +1,7 @@
 /** A tab without a valid credential does not hold up the tabs that have one. */
 import { defineSchema, orSet } from '@joinery/core'
 import { expect, it, onTestFinished } from 'vitest'
+import { openSocket } from '../../../server/test/live/harness.ts'
 import { identityOf, startPeople } from '../../../server/test/live/people.ts'
 import { memoryFiles } from '../../../storage/src/files/memory.ts'
 import { type FileStorage, memoryFileStorage, type TabNote } from '../../src/files/storage.ts'
@@ -24,6 +25,26 @@ async function start() {
   const origin = newOrigin(at.url)
   onTestFinished(() => origin.close())
   return { at, origin, keys }
+}
+
+/** Opens sockets that the test can cut, or have closed before the server answers. */
+function interruptible() {
+  const sockets: ReturnType<typeof openSocket>[] = []
+  const network = {
+    isDown: false,
+    failures: 0,
+    cut: () => sockets.at(-1)?.close(1000),
+    open(url: string) {
+      const socket = openSocket(url)
+      sockets.push(socket)
+      if (network.isDown) {
+        network.failures += 1
+        socket.addEventListener('open', () => socket.close(1000))
+      }
+      return socket
+    },
+  }
+  return network
 }
 
 /** Returns a function that opens the same files for another tab. */
@@ -94,4 +115,39 @@ it('never greets the server for a tab without a token', async () => {
   await until(() => calls > 3)
   expect(tab.status).toMatchObject({ online: false, lastError: { code: 'CLIENT_UNAUTHENTICATED' } })
   expect(keys).toEqual([])
+})
+
+it('keeps reporting a refused token when attempts end without an answer', async () => {
+  const { origin } = await start()
+  const network = interruptible()
+  const tab = origin.openTab({ auth: async () => 'expired', openSocket: network.open })
+  await until(() => tab.status.lastError?.code === 'CLIENT_UNAUTHENTICATED')
+  network.isDown = true
+  await until(() => network.failures > 2)
+  expect(tab.status.lastError?.code).toBe('CLIENT_UNAUTHENTICATED')
+})
+
+it('does not return to the token of the person before, once the server has named another', async () => {
+  const { origin, keys } = await start()
+  const network = interruptible()
+  let person = 'ann'
+  const limits = { connectRetryMsMin: 600_000, connectRetryMsMax: 600_000 }
+  const options = { auth: async () => person, openSocket: network.open, limits }
+  const first = origin.openTab(options)
+  await until(() => first.status.online)
+
+  person = 'ben'
+  network.cut()
+  await until(() => !first.status.online)
+  const second = origin.openTab(options)
+  await until(() => first.status.online && second.status.online)
+  await second.close()
+
+  keys.length = 0
+  network.cut()
+  await until(() => {
+    first.connectNow()
+    return keys.length > 0
+  })
+  expect(keys).toEqual(['ben'])
 })
