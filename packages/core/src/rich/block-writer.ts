@@ -81,11 +81,12 @@ export class BlockWriter {
       this.#writeText(index.blocks(first, end), wanted.map(unitsOf), { former, following, at }, plan)
       const blocks = index.blocks(first, first + wanted.length)
       this.#writeFormats(blocks, wanted, knows)
-      this.#writeContainers(blocks, wanted, [former, following])
+      this.#writeContainers(blocks, wanted, [former, following], first < end)
     }
     if (this.#isTyping(first, end, wanted)) write()
     else {
-      this.#keepOrder()
+      // Blocks that show elsewhere than the text has them, as others wrote there at the same time, stay where they show, whatever becomes of their containers.
+      for (const { block, before } of index.strays()) this.#move([block], before)
       index.whileTorn(write)
     }
   }
@@ -95,11 +96,6 @@ export class BlockWriter {
     const { index } = this.#parts
     const [block] = end - first === 1 && wanted.length === 1 ? index.blocks(first, end) : []
     return block !== undefined && index.containers.around(block.inside).length === wanted[0]?.inside.length
-  }
-
-  /** Blocks that show elsewhere than the text has them, as others wrote there at the same time, stay where they show, whatever becomes of their containers. */
-  #keepOrder(): void {
-    for (const { block, before } of this.#parts.index.strays()) this.#move([block], before)
   }
 
   /** Gives back the marker to blocks that others have written in after they were deleted. */
@@ -134,7 +130,7 @@ export class BlockWriter {
     }
     const old = present.slice(first, end)
     if (wanted.length === 0) return this.#removeBlocks(old, gap.home)
-    if (old.every((block, i) => i === 0 || block.from === (old[i - 1] as StoredBlock).to + 1)) {
+    if (old.every(({ from, place }, i) => i === 0 || (from - 1 === old[i - 1]?.to && place === old[i - 1]?.place))) {
       return [this.#replace(old, wanted.join(MARKER), at)]
     }
     // What shows together but stands apart is changed block by block.
@@ -185,30 +181,26 @@ export class BlockWriter {
   /** Shows blocks behind another one, or before all. */
   #move(blocks: readonly StoredBlock[], before: StoredBlock | undefined): void {
     const { formats, index } = this.#parts
-    let last = before
-    for (const block of blocks) {
-      formats.write({ name: PLACE, value: addSlot(index, last), from: block.from - 1, to: block.to })
-      last = block
+    for (const [i, { from, to }] of blocks.entries()) {
+      formats.write({ name: PLACE, value: addSlot(index, blocks[i - 1] ?? before), from: from - 1, to })
     }
   }
 
   #replace(old: readonly StoredBlock[], wanted: string, changedAt?: number): Edit {
     const { text, index, formats } = this.#parts
-    const [block] = old as [StoredBlock]
-    const { from, place } = block
+    const [{ from, place }] = old as [StoredBlock]
     const present = text.slice(from, (old.at(-1) as StoredBlock).to)
     const startMax = changedAt === undefined || changedAt < from ? undefined : changedAt - from
     const { start, end } = textDifference(present, wanted, startMax)
     const count = present.length - start - end
     let inserted = wanted.slice(start, wanted.length - end)
     let at = from + start
-    // A marker before the text of a block goes before its own, so that the text keeps that.
+    // A marker before the text of a block goes before its own, so that the text keeps that. Moved blocks could show between the two.
     while (
-      place === undefined &&
       count === 0 &&
       inserted.endsWith(MARKER) &&
-      at > 0 &&
-      text.slice(at - 1, at) === MARKER
+      text.slice(at - 1, at) === MARKER &&
+      !index.rare.some(({ name }) => name === PLACE)
     ) {
       inserted = MARKER + inserted.slice(0, -1)
       at -= 1
@@ -236,13 +228,17 @@ export class BlockWriter {
     present: readonly StoredBlock[],
     wanted: readonly Block[],
     others: readonly (StoredBlock | undefined)[],
+    replaces: boolean,
   ): void {
     const { index, formats } = this.#parts
     const { containers } = index
     const match = new ContainerMatch(containers)
     match.keep(wanted.flatMap(({ inside }) => inside))
     for (const other of others) match.leave(containers.around(other?.inside))
-    for (const [i, { inside }] of present.entries()) match.match(containers.around(inside), (wanted[i] as Block).inside)
+    // Blocks that are only inserted may stand in the range of any container, and have nothing to do with it.
+    if (replaces)
+      for (const [i, { inside }] of present.entries())
+        match.match(containers.around(inside), (wanted[i] as Block).inside)
     const changes: Wanted[] = []
     for (const [i, { from, to, inside }] of present.entries()) {
       const innermost = match.apply((wanted[i] as Block).inside)
