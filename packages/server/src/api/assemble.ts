@@ -26,6 +26,7 @@ import { TransferCache } from '../documents/transfer-cache.ts'
 import { Turns } from '../documents/turns.ts'
 import { type FileService, fileService } from '../files/service.ts'
 import type { DocumentHistory } from '../history.ts'
+import { LateChanges } from '../late/late-changes.ts'
 import { observedStore } from '../metrics/observed-store.ts'
 import { DocumentPeers } from '../peers/document-peers.ts'
 import { forwarded } from '../peers/forwarded-writes.ts'
@@ -118,6 +119,7 @@ export function assemble(options: DocumentServiceOptions): Parts {
       driftMsMax: limits.clockDriftMsMax,
       newDocument,
       previews,
+      late: new LateChanges({ store, pasts, nowMs, onWarning }),
       commit: (key, write) => committer.commit(key, write),
       isDraining: () => live.draining,
       remainsOf: async (key) => ((await hasLostGrants(store, key)) ? () => true : keptVersions?.heldFor(key)),
@@ -142,8 +144,7 @@ export function assemble(options: DocumentServiceOptions): Parts {
   const reader = new Reader({ ...context, registry, loader, pasts, scheduler, gate, keptVersions })
   const writer = new Writer({ ...options, ...context, gate, pasts, previews, committer, keptVersions })
   const editors = editorsOf(options, { ...context, gate, committer, compactor, registry, reader, keptVersions })
-  const sweeping = { scheduler, everyMs: idleMsMax / SWEEPS }
-  const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], sweeping)
+  const endSweeps = sweepEach([registry, pastStates, transfers, compactor, damage], scheduler, idleMsMax / SWEEPS)
   const unwatch = followOtherServers({ store: watched, registry, turns, peers, tracer, onWarning })
   const ends = [endSweeps, unwatch, permissions.rules.watch((tenant) => registry.reviewAccess(tenant)), damage.watch()]
   const stop = (): void => {
@@ -235,10 +236,7 @@ function gateOf(
 }
 
 /** Drops idle entries periodically. Returns a function that stops it. */
-function sweepEach(
-  idle: readonly { sweep(): void }[],
-  { scheduler, everyMs }: { readonly scheduler: Scheduler; readonly everyMs: number },
-): () => void {
+function sweepEach(idle: readonly { sweep(): void }[], scheduler: Scheduler, everyMs: number): () => void {
   let cancel = (): void => {}
   const later = (): void => {
     cancel = scheduler.after(everyMs, () => {

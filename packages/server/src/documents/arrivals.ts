@@ -24,9 +24,15 @@ export const SERVER = 'server'
 export class Arrivals {
   readonly #runs = new Map<ActorId, Run[]>()
   readonly #owners: Map<ActorId, string>
+  #hasServerChanges = false
 
   constructor(owners: ReadonlyMap<ActorId, string> = new Map()) {
     this.#owners = new Map(owners)
+  }
+
+  /** Whether a server has made any of the changes. */
+  get hasServerChanges(): boolean {
+    return this.#hasServerChanges
   }
 
   /** The subject that an actor belongs to; undefined while it belongs to nobody. */
@@ -37,6 +43,7 @@ export class Arrivals {
   /** Gives an actor to a subject, unless it belongs to one already. */
   bind(actor: ActorId, subject: string): void {
     if (!this.#owners.has(actor)) this.#owners.set(actor, subject)
+    if (subject === SERVER && this.#runs.has(actor)) this.#hasServerChanges = true
   }
 
   /** Removes the name of a subject. Its actors still belong to somebody, so nobody else can write as them. */
@@ -49,6 +56,7 @@ export class Arrivals {
     const runs = this.#runs.get(actor)
     if (runs === undefined) this.#runs.set(actor, [run])
     else runs.push(run)
+    if (runs === undefined && this.ownerOf(actor) === SERVER) this.#hasServerChanges = true
   }
 
   /** The version at which a dot arrived; 0 for one that is older than everything kept. O(log n). */

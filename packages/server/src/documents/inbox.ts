@@ -11,6 +11,7 @@ import {
   type Submission,
   type Verdict,
 } from '@joinery/sync'
+import type { LateChanges } from '../late/late-changes.ts'
 import { outcomeOfFailure } from '../metrics/measure.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
 import type { Permissions } from '../permissions/permissions.ts'
@@ -39,6 +40,7 @@ export interface InboxOptions {
   readonly tracer: EditTracer | undefined
   readonly commit: Commit
   readonly previews: Previews
+  readonly late: LateChanges
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
   readonly remainsOf?: (key: DocumentKey) => Promise<AdmitOptions['hasRemains']>
   /** Whether the server takes no more changes. */
@@ -215,7 +217,7 @@ export class Inbox {
   }
 
   async #verdictsOf(batches: readonly WaitingBatch[]): Promise<readonly Verdict[]> {
-    const { commit, limits } = this.#options
+    const { commit, late, limits } = this.#options
     const { key, recovery } = this.#document
     let decisions: readonly Decision[] = []
     let isClosed = false
@@ -234,11 +236,12 @@ export class Inbox {
         this.#type = admitted.outcome.type
         return admitted.outcome
       }
+      const merge = (excess: Excess | undefined) => late.admit(loaded, () => admit(excess))
       const more = { documents: loaded?.doc === undefined ? 1 : 0, bytes: bytesOf(batches) }
       const excess = this.#options.quotas?.excess(key.tenant, more)
       const held = loaded === undefined ? this.#options.remainsOf?.(key) : undefined
       if (held !== undefined) return Promise.all([excess, held]).then((found) => admit(...found))
-      return excess instanceof Promise ? excess.then(admit) : admit(excess)
+      return excess instanceof Promise ? excess.then(merge) : merge(excess)
     }
     try {
       const version = await commit(key, write)

@@ -47,6 +47,8 @@ export interface Outcome<A> {
    * need not be made again.
    */
   readonly isWhole?: boolean
+  /** Such changes may need a repair if they follow a request that their author had not seen. */
+  readonly editsRichText?: boolean
   /** The answer, given the head after the commit. */
   readonly answer: (head: DocumentHead) => A
 }

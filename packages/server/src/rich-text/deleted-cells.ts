@@ -11,14 +11,24 @@ type Path = readonly Wrapper[]
 const depthOf = (path: Path, kind: string): number => path.findIndex((wrapper) => kindOfWrapper(wrapper) === kind)
 const refOf = (path: Path, kind: string): unknown => path[depthOf(path, kind)]?.ref
 
-/** Takes what is left of deleted cells out of their table, and puts it behind that. */
-export function withoutDeletedCells(blocks: readonly MergedBlock[], versions: Versions, edits: Edits): MergedBlock[] {
+/**
+ * Takes what is left of deleted cells out of their table, and puts it behind that.
+ * @param isArranged whether a table has been merged by rows and columns, which has done this already.
+ */
+export function withoutDeletedCells(
+  blocks: readonly MergedBlock[],
+  versions: Versions,
+  edits: Edits,
+  isArranged: (table: unknown) => boolean,
+): MergedBlock[] {
   const deleted = deletedCells(versions, edits)
+  const isDeleted = ({ inside }: Block): boolean =>
+    depthOf(inside, TABLE) >= 0 && deleted.has(refOf(inside, CELL)) && !isArranged(refOf(inside, TABLE))
   const result: MergedBlock[] = []
   let left: MergedBlock[] = []
   for (const [i, block] of blocks.entries()) {
-    if (depthOf(block.inside, TABLE) < 0 || !deleted.has(refOf(block.inside, CELL))) result.push(block)
-    else left.push(...outOfTable(block))
+    if (isDeleted(block)) left.push(...outOfTable(block))
+    else result.push(block)
     if (left.length > 0 && refOf(blocks[i + 1]?.inside ?? [], TABLE) !== refOf(block.inside, TABLE)) {
       for (const each of left) result.push(each)
       left = []
@@ -63,7 +73,7 @@ export function homeOf(block: Block, before: Block | undefined, after: Block | u
   return [...paths, own].map((path) => path.at(-1)?.ref).find((ref) => typeof ref === 'string') ?? ''
 }
 
-/** Whether a block is in a row, and another is outside it. */
-export function leavesRow({ inside }: Block, other: Block): boolean {
-  return refOf(inside, ROW) !== undefined && refOf(inside, ROW) !== refOf(other.inside, ROW)
+/** Whether a block is in a cell, and another is outside it. */
+export function leavesCell({ inside }: Block, other: Block): boolean {
+  return refOf(inside, CELL) !== undefined && refOf(inside, CELL) !== refOf(other.inside, CELL)
 }

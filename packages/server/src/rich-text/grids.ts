@@ -1,6 +1,7 @@
 /** Merges the rows and columns of a table, by the `ref`s of its wrappers. */
 import type { Wrapper } from '@joinery/core'
 import { CELL, kindOfWrapper, ROW, TABLE } from './block-kinds.ts'
+import type { FlatText } from './flat-text.ts'
 
 type Path = readonly Wrapper[]
 
@@ -13,7 +14,8 @@ export type Sides<T> = readonly [base: T, sent: T, current: T]
 export interface Layout {
   readonly rows: readonly unknown[]
   columnsIn(row: unknown): readonly unknown[]
-  columnOf(cell: unknown): unknown
+  /** @param isSent whether to take the author's word where the sides disagree. */
+  columnOf(cell: unknown, isSent: boolean): unknown
 }
 
 export interface Place {
@@ -42,6 +44,8 @@ export function gridsOf(paths: readonly Path[]): Map<unknown, Grid> {
   return grids
 }
 
+export const gridsIn = ({ lines }: FlatText): Map<unknown, Grid> => gridsOf(lines.map(({ block }) => block.inside))
+
 const cellsIn = (grid: Grid, row: unknown): unknown[] => [...(grid.get(row)?.keys() ?? [])]
 const rowsOf = (grid: Grid): unknown[][] => Array.from(grid.keys(), (row) => cellsIn(grid, row))
 const isSame = (a: readonly unknown[], b: readonly unknown[]): boolean =>
@@ -53,38 +57,56 @@ export const isSameGrid = (a: Grid, b: Grid): boolean => isSame(rowsOf(a).flat()
 export function layoutOf(grids: Sides<Grid>): Layout {
   const [base, sent, current] = grids
   const rows = mergeOrder([[...base.keys()], [...sent.keys()], [...current.keys()]])
-  const columnOf = new Map<unknown, unknown>()
-  const [was, wanted, now] = grids.map((grid) => nameColumns(grid, columnOf))
-  if (was && wanted && now) {
-    const columns = mergeOrder([was, wanted, now])
-    return { rows, columnsIn: () => columns, columnOf: (cell) => columnOf.get(cell) }
+  if (!grids.every(isRectangle)) {
+    return {
+      rows,
+      columnsIn: (row) => mergeOrder([cellsIn(base, row), cellsIn(sent, row), cellsIn(current, row)]),
+      columnOf: (cell) => cell,
+    }
   }
-  return {
-    rows,
-    columnsIn: (row) => mergeOrder([cellsIn(base, row), cellsIn(sent, row), cellsIn(current, row)]),
-    columnOf: (cell) => cell,
-  }
+  const [was = []] = rowsOf(base)
+  const before = new Map(columnsOfCells(base, was))
+  const [wanted, now] = [columnsOf(sent, base, before), columnsOf(current, base, before)]
+  const asSent = new Map(columnsOfCells(sent, wanted))
+  const changed = [...asSent, ...columnsOfCells(current, now)]
+  const after = new Map(changed.filter(([cell, column]) => column !== before.get(cell)))
+  const columns = mergeOrder([was, wanted, now])
+  const columnOf: Layout['columnOf'] = (cell, isSent) =>
+    (isSent && asSent.get(cell)) || (after.get(cell) ?? before.get(cell))
+  return { rows, columnsIn: () => columns, columnOf }
+}
+
+/** Each cell of `base`, with the cell that has its row and column now, if any. */
+export function cellsInPlace(base: Grid, current: Grid): (readonly [cell: unknown, successor: unknown])[] {
+  if (!isRectangle(base) || !isRectangle(current)) return []
+  const [was = []] = rowsOf(base)
+  const now = columnsOf(current, base, new Map(columnsOfCells(base, was)))
+  const places = was.map((column) => now.indexOf(column))
+  return [...base.keys()].flatMap((row) => {
+    const cells = cellsIn(current, row)
+    return cellsIn(base, row).map((cell, x) => [cell, cells[places[x] as number]] as const)
+  })
 }
 
 const isMerged = ({ attrs }: Wrapper): boolean => Number(attrs?.colspan) > 1 || Number(attrs?.rowspan) > 1
 
+/** Whether no cell is merged or missing. */
+function isRectangle(grid: Grid): boolean {
+  const rows = Array.from(grid.values(), (cells) => [...cells.values()])
+  return rows.every((cells) => cells.length === rows[0]?.length && !cells.some(isMerged))
+}
+
+const columnsOfCells = (grid: Grid, columns: readonly unknown[]): (readonly [cell: unknown, column: unknown])[] =>
+  rowsOf(grid).flatMap((cells) => cells.map((cell, x) => [cell, columns[x]] as const))
+
 /**
- * Returns the columns of a grid, and adds its cells to `columnOf`. A column that has known cells keeps their name.
- * Undefined if cells are merged or missing, or have changed their columns.
+ * Names the columns of a grid by its first row that `base` has, too. Other rows can disagree: an editor that adds or
+ * deletes a column does not tell equal cells apart.
  */
-function nameColumns(grid: Grid, columnOf: Map<unknown, unknown>): unknown[] | undefined {
-  const rows = rowsOf(grid)
-  const [head = []] = rows
-  if (rows.some(({ length }) => length !== head.length)) return undefined
-  if ([...grid.values()].some((cells) => [...cells.values()].some(isMerged))) return undefined
-  const columns: unknown[] = []
-  for (const [x, first] of head.entries()) {
-    const [name = first, ...others] = new Set(rows.flatMap((row) => columnOf.get(row[x]) ?? []))
-    if (others.length > 0 || columns.includes(name)) return undefined
-    for (const row of rows) columnOf.set(row[x], name)
-    columns.push(name)
-  }
-  return columns
+function columnsOf(grid: Grid, base: Grid, before: ReadonlyMap<unknown, unknown>): unknown[] {
+  const rows = [...grid.keys()]
+  const names = cellsIn(grid, rows.find((row) => base.has(row)) ?? rows[0]).map((cell) => before.get(cell) ?? cell)
+  return names.map((name, x) => (names.indexOf(name) === x ? name : {}))
 }
 
 /** What neither side has deleted, in the author's order if that is a new one. Additions follow their predecessors. */

@@ -8,10 +8,9 @@ import { type Edits, editsOf } from './edits.ts'
 import { contentOf, type Line } from './flat-text.ts'
 import { mergedBlocks } from './merged-blocks.ts'
 import { Versions } from './versions.ts'
+import { changedGrids } from './whole-tables.ts'
 import { Wrappers } from './wrappers.ts'
-import { moveLines, withFewMoves, writeBlocks } from './write-blocks.ts'
-
-const ATTEMPTS_MAX = 3
+import { rewrite, withFewMoves } from './write-blocks.ts'
 
 export interface Revision {
   /** The text that the author read; undefined if there was none yet. */
@@ -25,37 +24,10 @@ export function mergeInto(target: RichText, { base, shown, sent }: Revision): vo
   const versions = new Versions(base, shown, sent, target)
   const wrappers = new Wrappers(versions)
   const edits = editsOf(versions, wrappers)
-  const blocks = withFewMoves(withoutDeletedCells(mergedBlocks(versions, wrappers, edits), versions, edits))
-  const { lines } = versions.current
-  if (blocks.length === lines.length && blocks.every(({ unchanged }, i) => unchanged === lines[i])) return
-  const order = moveLines(target, lines, blocks)
-  typeEdits(target, order, versions, edits)
-  // An empty text has no block to keep, and one that others had kept alive goes with the last of its text.
-  if (target.length > 0 && target.versions.length === lines.length) writeBlocks(target, order, blocks)
-  else target.replace(0, target.versions.length, blocks)
-  settle(target, blocks)
-}
-
-/**
- * Next to a first block that was moved, `replace` can leave a block in another place. Writing the blocks again puts it
- * right. If it does not, the change fails rather than store a text that nobody sent.
- */
-function settle(target: RichText, blocks: readonly Block[]): void {
-  const wanted = outlineOf(blocks)
-  for (let attempt = 0; blocks.length > 0 && outlineOf(target.blocks()) !== wanted; attempt += 1) {
-    if (attempt === ATTEMPTS_MAX) throw new Error('a rich text differs from the blocks that were written')
-    target.replace(0, target.versions.length, blocks)
-  }
-}
-
-/** The types and texts of blocks, and the wrappers that each begins. */
-function outlineOf(blocks: readonly Block[]): string {
-  const outline = blocks.map(({ type, inside, runs }, i) => [
-    type,
-    inside.map((wrapper, depth) => wrapper.ref === blocks[i - 1]?.inside[depth]?.ref || wrapper.type),
-    runs.reduce((all, { text }) => all + text.replaceAll('\u2028', '\n'), ''),
-  ])
-  return JSON.stringify(outline)
+  const grids = changedGrids(versions, wrappers)
+  const merged = mergedBlocks(versions, wrappers, edits, grids)
+  const blocks = withFewMoves(withoutDeletedCells(merged, versions, edits, (table) => grids.has(table)))
+  rewrite(target, versions.current.lines, blocks, (order) => typeEdits(target, order, versions, edits))
 }
 
 /** Makes the edits within blocks one by one, as `replace` would rewrite all from the first to the last of them. */

@@ -4,7 +4,7 @@ import { extendsMark, mergeAttributes, mergeHead } from './attributes.ts'
 import { type Edits, isPassed } from './edits.ts'
 import { contentOf, type Line, NONE } from './flat-text.ts'
 import type { Versions } from './versions.ts'
-import { withWholeTables } from './whole-tables.ts'
+import { type TableGrids, withWholeTables } from './whole-tables.ts'
 import type { Wrappers } from './wrappers.ts'
 
 export interface MergedBlock extends Block {
@@ -22,8 +22,8 @@ interface Draft extends Omit<Block, 'runs'> {
   readonly isNew: boolean
 }
 
-export function mergedBlocks(versions: Versions, wrappers: Wrappers, edits: Edits): MergedBlock[] {
-  return new Builder(versions, wrappers, edits).build()
+export function mergedBlocks(versions: Versions, wrappers: Wrappers, edits: Edits, grids: TableGrids): MergedBlock[] {
+  return new Builder(versions, wrappers, edits).build(grids)
 }
 
 class Builder {
@@ -46,7 +46,7 @@ class Builder {
     this.#known = new Set(runs.flatMap(({ marks }) => Object.keys(marks)))
   }
 
-  build(): MergedBlock[] {
+  build(grids: TableGrids): MergedBlock[] {
     this.#insertAfter(NONE)
     for (const line of this.#versions.current.lines) if (!this.#edits.moved.has(line)) this.#addLine(line)
     const drafts = this.#drafts
@@ -59,7 +59,7 @@ class Builder {
       before = isNew ? this.#wrappers.added(draft.inside, before, following[i] ?? []) : draft.inside
       return { ...draft, inside: before }
     })
-    return withWholeTables(blocks, this.#versions, this.#wrappers).map((block) => {
+    return withWholeTables(blocks, grids).map((block) => {
       const inside = this.#wrappers.placed(block.inside)
       return inside === block.inside ? block : { ...block, inside, unchanged: undefined }
     })

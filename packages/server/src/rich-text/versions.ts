@@ -2,7 +2,9 @@
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { type Alignment, align } from './align.ts'
 import { alignStructure } from './align-structure.ts'
+import { emptyCells } from './empty-cells.ts'
 import { FlatText, type Line, NONE } from './flat-text.ts'
+import { idsOf } from './identified.ts'
 
 export class Versions {
   /** What the document had when the author read it. */
@@ -36,6 +38,7 @@ export class Versions {
       base === current || base === undefined
         ? Int32Array.from({ length: this.base.length }, (_, unit) => unit)
         : matchIds(idsOf(base, this.base), idsOf(current, this.current))
+    keepPlaces(this.#baseInCurrent, emptyCells(this.base, this.current))
     this.#old = new Set(this.base.lines.map(({ start }) => this.baseInCurrent(start)))
     this.#currentInShown = new Int32Array(this.current.length).fill(NONE)
     for (let unit = 0; unit < this.shown.length; unit += 1) {
@@ -79,17 +82,16 @@ export class Versions {
   }
 }
 
-/** The first block has no marker in the stored text, nor has text that was typed in a deleted block. */
-function idsOf(rich: RichText, { lines }: FlatText<PlacedBlock>): string[] {
-  const ends = new Set(lines.map(({ block }) => block.to))
-  return lines.flatMap(({ block: { from, to } }) => {
-    const ids = rich.idsAt(from, to)
-    const isLoose = from > 0 && ends.has(from) && to > from
-    return [from === 0 ? '' : isLoose ? `before ${ids[0]}` : (rich.idsAt(from - 1, from)[0] as string)].concat(ids)
-  })
-}
-
 function matchIds(before: readonly string[], after: readonly string[]): Int32Array {
   const units = new Map(after.map((id, unit) => [id, unit]))
   return Int32Array.from(before, (id) => units.get(id) ?? NONE)
+}
+
+/** Matches the markers of lines that have no text left with those of their successors, and no others with these. */
+function keepPlaces(matched: Int32Array, successors: ReadonlyMap<Line, Line | undefined>): void {
+  const taken = new Set(Array.from(successors.values(), (line) => line?.start))
+  for (const [unit, match] of matched.entries()) if (taken.has(match)) matched[unit] = NONE
+  for (const [{ start, end }, successor] of successors) {
+    if (matched.subarray(start + 1, end).every((unit) => unit === NONE)) matched[start] = successor?.start ?? NONE
+  }
 }

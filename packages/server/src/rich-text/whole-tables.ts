@@ -1,7 +1,17 @@
 /** Puts each block into its row and column in tables where others have added, deleted or moved cells. */
 import type { Wrapper } from '@joinery/core'
 import { outOfTable } from './deleted-cells.ts'
-import { gridsOf, isSameGrid, type Layout, layoutOf, type Place, placeOf } from './grids.ts'
+import {
+  type Grid,
+  gridsIn,
+  gridsOf,
+  isSameGrid,
+  type Layout,
+  layoutOf,
+  type Place,
+  placeOf,
+  type Sides,
+} from './grids.ts'
 import type { MergedBlock } from './merged-blocks.ts'
 import type { Versions } from './versions.ts'
 import type { Wrappers } from './wrappers.ts'
@@ -10,23 +20,36 @@ interface Member extends Place {
   readonly block: MergedBlock
 }
 
-export function withWholeTables(blocks: readonly MergedBlock[], versions: Versions, wrappers: Wrappers): MergedBlock[] {
-  const bases = gridsOf(versions.base.lines.map(({ block }) => block.inside))
+/** The grids to merge, by table. Other tables stay as they are. */
+export type TableGrids = ReadonlyMap<unknown, Sides<Grid>>
+
+/** The grids of the tables that a request keeps and whose cells others have changed. */
+export function changedGrids(versions: Versions, wrappers: Wrappers): TableGrids {
   const sents = gridsOf(versions.sent.lines.map(({ block }) => wrappers.stored(block.inside)))
-  const currents = gridsOf(versions.current.lines.map(({ block }) => block.inside))
+  const currents = gridsIn(versions.current)
+  const changed = new Map<unknown, Sides<Grid>>()
+  for (const [table, base] of gridsIn(versions.base)) {
+    const [sent, current] = [sents.get(table), currents.get(table)]
+    if (sent && current && !isSameGrid(base, current)) changed.set(table, [base, sent, current])
+  }
+  return changed
+}
+
+export function withWholeTables(blocks: readonly MergedBlock[], tables: TableGrids): MergedBlock[] {
   const members = blocks.flatMap((block) => {
     const place = placeOf(block.inside)
     return place ? [{ ...place, block }] : []
   })
   const replaced = new Map<MergedBlock, MergedBlock[]>()
   for (const [table, own] of groupBy(members, (member) => member.table)) {
-    const [base, sent, current] = [bases.get(table), sents.get(table), currents.get(table)]
-    if (!base || !sent || !current || isSameGrid(base, current)) continue
+    const grids = tables.get(table)
+    if (grids === undefined) continue
+    const [, sent] = grids
     // The table stands where the author has put it.
     const first = own.find(({ row, cell }) => sent.get(row)?.has(cell.ref)) ?? (own[0] as Member)
     for (const { block } of own) replaced.set(block, [])
     const moved = own.map((member) => inTableOf(first, member))
-    replaced.set(first.block, arrange(moved, layoutOf([base, sent, current])))
+    replaced.set(first.block, arrange(moved, layoutOf(grids)))
   }
   return blocks.flatMap((block) => replaced.get(block) ?? block)
 }
@@ -42,15 +65,27 @@ function inTableOf({ block: { inside: path }, depth }: Member, member: Member): 
 /** Where a new row meets a new column, there is an empty cell. What is left of deleted ones follows the table. */
 function arrange(members: readonly Member[], layout: Layout): MergedBlock[] {
   const rows = groupBy(members, ({ row }) => row)
+  const placed = new Set<MergedBlock>()
   const blocks = layout.rows.flatMap((row) => {
     const own = rows.get(row) ?? []
     const last = own.at(-1)
     if (last === undefined) return []
-    const cells = groupBy(own, ({ cell }) => layout.columnOf(cell.ref))
-    return layout.columnsIn(row).flatMap((column) => cells.get(column)?.map(({ block }) => block) ?? emptyCell(last))
+    const cells = groupBy(own, ({ cell, block }) => layout.columnOf(cell.ref, block.sources.length === 0))
+    return layout.columnsIn(row).flatMap((column) => {
+      const cell = cells.get(column)
+      for (const { block } of cell ?? []) placed.add(block)
+      return cell ? asOneCell(cell) : emptyCell(last)
+    })
   })
-  const placed = new Set(blocks)
   return [...blocks, ...members.flatMap(({ block }) => (placed.has(block) ? [] : outOfTable(block)))]
+}
+
+/** Both sides can have another cell in one place. */
+function asOneCell(members: readonly Member[]): MergedBlock[] {
+  const { cell } = members[0] as Member
+  return members.map(({ block, depth, cell: own }) =>
+    own.ref === cell.ref ? block : { ...block, inside: block.inside.with(depth + 2, cell), unchanged: undefined },
+  )
 }
 
 function emptyCell({ block, depth, cell }: Member): MergedBlock {

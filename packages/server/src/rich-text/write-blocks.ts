@@ -4,7 +4,7 @@
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { type BlockGap, type PlannedWrite, unitsOf, unmoved } from '@joinery/core/internal'
-import { homeOf, leavesRow } from './deleted-cells.ts'
+import { homeOf, leavesCell } from './deleted-cells.ts'
 import type { Line } from './flat-text.ts'
 import type { MergedBlock } from './merged-blocks.ts'
 
@@ -12,6 +12,8 @@ type Lines = readonly Line<PlacedBlock>[]
 
 /** Each move is stored as a format, and takes longer the more of them a text has. */
 const MOVES_MAX = 1_000
+const PASSES_MAX = 8
+const ATTEMPTS_MAX = 3
 
 /** The lines that blocks come from, in the order of the blocks, and those of them that need not move. */
 function sourcesOf(blocks: readonly MergedBlock[]): { readonly all: Line[]; readonly staying: Set<Line | undefined> } {
@@ -26,19 +28,69 @@ export function withFewMoves(blocks: readonly MergedBlock[]): readonly MergedBlo
   return blocks.map((block) => ({ ...block, sources: block.sources.filter((line) => staying.has(line)) }))
 }
 
+/**
+ * Makes the lines of the target what the blocks say.
+ * @param type edits within the lines, once these are in their new order.
+ */
+export function rewrite(
+  target: RichText,
+  lines: Lines,
+  blocks: readonly MergedBlock[],
+  type?: (order: Lines) => void,
+): void {
+  if (blocks.length === lines.length && blocks.every(({ unchanged }, i) => unchanged === lines[i])) return
+  const order = moveLines(target, lines, blocks)
+  type?.(order)
+  // An empty text has no block to keep, and one that others had kept alive goes with the last of its text.
+  if (target.length > 0 && target.versions.length === lines.length) writeBlocks(target, order, blocks)
+  else target.replace(0, target.versions.length, blocks)
+  settle(target, blocks)
+}
+
+/**
+ * Next to a first block that was moved, `replace` can leave a block in another place. Writing the blocks again puts it
+ * right. If it does not, the change fails rather than store a text that nobody sent.
+ */
+function settle(target: RichText, blocks: readonly Block[]): void {
+  const wanted = outlineOf(blocks)
+  for (let attempt = 0; blocks.length > 0 && outlineOf(target.blocks()) !== wanted; attempt += 1) {
+    if (attempt === ATTEMPTS_MAX) throw new Error('a rich text differs from the blocks that were written')
+    target.replace(0, target.versions.length, blocks)
+  }
+}
+
+/** The types and texts of blocks, and the wrappers that each begins. */
+function outlineOf(blocks: readonly Block[]): string {
+  const outline = blocks.map(({ type, inside, runs }, i) => [
+    type,
+    inside.map((wrapper, depth) => wrapper.ref === blocks[i - 1]?.inside[depth]?.ref || wrapper.type),
+    runs.reduce((all, { text }) => all + text.replaceAll('\u2028', '\n'), ''),
+  ])
+  return JSON.stringify(outline)
+}
+
 /** Moves the lines that stay into the order of the blocks. Returns all lines in their new order. */
-export function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): Lines {
+function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): Lines {
   const { all, staying } = sourcesOf(blocks)
-  if (staying.size === all.length) return lines
-  const order = move(target, lines, all, staying)
+  let [order, placed] = [lines, staying]
   // Lines that were added to a moved one share its place, and nothing goes between them until they move, too.
-  const places = new Map<Line, number>(order.map((line, place) => [line, place]))
+  for (let attempt = 0; placed.size < all.length && attempt < PASSES_MAX; attempt += 1) {
+    order = move(target, order, all, placed)
+    placed = inPlace(order, all)
+  }
+  return order
+}
+
+/** The wanted lines that follow all those before them. */
+function inPlace(lines: Lines, wanted: readonly Line[]): Set<Line | undefined> {
+  const places = new Map<Line, number>(lines.map((line, place) => [line, place]))
   let last = -1
-  const placed = all.filter((line) => {
-    last = Math.max(last, places.get(line) as number)
-    return last === places.get(line)
-  })
-  return placed.length === all.length ? order : move(target, order, all, new Set(placed))
+  return new Set(
+    wanted.filter((line) => {
+      last = Math.max(last, places.get(line) as number)
+      return last === places.get(line)
+    }),
+  )
 }
 
 /** Puts each line that does not stay behind the one before it in `wanted`. Returns the order that results. */
@@ -60,20 +112,20 @@ function move(target: RichText, lines: Lines, wanted: readonly Line[], staying: 
 }
 
 /**
- * Inserts, deletes, splits, joins and formats blocks. What others type at the end of a row at the same time can land
+ * Inserts, deletes, splits, joins and formats blocks. What others type at the end of a cell at the same time can land
  * behind the blocks that are inserted there. So these end with a deleted line, which keeps it out of their last cell.
  * @param lines those of the target, in its order.
  */
-export function writeBlocks(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): void {
+function writeBlocks(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): void {
   const padded: MergedBlock[] = []
   const gaps: BlockGap[] = []
   let kept: MergedBlock | undefined
   for (const [at, block] of blocks.entries()) {
     padded.push(block)
     if (block.sources.length > 0) kept = block
-    else if (kept !== undefined && blocks[at + 1]?.sources.length !== 0 && leavesRow(kept, block)) {
+    else if (kept !== undefined && blocks[at + 1]?.sources.length !== 0 && leavesCell(kept, block)) {
       gaps.push({ first: padded.length, end: padded.length + 1, wanted: [], home: homeOf(kept, block, blocks[at + 1]) })
-      padded.push({ ...block, runs: [] })
+      padded.push({ type: 'paragraph', inside: [], runs: [], sources: [], unchanged: undefined })
     }
   }
   write(target, padded, { gaps: gapsOf(target, lines, padded), moves: [] })

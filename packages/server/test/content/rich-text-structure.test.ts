@@ -3,66 +3,14 @@
  * Tables, lists and sections that are rewritten while somebody types. Typing in a block that the request keeps stays in
  * that block; typing in one that it deletes changes no other.
  */
-import {
-  actorId,
-  type Block,
-  Doc,
-  defineSchema,
-  HybridClock,
-  type RichText,
-  replicaId,
-  richText,
-  type Struct,
-  specOf,
-} from '@joinery/core'
-import { fromMarkdown, toHtml, toMarkdown } from '@joinery/prosemirror/markdown'
+import { type Block, Doc, type RichText } from '@joinery/core'
+import { fromMarkdown, toMarkdown } from '@joinery/prosemirror/markdown'
 import { describe, expect, test } from 'vitest'
-import { FORMATS, type Format } from '../../src/rich-text/content.ts'
-import { writeRichText } from '../../src/rich-text/converters.ts'
-
-const schema = defineSchema({ body: richText() })
-const actor = (name: string) => ({ id: actorId(replicaId(name), new Uint8Array(12)), clock: new HybridClock(() => 0) })
-const stored = (doc: Pick<Doc, 'field'>) => doc.field('body', specOf<Struct>('struct'))
-const normal = (markdown: string) => toMarkdown(fromMarkdown(markdown))
-const table = (...rows: string[]) => [rows[0], rows[0]!.replace(/[^|]+/g, '-'), ...rows.slice(1)].join('\n')
-
-interface Story {
-  readonly format: Format
-  /** Whether the typing arrives after the request. */
-  readonly isOffline: boolean
-  readonly user?: string
-  /** What an earlier request had written. */
-  readonly first?: string
-}
-
-function merged(before: string, after: string, type: (body: RichText) => void, story: Story) {
-  const { format, isOffline, user = 'ann', first = before } = story
-  const server = new Doc({ schema, actor: actor('server'), incarnation: 'one' })
-  for (const markdown of [first, before])
-    server.change(() => writeRichText(stored(server), stored(server), { markdown }))
-  const seen = Doc.load(server.snapshot(), { actor: actor('past') })
-  const device = Doc.load(server.snapshot(), { schema, actor: actor(user) })
-  const typed = device.change(({ body }) => type(body))!
-  const tree = fromMarkdown(after)
-  const sent = { markdown: after, html: toHtml(tree), prosemirror: JSON.parse(JSON.stringify(tree)) }[format]
-  if (!isOffline) server.apply(typed)
-  const written = server.change(() => writeRichText(stored(server), stored(seen), { [format]: sent }))
-  if (isOffline) server.apply(typed)
-  if (written) device.apply(written)
-  expect(device.root.body.toJSON()).toEqual(server.root.body.toJSON())
-  // The result can be edited further.
-  const { content } = server.root.body.toJSON()
-  const next = { type: 'doc', content: [...content, { type: 'horizontal_rule' }] }
-  const prosemirror = JSON.parse(JSON.stringify(next))
-  server.change(() => writeRichText(stored(server), stored(server), { prosemirror }))
-  expect(server.root.body.toJSON()).toEqual(next)
-  return device.root.body
-}
+import { FORMATS } from '../../src/rich-text/content.ts'
+import { actor, merged, normal, random, SEEDS, STORIES, type Story, schema, table } from './rich-text-stories.ts'
 
 const typing = (behind: string, text: string) => (body: RichText) =>
   body.insert(`${body}`.indexOf(behind) + behind.length, text)
-
-const STORIES = FORMATS.flatMap((format) => [false, true].map((isOffline): Story => ({ format, isOffline })))
 
 describe.each(STORIES)('%j', (story) => {
   const result = (before: string, after: string, type: (body: RichText) => void) =>
@@ -103,33 +51,30 @@ describe.each(STORIES)('%j', (story) => {
   test('typing in a deleted column shifts no cell', () => {
     const after = table('|Item|Price|', '|pen|3|', '|ink|6|')
     expect(result(table('|Item|Old|Price|', '|pen|2|3|', '|ink|5|6|'), after, typing('2', 'X'))).toBe(
-      normal(story.isOffline ? after.replace('pen', 'pen X') : `${after}\n\nX`),
+      normal(`${after}\n\nX`),
     )
   })
 
   test.each(['ann', 'zoe'])('typing of %s at the end of a row does not get into a new row behind it', (user) => {
     const after = table('|Name|Paid|', '|Zed||', '|Amy||')
     const body = merged(table('|Name|Paid|', '|Zed||'), after, typing('Zed\n', 'X'), { ...story, user })
-    const isBehind = story.isOffline && user === 'zoe'
-    expect(toMarkdown(body.toJSON())).toBe(normal(isBehind ? `${after}\n|X||` : after.replace('Zed|', 'Zed|X')))
+    expect(toMarkdown(body.toJSON())).toBe(normal(after.replace('Zed|', 'Zed|X')))
   })
 
   test('typing in a deleted row gets into no other', () => {
     const after = table('|Name|Paid|', '|Zed||', '|Cat||', '|Bob||')
-    expect(result(after.replace('Cat', 'Amy'), after, typing('Amy\n', 'X'))).toBe(
-      normal(story.isOffline ? after.replace('|Bob', '|X||\n|Bob') : `${after}\n\nX`),
-    )
+    expect(result(after.replace('Cat', 'Amy'), after, typing('Amy\n', 'X'))).toBe(normal(`${after}\n\nX`))
   })
 })
 
-test.each(FORMATS)('a paragraph that is added to a cell moves with its row in %s', (format) => {
+test.each(STORIES)('a paragraph that is added to a cell moves with its row: %j', (story) => {
   const split = (body: RichText) => {
     const [cell] = body.slice(2, 3)
     body.replace(2, 3, [cell!, { ...cell!, runs: [{ text: 'X', marks: {} }] }])
   }
   const rows = ['|Amy|1|', '|Bob|1|']
   const after = table('|A|B|', ...rows, '|Zed|1|')
-  const body = merged(table('|A|B|', '|Zed|1|', ...rows), after, split, { format, isOffline: false })
+  const body = merged(table('|A|B|', '|Zed|1|', ...rows), after, split, story)
   expect(toMarkdown(body.toJSON())).toBe(normal(after.replace('Zed', 'Zed X')))
 })
 
@@ -155,11 +100,11 @@ const addRow = (y: number, texts: string) => (body: RichText) => {
 }
 const deleteRow = (y: number) => (body: RichText) => body.replace(2 * y, 2 * y + 2, [])
 
-describe.each(FORMATS)('rows and columns that the server has merge with a table in %s', (format) => {
+describe.each(STORIES)('rows and columns of others merge with a table: %j', (story) => {
   const grid = (rows: string) => table(...rows.split(' ').map((row) => `|${row.replaceAll(',', '|')}|`))
   const before = 'N,Q ant,1 bee,2 cat,3'
   const result = (from: string, to: string, edit: (body: RichText) => void) =>
-    toMarkdown(merged(from, to, edit, { format, isOffline: false }).toJSON())
+    toMarkdown(merged(from, to, edit, story).toJSON())
 
   test.each([
     ['N,Q cat,3 bee,2 ant,1', 'N,C,Q cat,z,3 bee,y,2 ant,x,1', addColumn(1, 'C,x,y,z')],
@@ -225,8 +170,10 @@ test.each(['ant', 'ape', 'asp', 'bee', 'cod', 'cow'])('an item that is added beh
     body.replace(index + 1, index + 1, [{ ...item, runs: [{ text: 'X', marks: {} }] }])
   }
   for (const order of ['ACB', 'BAC', 'BCA', 'CAB', 'CBA']) {
-    const body = merged(list('ABC'), list(order), add, { format: 'markdown', isOffline: false })
-    expect(toMarkdown(body.toJSON()), order).toBe(normal(list(order).replace(name, `${name}\n  - X`)))
+    for (const isOffline of [false, true]) {
+      const body = merged(list('ABC'), list(order), add, { format: 'markdown', isOffline })
+      expect(toMarkdown(body.toJSON()), order).toBe(normal(list(order).replace(name, `${name}\n  - X`)))
+    }
   }
 })
 
@@ -253,12 +200,7 @@ interface Section extends Item {
 }
 
 function model(seed: number) {
-  let state = seed * 7919
-  const below = (limit: number) => {
-    state = (state * 48_271) % 2_147_483_647
-    return state % limit
-  }
-  const pick = <T>(items: readonly T[]) => items[below(items.length)]!
+  const { below, pick } = random(seed)
   const some = <T>(least: number, most: number, make: () => T) =>
     Array.from({ length: least + below(most - least + 1) }, make)
   const names = new Set<Cell>()
@@ -342,7 +284,7 @@ function places(body: RichText, without?: string): string[] {
 }
 
 test.each(STORIES)('random edits of tables, lists and sections misplace no typing: %j', (story) => {
-  for (let seed = 1; seed <= (process.env.JOINERY_SOAK ? 400 : 10); seed += 1) {
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
     const { pick, cells, markdown, edit } = model(seed)
     const first = markdown()
     edit()
@@ -350,7 +292,7 @@ test.each(STORIES)('random edits of tables, lists and sections misplace no typin
     const [before, index, offset] = [markdown(), cells().indexOf(typed), (pick([0, 1, 2]) * typed.text.length) >> 1]
     edit(typed)
     const after = markdown()
-    // The typing of Zoe comes second where the request inserts at the same place; another test has that case.
+    // The typing of Zoe comes second where the request inserts at the same place; other tests have that case.
     const user = offset < typed.text.length && seed % 2 === 0 ? 'zoe' : 'ann'
     const type = (text: RichText) => text.insert(text.blocks()[index]!.from + offset, 'X')
     const body = merged(before, after, type, { ...story, user, first })
@@ -358,6 +300,29 @@ test.each(STORIES)('random edits of tables, lists and sections misplace no typin
     typed.text = `${typed.text.slice(0, offset)}X${typed.text.slice(offset)}`
     const wanted = new Doc({ schema, actor: actor('wanted'), incarnation: 'one' })
     wanted.change((root) => root.body.set(fromMarkdown(markdown())))
+    const message = `seed ${seed}\n${before}\n\nbecame\n\n${markdown()}`
+    expect(places(body, isKept ? undefined : 'X'), message).toEqual(places(wanted.root.body))
+    expect(`${body}`.split('X'), message).toHaveLength(2)
+  }
+})
+
+test.each(STORIES)('random edits of tables, lists and sections leave no new paragraph behind: %j', (story) => {
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
+    const { pick, cells, markdown, edit } = model(seed)
+    const first = markdown()
+    edit()
+    const typed = pick(cells())
+    const [before, index] = [markdown(), cells().indexOf(typed)]
+    edit(typed)
+    const addBehind = (at: number) => (text: RichText) => {
+      const { inside } = text.blocks()[at]!
+      text.replace(at + 1, at + 1, [{ type: 'paragraph', inside, runs: [{ text: 'X', marks: {} }] }])
+    }
+    const body = merged(before, markdown(), addBehind(index), { ...story, user: pick(['ann', 'zoe']), first })
+    const isKept = cells().includes(typed)
+    const wanted = new Doc({ schema, actor: actor('wanted'), incarnation: 'one' })
+    wanted.change((root) => root.body.set(fromMarkdown(markdown())))
+    if (isKept) wanted.change((root) => addBehind(cells().indexOf(typed))(root.body))
     const message = `seed ${seed}\n${before}\n\nbecame\n\n${markdown()}`
     expect(places(body, isKept ? undefined : 'X'), message).toEqual(places(wanted.root.body))
     expect(`${body}`.split('X'), message).toHaveLength(2)

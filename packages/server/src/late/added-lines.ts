@@ -1,0 +1,76 @@
+/** Puts the lines that a late author has added beside those that they followed, wherever these are now. */
+import type { ActorId, PlacedBlock } from '@joinery/core'
+import { sharedDepth } from '../rich-text/block-kinds.ts'
+import type { Line } from '../rich-text/flat-text.ts'
+import type { Identified } from '../rich-text/identified.ts'
+
+/** The states of one rich text around late changes. */
+export interface Moments {
+  /** What their author had before them. */
+  readonly base: Identified
+  /** What their author had after them. */
+  readonly author: Identified
+  /** What the server had before them. */
+  readonly server: Identified
+  /** What the server has after them. */
+  readonly merged: Identified
+  readonly isServer: (actor: ActorId) => boolean
+}
+
+type Placed = Line<PlacedBlock>
+
+const isIn = (line: Line | undefined, container: unknown): boolean =>
+  line !== undefined && (container === undefined || line.block.inside.some(({ ref }) => ref === container))
+
+/** The lines of `merged` in the order that they should have. */
+export function withAddedLines(moments: Moments): Placed[] {
+  const { base, author, merged } = moments
+  const added = author.lines.flatMap((line) => {
+    const isNew = !author.isLoose(line) && base.lineWith(author, line.start) === undefined
+    const now = isNew ? merged.lineWith(author, line.start) : undefined
+    return now === undefined ? [] : [{ line, now }]
+  })
+  const waiting = new Set(added.map(({ now }) => now))
+  const order = merged.lines.filter((line) => !waiting.has(line))
+  const containers = new Set(order.flatMap(({ block }) => block.inside.map(({ ref }) => ref)))
+  for (const { line, now } of added) {
+    const depth = now.block.inside.findLastIndex(({ ref }) => containers.has(ref)) + 1
+    order.splice(indexFor(line, { parent: now.block.inside[depth - 1]?.ref, depth, order }, moments), 0, now)
+    for (const { ref } of now.block.inside) containers.add(ref)
+  }
+  return order
+}
+
+interface Target {
+  /** The innermost container of the line that has other lines; undefined for the text itself. */
+  readonly parent: unknown
+  /** How many containers that makes. */
+  readonly depth: number
+  readonly order: readonly Placed[]
+}
+
+/** Behind the nearest earlier sibling that is still in the parent, and behind what has replaced those between. */
+function indexFor(line: Line, target: Target, { base, author, merged }: Moments): number {
+  const { parent, order } = target
+  const within = isIn(line, parent) ? parent : undefined
+  let sibling: Placed | undefined
+  let before = line.index - 1
+  for (; isIn(author.lines[before], within); before -= 1) {
+    sibling = merged.lineEnding(author, author.lines[before] as Line)
+    if (isIn(sibling, parent)) break
+    sibling = undefined
+  }
+  let at = sibling ? indexBehind(sibling, target) : order.findIndex((each) => isIn(each, parent))
+  const isReplacement = (each: Placed | undefined): each is Placed =>
+    each !== undefined && isIn(each, parent) && [base, author].every((then) => !then.lineEnding(merged, each))
+  if (before < line.index - 1)
+    for (let next = order[at]; isReplacement(next); next = order[at]) at = indexBehind(next, target)
+  return Math.max(0, at)
+}
+
+/** The end of the parent's child that has a line. */
+function indexBehind(line: Placed, { depth, order }: Target): number {
+  let at = order.lastIndexOf(line) + 1
+  while (sharedDepth(line.block.inside, order[at]?.block.inside ?? []) > depth) at += 1
+  return at
+}

@@ -1,0 +1,118 @@
+/** Adds repairs to a commit whose changes have edited a rich text without knowing of a request. */
+import { type ActorId, type ChangeHeader, Doc, isSnapshot, type Struct } from '@joinery/core'
+import { partsAt } from '@joinery/core/internal'
+import type { Store } from '@joinery/sync'
+import { SERVER } from '../documents/arrivals.ts'
+import { writeEntryAttributes } from '../documents/attributes.ts'
+import { labelOf } from '../documents/document-name.ts'
+import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
+import type { Outcome } from '../documents/outcome.ts'
+import type { PastStates } from '../documents/past-states.ts'
+import { isServerActor } from '../documents/recovery.ts'
+import { applyOwnChange } from '../documents/revision.ts'
+import { copyActor } from '../since/copy-actor.ts'
+import { tailBefore } from './log-tail.ts'
+import { applyLate } from './repair.ts'
+import { RichTextWatch } from './watch.ts'
+
+/** Each needs an earlier version of the document, which is loaded while its other writes wait. */
+const RUNS_MAX = 16
+
+export interface LateChangesOptions {
+  readonly store: Pick<Store, 'log'>
+  readonly pasts: PastStates
+  readonly nowMs: () => number
+  readonly onWarning: ((message: string, cause: unknown) => void) | undefined
+}
+
+/** Consecutive entries of a commit by one author, who received nothing in between. */
+interface Run {
+  readonly header: ChangeHeader
+  readonly start: number
+  end: number
+  readonly texts: Set<Struct>
+}
+
+export class LateChanges {
+  readonly #options: LateChangesOptions
+
+  constructor(options: LateChangesOptions) {
+    this.#options = options
+  }
+
+  /** Runs the admission of changes, and repairs what they have torn. The caller holds the lock of the document. */
+  admit<A>(loaded: LoadedDocument | undefined, admit: () => Outcome<A>): Outcome<A> | Promise<Outcome<A>> {
+    if (loaded?.doc === undefined || !loaded.arrivals.hasServerChanges) return admit()
+    const watch = new RichTextWatch(loaded.doc)
+    const admitted = watch.during(admit)
+    if (!watch.sawEdits) return admitted
+    const outcome = { ...admitted, editsRichText: true }
+    const runs = runsOf(outcome.headers ?? [], watch)
+    if (runs.length === 0 || outcome.entries.some(({ change }) => isSnapshot(change))) return outcome
+    return this.#repaired({ ...loaded, doc: loaded.doc }, outcome, runs)
+  }
+
+  async #repaired<A>(loaded: ExistingDocument, outcome: Outcome<A>, runs: readonly Run[]): Promise<Outcome<A>> {
+    const { entries, sources = [] } = outcome
+    const changes = entries.map(({ change }) => change)
+    const repairs = await this.#repairs(loaded, changes, runs)
+    if (repairs.length === 0) return outcome
+    for (const repair of repairs) applyOwnChange(loaded.doc, repair)
+    const time = new Date(this.#options.nowMs()).toISOString()
+    const attributes = writeEntryAttributes({ node: SERVER, time, op: { type: 'none' } })
+    return {
+      ...outcome,
+      entries: [...entries, ...repairs.map((change) => ({ change, attributes }))],
+      // Of no session, so that the late author gets them, too.
+      sources: [...sources, ...repairs.map(() => this)],
+      isWhole: false,
+    }
+  }
+
+  /** Replays the commit on a copy, which is repaired after each late run. */
+  async #repairs(
+    { head, doc, arrivals }: ExistingDocument,
+    changes: readonly Uint8Array[],
+    runs: readonly Run[],
+  ): Promise<Uint8Array[]> {
+    const { store, pasts, onWarning } = this.#options
+    const repairs: Uint8Array[] = []
+    const isServer = (actor: ActorId): boolean => isServerActor(actor, arrivals)
+    let copy: Doc | undefined
+    for (const { header, start, end, texts } of runs.slice(0, RUNS_MAX)) {
+      const { version, entries } = await tailBefore(store, head, changes.slice(0, start), header)
+      const isLate = repairs.length > 0 || entries.some(({ actor, isSeen }) => !isSeen && isServer(actor))
+      const past = isLate ? (await pasts.at(head, version))?.doc : undefined
+      if (past === undefined) continue
+      const parts = partsAt(past, past.version())
+      const seen = Doc.load([...parts, ...entries.flatMap(({ change, isSeen }) => (isSeen ? [change] : []))], {
+        actor: past.actor,
+      })
+      copy ??= Doc.load([...parts, ...entries.map(({ change }) => change)], { actor: copyActor(doc, doc) })
+      for (const change of changes.slice(0, start)) copy.apply(change)
+      try {
+        const repair = applyLate(copy, { seen, changes: changes.slice(start, end), texts: [...texts], isServer })
+        if (repair !== undefined) repairs.push(repair)
+      } catch (error) {
+        // The changes are valid without a repair, and refusing them would lose their author's work.
+        onWarning?.(`a rich text in ${labelOf(head.key)} could not be put in order after a late change`, error)
+      }
+    }
+    return repairs
+  }
+}
+
+/** The runs that have rearranged blocks. */
+function runsOf(headers: readonly (ChangeHeader | undefined)[], watch: RichTextWatch): Run[] {
+  const runs: Run[] = []
+  for (const [index, header] of headers.entries()) {
+    if (header === undefined) continue
+    if (runs.at(-1)?.header.actor !== header.actor || header.deps.length > 0) {
+      runs.push({ header, start: index, end: index, texts: new Set() })
+    }
+    const run = runs.at(-1) as Run
+    run.end = index + 1
+    for (const text of watch.textsOf(header)) run.texts.add(text)
+  }
+  return runs.filter(({ texts }) => texts.size > 0)
+}

@@ -1,0 +1,68 @@
+/**
+ * Text of a request that late changes have taken into another block: one that was inserted at the same place, or a cell
+ * that has changed its column. Nobody goes on typing a request's text, so it can be written again where it belongs.
+ */
+import type { ActorId, Run } from '@joinery/core'
+import { emptyCells } from '../rich-text/empty-cells.ts'
+import { contentOf, type FlatText, type Line } from '../rich-text/flat-text.ts'
+import type { Moments } from './added-lines.ts'
+
+export interface StrayText {
+  /** The runs of the lines of `merged` that lose or gain text. */
+  readonly runs: ReadonlyMap<Line, readonly Run[]>
+  /** By the line that has it, text whose block is gone. */
+  readonly homeless: ReadonlyMap<Line, readonly Run[]>
+}
+
+export function strayText(moments: Moments): StrayText {
+  const { merged } = moments
+  const homeOf = homesIn(moments)
+  const units = new Map<Line, number[]>()
+  const homeless = new Map<Line, Run[]>()
+  const unitsOf = (line: Line): number[] => units.get(line) ?? contentOf(line)
+  for (const line of merged.lines) {
+    const written = contentOf(line).filter((unit) => isOfRequest(unit, moments))
+    const home = written[0] === undefined ? line : homeOf(line, written[0])
+    if (home === line) continue
+    const leaving = new Set(written)
+    units.set(
+      line,
+      unitsOf(line).filter((unit) => !leaving.has(unit)),
+    )
+    if (home === undefined) homeless.set(line, runsOf(merged, written))
+    else units.set(home, unitsOf(home).concat(written))
+  }
+  return { runs: new Map(Array.from(units, ([line, own]) => [line, runsOf(merged, own)])), homeless }
+}
+
+function isOfRequest(unit: number, { base, author, merged, isServer }: Moments): boolean {
+  const id = merged.ids[unit] as string
+  const isUnseen = !author.lineWith(merged, unit) && !base.lineWith(merged, unit)
+  return isUnseen && isServer(id.slice(id.indexOf('@') + 1) as ActorId)
+}
+
+/** Finds the line of `merged` in which a unit of a request belongs. */
+function homesIn({ base, author, server, merged }: Moments): (line: Line, unit: number) => Line | undefined {
+  const successors = emptyCells(base, author)
+  return (line, unit) => {
+    const written = server.lineWith(merged, unit)
+    const origin = written && base.lineWith(server, written.start)
+    if (origin === undefined) return line
+    if (successors.has(origin)) {
+      const successor = successors.get(origin)
+      return successor && merged.lineWith(author, successor.start)
+    }
+    const isAdded = author.lineWith(merged, line.start) !== undefined && base.lineEnding(merged, line) === undefined
+    return isAdded ? merged.lineEnding(base, origin) : line
+  }
+}
+
+function runsOf(flat: FlatText, units: readonly number[]): Run[] {
+  const runs: Run[] = []
+  for (const [i, unit] of units.entries()) {
+    const run = flat.runAt(unit) as Run
+    const before = run === flat.runAt(units[i - 1] ?? -1) ? (runs.pop() as Run).text : ''
+    runs.push({ ...run, text: before + flat.text[unit] })
+  }
+  return runs
+}

@@ -1,0 +1,62 @@
+/** Notices the changes of clients that may need a repair if they are late. */
+import type { ChangeHeader, Doc, Patch, RichText, Struct } from '@joinery/core'
+import { isRichText, richTextOf } from '../rich-text/stored.ts'
+
+/** The stored names of the formats that put a block into a container, move it, or delete it. */
+const LAYOUT: readonly unknown[] = [':in', '@', '-']
+
+const nameOf = ({ actor, first }: ChangeHeader): string => `${actor} ${first}`
+
+export class RichTextWatch {
+  /** Whether any change has edited a rich text. */
+  sawEdits = false
+  readonly #doc: Doc
+  readonly #texts = new Map<string, Set<Struct>>()
+
+  constructor(doc: Doc) {
+    this.#doc = doc
+  }
+
+  /** Watches the changes that a function applies. */
+  during<R>(apply: () => R): R {
+    const end = this.#doc.subscribe(({ header, patches }) => {
+      if (header !== undefined) for (const patch of patches) this.#note(header, patch)
+    })
+    try {
+      return apply()
+    } finally {
+      end()
+    }
+  }
+
+  /** The rich texts whose blocks a change has rearranged while it was concurrent with any other. */
+  textsOf(header: ChangeHeader): Struct[] {
+    return [...(this.#texts.get(nameOf(header)) ?? [])]
+  }
+
+  #note(header: ChangeHeader, patch: Patch): void {
+    const path = patch.type === 'insert' && patch.path.at(-1) === 'text' ? patch.path.slice(0, -1) : layoutPath(patch)
+    const text = path && this.#doc.find(path)
+    if (!isRichText(text)) return
+    this.sawEdits = true
+    if (this.#doc.heads().length === 1) return
+    if (patch.type === 'insert' && isTyping(richTextOf(text as Struct), patch.index, `${patch.value}`)) return
+    this.#texts.set(nameOf(header), (this.#texts.get(nameOf(header)) ?? new Set<Struct>()).add(text as Struct))
+  }
+}
+
+/** The path of the record in which a patch writes where a block shows. */
+function layoutPath(patch: Patch): Patch['path'] | undefined {
+  const isFormat = patch.type === 'set' && patch.path.at(-2) === 'formats' && Array.isArray(patch.value)
+  return isFormat && LAYOUT.includes(patch.value[0]) ? patch.path.slice(0, -2) : undefined
+}
+
+/** Whether inserted text adds no block, and is in none that was deleted. */
+function isTyping(rich: RichText, position: number, units: string): boolean {
+  if (units.includes('\n')) return false
+  const index = rich.blockAt(Math.min(position + 1, rich.length))
+  const blocks = rich.slice(Math.max(0, index - 1), index + 1)
+  const [block, before] = blocks.reverse()
+  // The first block has no marker, so it comes back in its container.
+  return block?.from === 0 ? block.inside.length === 0 : block?.from !== before?.to
+}

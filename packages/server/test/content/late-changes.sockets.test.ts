@@ -1,0 +1,89 @@
+/** Edits of a rich text that reach the server after a request which their author had not seen. */
+import type { Block, RichText } from '@joinery/core'
+import { toMarkdown } from '@joinery/prosemirror/markdown'
+import { expect, test } from 'vitest'
+import { openSocket, until } from '../live/harness.ts'
+import { openBoard, schema } from './board.ts'
+import { normal, table } from './rich-text-stories.ts'
+
+const grid = (rows: string) => table(...rows.split(' ').map((row) => `|${row.replaceAll(',', '|')}|`))
+const TABLE = grid('N,Q ant,1 bee,2 cat,3')
+
+/** A device whose changes wait on their way to the server. */
+async function openHeld(markdown: string) {
+  const { at, doc: other, call, ops } = await openBoard()
+  const write = (value: string) => ops([{ path: ['body'], of: 'richtext', type: 'set', markdown: value }])
+  await write(markdown)
+  let waiting: (() => void)[] | undefined
+  const openHeldSocket = (url: string) => {
+    const socket = openSocket(url)
+    const send = socket.send.bind(socket)
+    socket.send = (data) => void (waiting?.push(() => send(data)) ?? send(data))
+    return socket
+  }
+  const doc = at.client('backend', { nodeId: 'tablet', openSocket: openHeldSocket }).open('board', schema)
+  await doc.loaded
+  const shown = () => [doc, other].map(({ root }) => toMarkdown(root.body.toJSON()))
+  return {
+    write,
+    edit(mutate: (body: RichText) => void) {
+      waiting ??= []
+      doc.change(({ body }) => mutate(body))
+    },
+    async expectAfterArrival(wanted: string) {
+      for (const send of waiting?.splice(0) ?? []) send()
+      waiting = undefined
+      await doc.saved()
+      expect((await call('GET', '/richtext?path=body')).json.value).toBe(normal(wanted))
+      await until(() => shown().every((each) => each === normal(wanted)))
+    },
+  }
+}
+
+const blockOf = (text: string, inside: Block['inside']): Block => ({
+  type: 'paragraph',
+  inside,
+  runs: [{ text, marks: {} }],
+})
+const addColumn = (body: RichText) => {
+  for (const [y, text] of [...'Cxyz'].entries()) {
+    const { inside } = body.blocks()[3 * y]!
+    body.replace(3 * y + 1, 3 * y + 1, [blockOf(text, inside.with(2, { ...inside[2]!, ref: {} }))])
+  }
+}
+const addRow = (body: RichText) => {
+  const [around, row, cell] = body.blocks()[2]!.inside
+  const added = { ...row!, ref: {} }
+  const cells = ['dog', '4'].map((text) => blockOf(text, [around!, added, { ...cell!, ref: {} }]))
+  body.replace(6, 6, cells)
+}
+const type = (body: RichText) => body.insert(body.blocks()[5]!.to, 'X')
+const deleteRow = (body: RichText) => body.replace(4, 6, [])
+const addParagraph = (body: RichText) => body.replace(4, 4, [blockOf('X', [])])
+
+test.each([
+  ['a column in sorted rows', TABLE, [addColumn], grid('N,Q cat,3 bee,2 ant,1'), grid('N,C,Q cat,z,3 bee,y,2 ant,x,1')],
+  [
+    'a row in swapped columns',
+    TABLE,
+    [type, addRow],
+    grid('Q,N 1,ant 2,bee 3,cat'),
+    grid('Q,N 1,ant 2X,bee 4,dog 3,cat'),
+  ],
+  ['the deletion of an edited row', TABLE, [deleteRow], TABLE.replace('2', '2 kg'), `${grid('N,Q ant,1 cat,3')}\n\nkg`],
+  ['typing in a deleted row', TABLE, [type], grid('N,Q ant,1 cat,3'), `${grid('N,Q ant,1 cat,3')}\n\nX`],
+  ['a paragraph in a moved section', '# A\na\n# B\nb', [addParagraph], '# B\nb\n# A\na', '# B\nb\n\nX\n# A\na'],
+])('%s arrives late', async (_, before, edits, sent, wanted) => {
+  const { write, edit, expectAfterArrival } = await openHeld(before)
+  for (const each of edits) edit(each)
+  await write(sent)
+  await expectAfterArrival(wanted)
+})
+
+test('a column arrives after two requests', async () => {
+  const { write, edit, expectAfterArrival } = await openHeld(TABLE)
+  edit(addColumn)
+  await write(grid('N,Q cat,3 bee,2 ant,1'))
+  await write(grid('Q,N 3,cat 4,dog 2,bee 1,ant'))
+  await expectAfterArrival(grid('Q,N,C 3,cat,z 4,dog, 2,bee,y 1,ant,x'))
+})
