@@ -52,7 +52,7 @@ export class RichIndex extends FormatIndex {
   versions(): readonly object[] {
     const { all } = this.lines
     if (!this.#hasLoose()) return this.#shown()?.map((line) => all[line] as Line) ?? this.lines.share()
-    const rows = this.#rows(0, undefined)
+    const rows = this.#rows(this.#shown())
     this.#readMissing(rows)
     return rows.flatMap(({ line }) => (line.content as Content).blocks)
   }
@@ -67,20 +67,19 @@ export class RichIndex extends FormatIndex {
     return this.rare.some(({ name, from, to }) => name === REMOVED && from >= 0 && from < to)
   }
 
-  /** Some of the lines, in the order in which they show. */
-  #rows(first: number, end: number | undefined): Row[] {
+  /** Some of the lines, in an order, or else in that of the text. */
+  #rows(order?: readonly number[], first = 0, end?: number): Row[] {
     const { lines } = this
-    const order = this.#shown()
     const rowOf = (line: number): Row => ({ line: lines.all[line] as Line, start: lines.startOf(line) })
     return order?.slice(first, end).map(rowOf) ?? lines.all.slice(first, end).map((_, i) => rowOf(first + i))
   }
 
   /** Runs what first adds blocks and then puts them into their containers. */
-  whileTorn(write: () => void): void {
+  whileTorn<R>(run: () => R): R {
     this.#order = undefined
     this.#isTorn = true
     try {
-      write()
+      return run()
     } finally {
       this.#order = undefined
       this.#isTorn = false
@@ -92,7 +91,7 @@ export class RichIndex extends FormatIndex {
     const { layout, containers } = this
     if (this.#order?.layout !== layout || this.#order.containers !== containers.version) {
       const isWhole = !this.#isTorn && !containers.isEmpty
-      if (isWhole) this.#readMissing()
+      if (isWhole) this.#readMissing(this.#rows())
       const { all } = this.lines
       const around = (line: number) => containers.around(all[line]?.content?.blocks[0]?.inside)
       const lines = shownOrder(this, isWhole ? around : undefined)
@@ -121,7 +120,7 @@ export class RichIndex extends FormatIndex {
   /** Some of the blocks, as they show. */
   blocks(first = 0, end?: number): StoredBlock[] {
     const hasLoose = this.#hasLoose()
-    const rows = hasLoose ? this.#rows(0, undefined) : this.#rows(first, end)
+    const rows = hasLoose ? this.#rows(this.#shown()) : this.#rows(this.#shown(), first, end)
     this.#readMissing(rows)
     const blocks = rows.flatMap(({ line, start }) => {
       const { start: known, blocks: found } = line.content as Content
@@ -130,30 +129,25 @@ export class RichIndex extends FormatIndex {
     return hasLoose ? blocks.slice(first, end) : blocks
   }
 
-  /** Blocks that show before others which are before them in the text, though nobody has moved them, each with the one that shows before it. */
+  /** Blocks that show before others only to keep containers whole, each with the one that shows before it. */
   strays(): { readonly block: StoredBlock; readonly before: StoredBlock | undefined }[] {
     if (this.#shown() === undefined) return []
-    const blocks = this.blocks()
+    const ranks = new Map(this.whileTorn(() => this.blocks()).map(({ from }, at) => [from, at]))
     let next = Number.POSITIVE_INFINITY
-    return blocks
-      .map((block, at) => ({ block, before: blocks[at - 1] }))
+    return this.blocks()
+      .map((block, at, blocks) => ({ block, before: blocks[at - 1] }))
       .reverse()
       .filter(({ block }) => {
-        if (block.place !== undefined || block.isLoose) return false
-        next = Math.min(next, block.from)
-        return block.from > next
+        const rank = ranks.get(block.from) as number
+        next = Math.min(next, rank)
+        return rank > next && !block.isLoose
       })
       .reverse()
   }
 
-  #unread(): Row[] {
-    const { lines } = this
-    return lines.all.flatMap((line, i) => (line.content !== undefined ? [] : [{ line, start: lines.startOf(i) }]))
-  }
-
-  /** Reads what is not known of some lines, or of all. */
-  #readMissing(rows?: readonly Row[]): void {
-    const missing = rows?.filter(({ line }) => line.content === undefined) ?? this.#unread()
+  /** Reads what is not known of some lines. */
+  #readMissing(rows: readonly Row[]): void {
+    const missing = rows.filter(({ line }) => line.content === undefined)
     if (missing.length === 0) return
     missing.sort((a, b) => a.start - b.start)
     const ranges = missing.map(({ line, start }) => ({ start, end: start + line.length }))

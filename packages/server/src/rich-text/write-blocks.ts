@@ -73,6 +73,11 @@ function outlineOf(blocks: readonly Block[]): string {
 function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): Lines {
   const { all, staying } = sourcesOf(blocks)
   let [order, placed] = [lines, staying]
+  // Any write gives a marker to text that was typed in a deleted block, which then no longer shows beside a moved one.
+  if (lines.some(({ block }, i) => block.from === lines[i - 1]?.block.to)) {
+    order = move(target, order, [], placed)
+    if (order.some((line, i) => line !== lines[i])) placed = inPlace(order, all)
+  }
   // Lines that were added to a moved one share its place, and nothing goes between them until they move, too.
   for (let attempt = 0; placed.size < all.length && attempt < PASSES_MAX; attempt += 1) {
     order = move(target, order, all, placed)
@@ -125,7 +130,7 @@ function writeBlocks(target: RichText, lines: Lines, blocks: readonly MergedBloc
     if (block.sources.length > 0) kept = block
     else if (kept !== undefined && blocks[at + 1]?.sources.length !== 0 && leavesCell(kept, block)) {
       gaps.push({ first: padded.length, end: padded.length + 1, wanted: [], home: homeOf(kept, block, blocks[at + 1]) })
-      padded.push({ type: 'paragraph', inside: [], runs: [], sources: [], unchanged: undefined })
+      padded.push({ ...block, runs: [] })
     }
   }
   write(target, padded, { gaps: gapsOf(target, lines, padded), moves: [] })
