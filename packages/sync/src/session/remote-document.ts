@@ -299,6 +299,7 @@ export class RemoteDocument {
   #load(): void {
     const parts = this.#partial.take()
     this.#doc = this.options.make(parts.map(({ payload }) => payload))
+    if (this.#doc === undefined) return
     this.#greet(this.#doc)
     for (const { payload, position } of parts) this.#events.onUpdate?.(payload, position)
     this.#log.tell()

@@ -54,8 +54,11 @@ export interface RemoteOptions {
   readonly actor: Pick<Actor, 'id'>
   /** What is here already. */
   readonly doc?: LocalDocument
-  /** Makes the document from all that the server has, in its order; from nothing where the server has none. */
-  readonly make: (parts: readonly Uint8Array[]) => LocalDocument
+  /**
+   * Makes the document from all that the server has, in its order; from nothing where the server has none. A caller
+   * that cannot do so yet calls `fail`, returns undefined, and subscribes again later.
+   */
+  readonly make: (parts: readonly Uint8Array[]) => LocalDocument | undefined
   /** Changes made here that the server has not stored, oldest first. */
   readonly pending: () => readonly PendingChange[]
   /** What is here already, in terms of the server's log, as an earlier session told `onUpdate`. */
