@@ -93,6 +93,10 @@ export const differences = {
       reason: 'Idle documents leave a device only once the server has answered.',
       tests: { 'client/test/live/forget': /forgets on its own/ },
     },
+    {
+      reason: 'A refused import creates no store. It left an empty one behind.',
+      tests: { 'cli/test/export': /of a damaged line is refused with its number/ },
+    },
   ],
   '6d19412f': [
     {
