@@ -34,9 +34,14 @@ export interface AuthenticatedAccessOptions extends Deadline {
   readonly authenticate: Authenticate
   readonly limits: Pick<ServerLimits, 'tenantIdBytesMax' | 'nodeIdBytesMax'>
   readonly log: BoundedLog
+  readonly onWarning: (message: string) => void
 }
 
+const USER_UNDEFINED =
+  'authenticate returned `user: undefined`, so the client acts for the whole tenant: return false to refuse it, or leave `user` out'
+
 export function accessByCallback(options: AuthenticatedAccessOptions): Access {
+  let hasWarned = false
   return {
     isOpen: () => false,
     cookies: true,
@@ -48,12 +53,20 @@ export function accessByCallback(options: AuthenticatedAccessOptions): Access {
       const { tenant, node } = identity
       requireSame('tenant', claim.tenant, tenant)
       if (node !== undefined) requireSame('node', claim.node, node)
+      if (!hasWarned && lacksItsUser(identity)) {
+        hasWarned = true
+        options.onWarning(USER_UNDEFINED)
+      }
       return admittedAs(identity)
     },
     admits: () => true,
     watch: () => () => {},
   }
 }
+
+/** Probably a claim that a token lacks. Releases accepted it, so it cannot be refused. */
+const lacksItsUser = (identity: Identity): boolean =>
+  'user' in identity && (identity.user ?? identity.role) === undefined
 
 function admittedAs({ tenant, node, user, groups, role }: Identity): Admitted {
   return {

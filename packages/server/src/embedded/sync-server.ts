@@ -154,7 +154,14 @@ function accessOf(
   }
   const { policyMsMax } = { ...serviceLimits, ...options.serviceLimits }
   const { scheduler } = service.live
-  return accessByCallback({ authenticate, limits, log, policyMsMax, after: (ms, task) => scheduler.after(ms, task) })
+  return accessByCallback({
+    authenticate,
+    limits,
+    log,
+    policyMsMax,
+    after: (ms, task) => scheduler.after(ms, task),
+    onWarning: (message) => logger.warn(message),
+  })
 }
 
 /** Resolves to `true` if nothing had to be cut off. */
