@@ -93,9 +93,11 @@ test('two people sign in, and write one text', async () => {
   const [secondTab] = await Promise.all([anna.waitForEvent('popup'), anna.evaluate(() => void open(location.href))])
   await expect.poll(() => secondTab.inputValue('textarea')).toBe('Bread')
   const answerRenewals = await holdRenewals(browser.context, issuer)
+  const invitation = anna.waitForRequest((request) => request.method() === 'PUT')
   await invite(anna, 'ben')
   await invite(secondTab, 'carla')
   answerRenewals()
+  expect((await invitation).headers().accept).toBe('*/*;by=user%3Aanna')
   const grants = async () => {
     const log = await store.log({ tenant: 'acme', id: 'plan' }, { after: 0, limit: 100 })
     return log.map(({ attributes }) => JSON.parse(attributes).op.type).filter((type) => type === 'access')
