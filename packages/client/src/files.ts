@@ -130,7 +130,9 @@ class ClientFiles implements Files {
     const turn = turnOfEdits(this.#parts, idOf(document))
     const scope = await this.#owner.scope()
     const origin = await presentOrigin(this.#parts, idOf(document))
-    const hash = await hashOf(blob)
+    // A blob may only refer to a file on disk, which can change or vanish. So the bytes that are hashed are stored.
+    const bytes = await blob.arrayBuffer()
+    const hash = await hashOf(bytes)
     if (turn.isOver) throw turnOverError()
     const file = { hash, size: blob.size, type: blob.type || 'application/octet-stream', name, ...details }
     const key = { scope, document: idOf(document), hash }
@@ -150,7 +152,7 @@ class ClientFiles implements Files {
             upload: { addedMs },
           }
         },
-        blob,
+        new Blob([bytes]),
       )
     } catch (error) {
       throw storageError(error)

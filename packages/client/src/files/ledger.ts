@@ -53,8 +53,8 @@ export class FileLedger {
       const bytes = await content?.arrayBuffer()
       return bytes !== undefined && (await hashOf(bytes)) === key.hash ? new Blob([bytes]) : undefined
     } catch (error) {
-      // A browser still has the handle of a blob whose file was deleted.
-      if ((error as Error).name === 'NotFoundError') return undefined
+      // A browser still has the handle of a blob whose file was deleted or changed.
+      if (['NotFoundError', 'NotReadableError'].includes((error as Error).name)) return undefined
       throw error
     }
   }

@@ -21,7 +21,7 @@ const DAMAGED_MAX = 3
 /** Refusals of a part after which the server has discarded what had arrived: other bytes, or too many pieces. */
 const DISCARDED: ReadonlySet<string | undefined> = new Set(['FILE_DIFFERS', 'LIMIT_EXCEEDED'])
 
-/** Returns undefined if the server lacks the file and its content is missing or damaged on this device. */
+/** Returns undefined if the server lacks the file, and its content is missing or damaged here or it has left the queue. */
 export async function sendFile(kept: KeptFile, sending: Sending): Promise<Received | undefined> {
   const { ledger, transfer, onProgress } = sending
   const send = partSender(kept, sending)
@@ -31,6 +31,7 @@ export async function sendFile(kept: KeptFile, sending: Sending): Promise<Receiv
   if (content === undefined) return undefined
   for (let damaged = 0; !state.complete; ) {
     if (transfer.isClosed) throw new ClientError('CLIENT_CLOSED', 'the files were closed')
+    if ((await ledger.get(kept))?.upload === undefined) return undefined
     const from = state.received
     onProgress(from)
     try {

@@ -1,5 +1,8 @@
 /** The application learns when the storage of files fails. */
-import { expect, test, vi } from 'vitest'
+import { mkdtempSync, openAsBlob, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
 import { memoryFileStorage } from '../../src/files/storage.ts'
 import { openFiles } from '../../src/files.ts'
@@ -25,6 +28,41 @@ test('a file whose content is gone before it was sent is not reported as saved',
   expect(files.uploads.list).toMatchObject([{ document: 'plan', state: 'refused' }])
   await files.uploads.discard()
   await files.saved()
+})
+
+async function blobOnDisk() {
+  const folder = mkdtempSync(join(tmpdir(), 'joinery-picked-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const path = join(folder, 'scan')
+  writeFileSync(path, content)
+  return { path, blob: (await openAsBlob(path)) as Blob }
+}
+
+test.each([
+  ['deleted', (path: string) => rmSync(path)],
+  ['overwritten', (path: string) => writeFileSync(path, 'something else')],
+])('a file is sent although its original is %s once it has been read', async (_, change) => {
+  const { storage, open } = await start()
+  const { path, blob } = await blobOnDisk()
+  const { put } = storage
+  vi.spyOn(storage, 'put').mockImplementationOnce((file, stored) => {
+    change(path)
+    return put(file, stored)
+  })
+  const files = open()
+  const file = await files.add('plan', blob)
+  await files.saved()
+  expect(new Uint8Array(await (await files.read('plan', file)).arrayBuffer())).toEqual(content)
+})
+
+test('a file whose stored blob has become unreadable is refused', async () => {
+  const { storage, open } = await start()
+  const { path, blob } = await blobOnDisk()
+  rmSync(path)
+  vi.spyOn(storage, 'content').mockResolvedValue(blob)
+  const files = open()
+  await files.add('plan', content)
+  await expect(files.saved()).rejects.toMatchObject({ code: 'CLIENT_REFUSED' })
 })
 
 test('the status shows a storage that cannot be listed, until it can', async () => {
