@@ -172,7 +172,7 @@ export class Sweep {
       }
       const { head, text } = referrer
       const isReferred = text.includes(file.hash)
-      const since = record.unusedSinceMs === undefined ? undefined : (record.unusedVersion ?? record.version ?? 0)
+      const since = record.unusedVersion
       const wasUsed =
         !isReferred && head !== undefined && since !== undefined && (await isInHistory(store, head, since, file.hash))
       const facts = { ...referrer, wasUsed, isListed: await isListed(store, file.folder, referrer) }

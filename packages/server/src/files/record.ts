@@ -25,7 +25,7 @@ export interface FileRecord extends Binding {
   readonly others?: readonly Binding[] | undefined
   /** When the document was first found not to refer to it, milliseconds since 1970; absent while it does. */
   readonly unusedSinceMs?: number | undefined
-  /** The version of the document at that time. */
+  /** The version of the document at that time. Without it, that time is the one of the upload, and does not count. */
   readonly unusedVersion?: number | undefined
   /** When the document was first found to be deleted. It says how long the content is held, not whether it is served. */
   readonly deletedMs?: number | undefined

@@ -51,7 +51,7 @@ export function judgeComplete(
   times: Times,
 ): Verdict {
   const { head, text, wasUsed } = referrer
-  const { unusedSinceMs, unusedVersion = 0, deletedMs, ...rest } = record
+  const { unusedSinceMs, unusedVersion, deletedMs, ...rest } = record
   if (head === undefined && record.incarnation !== undefined) return { action: 'keep', isOrphan: true }
   const rebound = (from: FileRecord) => keepingBindings({ ...from, ...boundTo(referrer, times.nowMs) }, from)
   // Something has put an older record in the place of that of the last upload.
@@ -71,15 +71,17 @@ export function judgeComplete(
     if (times.heldMs === 0) return { action: 'remove', reason: 'deleted', listed: file }
     return { action: 'update', record: { ...rest, deletedMs: times.nowMs } }
   }
+  const version = head?.version ?? 0
+  const isUnbound = record.incarnation === undefined && head?.deleted === false
+  // Only a search starts the countdown: a reference may precede the upload, and its end does not name the file.
+  const isCounting = unusedSinceMs !== undefined && unusedVersion !== undefined
   // After a set-back, the history would be searched for references from a version of another history.
-  const isOutdated = (unusedSinceMs ?? 0) < times.countsSinceMs || unusedVersion > (head?.version ?? 0)
-  if (unusedSinceMs === undefined || wasUsed || isOutdated) {
-    return { action: 'update', record: { ...rest, unusedSinceMs: times.nowMs, unusedVersion: head?.version ?? 0 } }
+  if (!isCounting || wasUsed || unusedSinceMs < times.countsSinceMs || unusedVersion > version) {
+    const unused = { ...rest, unusedSinceMs: times.nowMs, unusedVersion: version }
+    return { action: 'update', record: isUnbound ? rebound(unused) : unused }
   }
   if (isExpired(file, unusedSinceMs, times)) return { action: 'remove', reason: 'unused', listed: file }
-  if (record.incarnation === undefined && head?.deleted === false) {
-    return { action: 'update', record: rebound(record) }
-  }
+  if (isUnbound) return { action: 'update', record: rebound(record) }
   return judgeLeftovers(file, record, times)
 }
 

@@ -50,6 +50,7 @@ describe('servers that share a store', () => {
     const uploader = fileServer({ ...parts, store: atSeat(storeWith(parts.store, { values }), '2') })
     await uploader.write('plan', [])
     await uploader.send('plan', file)
+    await uploader.files.collect()
     clock.nowMs += 31 * DAY_MS
     const search = collector.files.collect()
     await removal.reached

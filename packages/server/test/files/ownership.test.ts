@@ -44,6 +44,7 @@ test('a removal is logged and counted, and foreign content is reported', async (
 })
 
 test('an empty store on the place of another removes nothing, and does not hinder the owner', async () => {
+  await first.pass(0)
   const wrong = start(memoryStore())
   await wrong.write('plan', [])
   await wrong.service.remove(caller, 'plan')

@@ -48,6 +48,9 @@ function start() {
         () => true,
         () => false,
       ),
+    wait(days: number) {
+      nowMs += days * DAY_MS
+    },
     async pass(days: number) {
       for (let day = 0; day < days; day += 1) {
         nowMs += DAY_MS
@@ -95,6 +98,21 @@ test('a reference that comes and goes between two searches restarts the 30 days'
   await write({ title: 'new' })
   expect(await has(hash)).toBe(true)
   await pass(3)
+  expect(await has(hash)).toBe(false)
+})
+
+test('a reference that precedes the upload counts although it ends before the first search', async () => {
+  const { send, write, has, pass, wait } = start()
+  const content = randomBytes(100)
+  await send(randomBytes(100), 'other')
+  await pass(1)
+  await write({ hash: createHash('sha256').update(content).digest('hex') })
+  const hash = await send(content)
+  wait(2)
+  await write({})
+  await pass(30)
+  expect(await has(hash)).toBe(true)
+  await pass(2)
   expect(await has(hash)).toBe(false)
 })
 
