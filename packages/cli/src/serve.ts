@@ -10,7 +10,8 @@ import {
   openControl,
   serverMetrics,
 } from '@joinery/server'
-import { filesBeside, openFileStore, parseFilesUrl } from '@joinery/storage/files'
+import { openServedFiles } from '@joinery/server/internal'
+import { filesBeside, parseFilesUrl } from '@joinery/storage/files'
 import { formatStoreUrl, openStore, parseStoreUrl, type StoreUrl, storePath } from '@joinery/storage/url'
 import { startCompanion } from './companion.ts'
 import { consoleFolder } from './console.ts'
@@ -80,7 +81,7 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
   const network = await peerNetwork(options, url, environment)
   const audit = options.audit === undefined ? undefined : await openAudit(options.audit, nowMs)
   const store = await openStore(url)
-  const files = await openFileStore(filesUrl, variables).catch(async (error: unknown) => {
+  const files = await openServedFiles(filesUrl, variables).catch(async (error: unknown) => {
     await store.close()
     throw error
   })

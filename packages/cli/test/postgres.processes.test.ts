@@ -94,6 +94,14 @@ test('commands that read create no schema', async () => {
   })
 })
 
+test('a schema for files is created by those who write files, and by no reader', async () => {
+  const at = (schema: string): string => `${postgres.url}?schema=${schema}`
+  const copy = (from: string, to: string) => joineryHere(['copy-files', '--from', at(from), '--to', at(to)])
+  expect(await copy('served', 'copied')).toMatchObject({ code: 2, stderr: expect.stringContaining('no schema') })
+  await (await serve(['--store', 'memory:', '--files', at('served')])).stop()
+  expect(await copy('served', 'copied')).toMatchObject({ code: 0 })
+})
+
 describe('the address', () => {
   test('is shown without its password', () => {
     for (const [text, shown] of [

@@ -17,6 +17,7 @@ export {
   missingFiles,
   withdrawAnnouncedFiles,
 } from './files/expected-files.ts'
+export { openServedFiles } from './files/open-served.ts'
 export { type FilesOwner, filesOwner, markFiles, standingOf } from './files/ownership.ts'
 export { writePiece } from './files/saved-files.ts'
 export { endServicePeriod } from './files/service-period.ts'

@@ -42,3 +42,12 @@ test('a schema that does not exist is not an empty one', async () => {
   onTestFinished(() => files.close())
   await expect(files.list('')[Symbol.asyncIterator]().next()).rejects.toThrow('no schema "mistyped"')
 })
+
+test('writers create the schema, also at the same time, and a store can follow them', async () => {
+  const options = { url: server.url, schema: 'fresh' }
+  const [one, other] = [await postgresFiles(options), await postgresFiles(options)]
+  onTestFinished(async () => void (await Promise.all([one.close(), other.close()])))
+  await Promise.all([one.prepare?.(), other.write('a', Buffer.from('one'))])
+  await (await postgresStore(options)).close()
+  expect(await one.read('a')).toEqual(Buffer.from('one'))
+})

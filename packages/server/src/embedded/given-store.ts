@@ -1,7 +1,8 @@
 /** The store of an embedded server, given by address or as an open store. */
-import { filesBeside, formatFilesUrl, openFileStore, parseFilesUrl } from '@joinery/storage/files'
+import { filesBeside, formatFilesUrl, parseFilesUrl } from '@joinery/storage/files'
 import { openStore, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import type { FileStore, Store } from '@joinery/sync'
+import { openServedFiles } from '../files/open-served.ts'
 import { UNKNOWN_FILES_PLACE } from '../files/place.ts'
 
 export interface GivenStore {
@@ -36,6 +37,6 @@ export async function givenFiles(
   if (typeof given === 'object') return { files: given, place: UNKNOWN_FILES_PLACE, release: async () => {} }
   const url = given === undefined ? store && filesBeside(store) : parseFilesUrl(given)
   if (url === undefined) return { files: undefined, release: async () => {} }
-  const files = await openFileStore(url)
+  const files = await openServedFiles(url)
   return { files, ...(given !== undefined && { place: formatFilesUrl(url) }), release: () => files.close() }
 }

@@ -11,7 +11,7 @@ import { defaultPostgresLimits } from '../postgres/limits.ts'
 export interface PostgresFilesOptions {
   /** As for `postgresStore`. */
   readonly url: string
-  /** The schema of the store. Default `joinery`. */
+  /** The schema, which is created for writing but not for reading. Default `joinery`. */
   readonly schema?: string
 }
 
@@ -69,10 +69,17 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
       return (await hasTable(run, schema)) ? await run(text, values) : []
     }
   }
+  let isPrepared = false
+  const prepare = async (): Promise<void> => {
+    if (!isPrepared) await createSchema(run, schema)
+    isPrepared = true
+  }
   let isCreated = false
 
   return {
+    prepare,
     async write(name, bytes) {
+      await prepare()
       if (!isCreated) await createTable(run, schema)
       isCreated = true
       await run(
@@ -113,6 +120,17 @@ async function hasTable(run: Query, schema: string): Promise<boolean> {
   const [found] = await run<{ hasSchema: boolean; hasTable: boolean }>(FIND, [])
   if (found?.hasSchema) return found.hasTable
   throw new StoreError('STORE_IO', `the database has no schema "${schema}" that this user may use`)
+}
+
+async function createSchema(run: Query, schema: string): Promise<void> {
+  const exists = async (): Promise<boolean> => (await run<{ hasSchema: boolean }>(FIND, []))[0]?.hasSchema === true
+  if (await exists()) return
+  try {
+    await run(`CREATE SCHEMA "${schema}"`, [])
+  } catch (error) {
+    // Another server may have created it at the same moment.
+    if (!(await exists())) throw error
+  }
 }
 
 async function createTable(run: Query, schema: string): Promise<void> {

@@ -96,7 +96,8 @@ interface MigrateOptions {
 export async function migrate(client: Client, { schema, mayCreate }: MigrateOptions): Promise<void> {
   const { rows } = await client.query<Found>(
     `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $2) AS exists, to_regclass($1) IS NOT NULL AS migrated,
-      EXISTS (SELECT FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $2 AND relkind = 'r') AS others,
+      EXISTS (SELECT FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
+        WHERE nspname = $2 AND relkind = 'r' AND relname <> 'file_pieces') AS others,
       $2 <> 'public' AND to_regclass('public.host_values') IS NOT NULL AND to_regclass('public.seats') IS NOT NULL AS elsewhere`,
     [`"${schema}".migrations`, schema],
   )
