@@ -165,6 +165,19 @@ describe('between two releases', () => {
     expect(deleted.columns.length).toBe(4)
   })
 
+  test('an edit does not go to a similar record that somebody else has made', () => {
+    const notes = defineSchema({ notes: list(struct({ name: lww<string>(), x: lww<number>() })) })
+    const sample = defineSeed(notes, (root) => root.notes.create({ name: 'Sample', x: 0 }))
+    const other = defineSeed(notes, (root) => root.notes.create({ name: 'Welcome', x: 1 }))
+    const ann = begin(sample, ANN, (root) => root.notes.get(0)?.name.set('Holiday'))
+    const ben = begin(other, BEN, (root) => {
+      root.notes.clear()
+      root.notes.create({ name: 'Budget', x: 0 })
+    })
+    const names = merged(ann, ben.doc).root.notes.map(({ name }) => name.value)
+    expect(names.sort()).toEqual(['Budget', 'Holiday'])
+  })
+
   test('stored ids name the same records', () => {
     const seeded = meet((root) => root.chosen.set(root.columns.idAt(0)))
     expect(seeded.columns.byId(seeded.chosen.value as string)?.name.value).toBe('To do')

@@ -2,6 +2,7 @@
  * Finds the content of a seed in a document that began with another one, so that edits of it can be repeated there.
  * Keys and chosen ids are the same in both. Elements, words and generated ids are paired by their content.
  */
+import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { isScalar } from '../codec/json-shapes.ts'
 import type { Anchoring } from '../kernel/container.ts'
@@ -47,8 +48,11 @@ export function counterpartsOf([seed, edited, other]: readonly Target[], anchori
       )
       for (const i of isText ? unmoved(origins) : origins.keys()) {
         const [a, b] = [from[origins[i]?.from as number], to[i] as Part]
-        const isGuess = origins[i]?.replaces || (isScalar(b[0]) && a?.[0] !== b[0])
-        if (!a || (isGuess && (isText || !isFirst))) continue
+        if (!a) continue
+        // What a person has made may resemble a seeded part by chance, so it has to be equal.
+        const mustBeEqual = isScalar(b[0]) || !SEEDED.test(b[1] as string)
+        const isGuess = origins[i]?.replaces || (mustBeEqual && !isSameJson(a[0], b[0]))
+        if (isGuess && (isText || !isFirst)) continue
         for (const [j, id] of a.entries() as Iterable<[number, string]>) {
           const other = b[j] as string | undefined
           // Nothing is deleted on a guess.
