@@ -8,10 +8,14 @@ export { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStor
 export { restoredInvitations } from './documents/restored-invitations.ts'
 export { type DocumentDeletion, documentDeletions } from './files/deletions.ts'
 export {
+  adoptEntries,
   announceFiles,
   type ExpectedFile,
+  entriesToCarry,
   expectedFiles,
   giveUpMissingFiles,
+  type ListedFile,
+  listedFiles,
   listLostFiles,
   listServedFiles,
   missingFiles,

@@ -10,7 +10,7 @@ import { isMissing } from '../existing-store.ts'
 import { UsageError } from '../failure.ts'
 import { printLine } from '../output.ts'
 import { openOrRunning } from '../running.ts'
-import { requireIntact } from './damaged-files.ts'
+import { namingBy, requireIntact } from './damaged-files.ts'
 import { filesKnownTo, type KnownFiles, lastingFiles, openPlace, requireFilesOf } from './files-source.ts'
 import { progress } from './progress.ts'
 import { lastingStore } from './stores.ts'
@@ -28,6 +28,7 @@ interface End {
   /** If the address is that of a store. */
   readonly of?: Pick<KnownFiles, 'known' | 'owner'> & {
     readonly store: StoreUrl
+    readonly listed: readonly DamagedFile[]
     readonly files: readonly ExpectedFile[]
     readonly deletions: readonly DocumentDeletion[]
   }
@@ -58,7 +59,8 @@ export async function copyFilesBetween({ from, to, json }: CopyFilesOptions, env
     const totals = await copying.finally(shown.end)
     const text = `${totals.files} files: ${totals.copied} pieces copied, ${totals.present} were there already`
     printLine(stdout, json ? totals : text)
-    requireIntact(damaged, await missingFiles(target, await missingFiles(source, start.of?.files ?? [])))
+    const missing = await missingFiles(target, await missingFiles(source, start.of?.files ?? []))
+    requireIntact(damaged.map(namingBy(start.of?.listed ?? [])), missing)
   } finally {
     await source.close()
     await target?.close()
@@ -72,9 +74,10 @@ async function endAt(address: string, role: 'source' | 'target', { stderr }: Env
   try {
     const opened = await openOrRunning(store, stderr)
     try {
-      const { expected, deletions, ...known } = await filesKnownTo(opened)
-      if (role === 'target') return { named, of: { ...known, store, files: [], deletions: [] } }
-      return { named, of: { ...known, store, files: await expected({}), deletions: await deletions({}) } }
+      const { listed, expected, deletions, ...known } = await filesKnownTo(opened)
+      if (role === 'target') return { named, of: { ...known, store, listed: [], files: [], deletions: [] } }
+      const lists = { listed: await listed({}), files: await expected({}), deletions: await deletions({}) }
+      return { named, of: { ...known, store, ...lists } }
     } finally {
       if ('store' in opened) await opened.store.close()
     }

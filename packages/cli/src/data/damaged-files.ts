@@ -1,4 +1,4 @@
-import type { DamagedFile } from '@joinery/server'
+import { type DamagedFile, folderOfScope } from '@joinery/server'
 import { DamagedDataError } from './damage.ts'
 
 /** So many files of each kind are named in the error. */
@@ -14,6 +14,16 @@ export const nameOfFile = ({ tenant, document, hash }: DamagedFile): string =>
   `${hash} of ${JSON.stringify(document)} of ${JSON.stringify(tenant)}`
 
 export const LACKS_FILES_WARNING: string = `Warning: the archive lacks files that were damaged or missing. ${ADVICE}\n`
+
+/** Returns a function that gives a file with a damaged record the ids of its document, in place of folder names. */
+export function namingBy(listed: readonly DamagedFile[]): (file: DamagedFile) => DamagedFile {
+  let documents: ReadonlyMap<string, DamagedFile> | undefined
+  return (file) => {
+    documents ??= new Map(listed.map((known) => [folderOfScope({ tenant: known.tenant, id: known.document }), known]))
+    const { tenant, document } = documents.get(`${file.tenant}/${file.document}/`) ?? file
+    return { tenant, document, hash: file.hash }
+  }
+}
 
 function named(what: string, files: readonly DamagedFile[]): string[] {
   const names = files.slice(0, NAMED_MAX).map(nameOfFile)

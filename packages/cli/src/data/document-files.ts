@@ -12,11 +12,14 @@ import {
   setFilesPlace,
 } from '@joinery/server'
 import {
+  adoptEntries,
   announceFiles,
   type DocumentDeletion,
   endServicePeriod,
+  entriesToCarry,
   filesOwner,
   type ImportGuard,
+  type ListedFile,
   listLostFiles,
   listServedFiles,
   markFiles,
@@ -31,15 +34,17 @@ import type { StoreUrl } from '@joinery/storage/url'
 import type { DocumentKey, FileStore, Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { printable } from '../printable.ts'
-import { LACKS_FILES_WARNING, nameOfFile, requireIntact } from './damaged-files.ts'
+import { LACKS_FILES_WARNING, nameOfFile, namingBy, requireIntact } from './damaged-files.ts'
 import { besideFiles, type KnownFiles, openPlace, placeOfFiles, requireFilesOf } from './files-source.ts'
 import { interrupted } from './interruption.ts'
 import {
   boundDocument,
+  entryPieces,
   fileOfRecord,
   type LostFile,
   listPieces,
   notesOf,
+  readEntryPiece,
   readListPiece,
   readNote,
 } from './lost-files.ts'
@@ -75,6 +80,11 @@ export class DocumentFiles {
   #omitted: DamagedFile[] = []
   /** The files that an import is about to write, or that its archive lacks. */
   readonly #coming: DamagedFile[] = []
+  /** The folders of the files that the source withholds until their documents refer to them. */
+  readonly #awaited = new Set<string>()
+  /** The entries of the source's list of files that go with its documents. */
+  #entries: readonly ListedFile[] = []
+  #named = namingBy([])
   #deletions: readonly DocumentDeletion[] = []
   #missing: readonly DamagedFile[] = []
   #store: FileStore | undefined
@@ -110,13 +120,18 @@ export class DocumentFiles {
     const url = await this.open(store, place)
     if (!url || !this.#store) return
     await requireFilesOf(this.#store, { ...place, store, url, advice: ADVICE }, this.#work.environment)
-    this.#missing = await missingFiles(this.#store, await place.expected(scope))
+    const [listed, expected] = [await place.listed(scope), await place.expected(scope)]
+    this.#named = namingBy([...listed, ...expected])
+    this.#entries = await entriesToCarry(this.#store, listed, expected)
+    this.#missing = await missingFiles(this.#store, expected)
     if (await hasFiles(this.#store, scope)) this.#deletions = await place.deletions(scope)
   }
 
   /** Takes along the names of the files that are left out, so that the copy of the store can tell that it lacks them. */
-  async nameOmitted({ expected }: KnownFiles): Promise<void> {
-    if (!this.#store) this.#omitted = [...(await expected({}))]
+  async nameOmitted({ listed, expected }: KnownFiles): Promise<void> {
+    if (this.#store) return
+    this.#omitted = [...(await expected({}))]
+    this.#entries = await entriesToCarry(undefined, await listed({}), [])
   }
 
   /** Throws `UsageError` for a place that cannot take files. Call it before the target store is created. */
@@ -154,13 +169,15 @@ export class DocumentFiles {
 
   /** Whether `read` has anything to yield. */
   async areThere(scope: FileScope): Promise<boolean> {
+    if (this.#entries.length > 0) return true
     if (!this.#store) return this.#omitted.length > 0
     return this.#missing.length > 0 || (await hasFiles(this.#store, scope))
   }
 
   async *read(scope: FileScope): AsyncGenerator<FilePiece, void, undefined> {
+    yield* entryPieces(this.#entries)
     if (!this.#store) return yield* listPieces(this.#omitted)
-    const onDamaged = (file: DamagedFile): void => void this.#damaged.push(file)
+    const onDamaged = (file: DamagedFile): void => void this.#damaged.push(this.#named(file))
     for await (const piece of readFiles(this.#store, { scope, deletions: this.#deletions, onDamaged })) {
       this.#proceed('reading files')
       yield piece
@@ -207,6 +224,8 @@ export class DocumentFiles {
   /** Writes a piece of an archive. A file that the guard withholds gets no record, and so does not exist. */
   async write(piece: FilePiece, scope: FileScope = {}, guard?: ImportGuard): Promise<void> {
     const isWanted = (file: DamagedFile) => this.#isWantedFile(file, scope)
+    const entries = readEntryPiece(piece)
+    if (entries) return await this.#adopt(entries.filter(isWanted))
     const [lost, listed] = [readNote(piece), readListPiece(piece)]
     if (lost && isWanted(lost)) this.#lost.push(lost)
     if (listed) this.#omitted.push(...listed.filter(isWanted))
@@ -225,16 +244,24 @@ export class DocumentFiles {
     await writePiece(this.#store, piece)
     if (!isEndOfFile(piece)) return
     this.#count += 1
-    this.#brought.add(piece.name.slice(0, piece.name.lastIndexOf('/') + 1))
+    const folder = piece.name.slice(0, piece.name.lastIndexOf('/') + 1)
+    if (!this.#awaited.has(folder)) this.#brought.add(folder)
+  }
+
+  async #adopt(entries: readonly ListedFile[]): Promise<void> {
+    for (const { tenant, document: id, hash, isAwaited } of entries)
+      if (isAwaited) this.#awaited.add(`${folderOfScope({ tenant, id })}${hash}/`)
+    if (this.#target) await adoptEntries(this.#target, entries)
   }
 
   async copyTo(target: DocumentFiles): Promise<void> {
     target.#omitted = this.#omitted
+    await target.#adopt(this.#entries)
     if (!this.#store || !target.#store) return
     if (await hasFiles(this.#store, {})) await target.#mark(target.#store)
     const { files } = await copyFiles(this.#store, target.#store, {
       deletions: this.#deletions,
-      onDamaged: (file) => this.#damaged.push(file),
+      onDamaged: (file) => this.#damaged.push(this.#named(file)),
       onProgress: () => this.#proceed('copying files'),
     })
     this.#count = files

@@ -8,6 +8,8 @@ import {
   expectedFiles,
   type FilesOwner,
   filesOwner,
+  type ListedFile,
+  listedFiles,
   standingOf,
 } from '@joinery/server/internal'
 import { type FilesUrl, filesBeside, formatFilesUrl, openFileStore, parseFilesUrl } from '@joinery/storage/files'
@@ -25,6 +27,8 @@ export interface KnownFiles {
   readonly known: string | undefined
   /** Undefined while a server of an earlier release has the store open. */
   readonly owner: FilesOwner | undefined
+  /** Lists all uploaded files. The store must still be open. */
+  readonly listed: (scope: FileScope) => Promise<readonly ListedFile[]>
   /** Lists the uploaded files that documents refer to. The store must still be open. */
   readonly expected: (scope: FileScope) => Promise<readonly ExpectedFile[]>
   /** Lists the deletions that end files. The store must still be open. */
@@ -34,14 +38,16 @@ export interface KnownFiles {
 export async function filesKnownTo(opened: Opened): Promise<KnownFiles> {
   if ('running' in opened) {
     const { running } = opened
+    const listed = async (scope: FileScope) => (await running.listedFiles?.(scope)) ?? []
     const expected = async (scope: FileScope) => (await running.expectedFiles?.(scope)) ?? []
     const deletions = async (scope: FileScope) => (await running.documentDeletions?.(scope)) ?? []
-    return { known: await running.filesPlace(), owner: await running.filesOwner?.(), expected, deletions }
+    return { known: await running.filesPlace(), owner: await running.filesOwner?.(), listed, expected, deletions }
   }
   const { store } = opened
+  const listed = (scope: FileScope) => listOf(listedFiles(store, scope))
   const expected = (scope: FileScope) => listOf(expectedFiles(store, scope))
   const deletions = (scope: FileScope) => listOf(documentDeletions(store, scope))
-  return { known: await filesPlace(store), owner: await filesOwner(store), expected, deletions }
+  return { known: await filesPlace(store), owner: await filesOwner(store), listed, expected, deletions }
 }
 
 async function listOf<Item>(items: AsyncIterable<Item>): Promise<readonly Item[]> {

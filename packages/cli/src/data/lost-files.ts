@@ -4,6 +4,7 @@
  */
 
 import type { DamagedFile, FilePiece } from '@joinery/server'
+import type { ListedFile } from '@joinery/server/internal'
 import type { DocumentKey } from '@joinery/sync'
 
 const NOTES = 'joinery-left-out/'
@@ -27,14 +28,28 @@ export function readNote({ name, bytes }: FilePiece): LostFile | undefined {
 }
 
 const LIST = 'joinery-file-list/'
+const ENTRIES = 'joinery-file-entries/'
 const FILES_PER_PIECE = 1_000
 
 /** The files that a backup leaves out on request, so that the restored store misses them until they are copied. */
-export function* listPieces(files: readonly DamagedFile[]): Iterable<FilePiece> {
-  for (let at = 0; at < files.length; at += FILES_PER_PIECE) {
-    const part = files.slice(at, at + FILES_PER_PIECE).map(({ tenant, document, hash }) => ({ tenant, document, hash }))
-    yield { name: `${LIST}${at}`, bytes: Buffer.from(JSON.stringify(part)) }
-  }
+export function listPieces(files: readonly DamagedFile[]): Iterable<FilePiece> {
+  const names = files.map(({ tenant, document, hash }) => ({ tenant, document, hash }))
+  return inPieces(LIST, names)
+}
+
+/** Entries of the store's list of files. They precede the files, so that none is served before its entry is there. */
+export function entryPieces(entries: readonly ListedFile[]): Iterable<FilePiece> {
+  return inPieces(ENTRIES, entries)
+}
+
+function* inPieces(folder: string, files: readonly DamagedFile[]): Iterable<FilePiece> {
+  for (let at = 0; at < files.length; at += FILES_PER_PIECE)
+    yield { name: `${folder}${at}`, bytes: Buffer.from(JSON.stringify(files.slice(at, at + FILES_PER_PIECE))) }
+}
+
+/** Returns undefined if the piece has no such entries. */
+export function readEntryPiece({ name, bytes }: FilePiece): readonly ListedFile[] | undefined {
+  return name.startsWith(ENTRIES) ? (JSON.parse(Buffer.from(bytes).toString()) as ListedFile[]) : undefined
 }
 
 /** Returns undefined if the piece is not such a list. */

@@ -68,7 +68,7 @@ const KINDS = {
     `If an import was interrupted, run it again with --existing skip. Otherwise add a missing file again, or import it from a backup. ${MISSING_ADVICE}`,
   ],
   file: [
-    'its content has another hash',
+    'its content has another hash, or its record is damaged',
     'Add a damaged file to its document again, or import it from an earlier backup.',
   ],
   writes: [

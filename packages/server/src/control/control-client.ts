@@ -8,7 +8,7 @@ import { type DamagedRecord, DamagedStoreError, StoreError, type StoreErrorCode 
 import type { Finding, Verified, VerifyOptions } from '../damage/verify.ts'
 import type { Folded } from '../document-service.ts'
 import type { DocumentDeletion } from '../files/deletions.ts'
-import type { ExpectedFile } from '../files/expected-files.ts'
+import type { ExpectedFile, ListedFile } from '../files/expected-files.ts'
 import type { FilesOwner } from '../files/ownership.ts'
 import type { KeyRecord, NewKey } from '../keys.ts'
 import type { LimitAdmin, TenantQuota, TenantSettings } from '../quotas.ts'
@@ -28,6 +28,8 @@ export interface ControlClient {
   filesPlace(): Promise<string | undefined>
   /** As `filesOwner` of its store; undefined if the server does not say. */
   filesOwner?(): Promise<FilesOwner | undefined>
+  /** As `listedFiles` of its store; none if the server does not know the request. */
+  listedFiles?(scope: Scope): Promise<readonly ListedFile[]>
   /** As `expectedFiles` of its store; none if the server does not know the request. */
   expectedFiles?(scope: Scope): Promise<readonly ExpectedFile[]>
   /** As `documentDeletions` of its store; none if the server does not know the request. */
@@ -151,6 +153,7 @@ function controlClient(begin: (request: ControlRequest) => Promise<Readable>): C
       (await ask({ command: 'files.owner' }).catch(() => {
         // Servers of earlier releases close the connection. The caller treats the owner as unknown.
       })) as FilesOwner | undefined,
+    listedFiles: (scope) => list({ command: 'files.listed', ...scope }),
     expectedFiles: (scope) => list({ command: 'files.expected', ...scope }),
     documentDeletions: (scope) => list({ command: 'files.deletions', ...scope }),
     read: (options) => readArchive(begin, options),

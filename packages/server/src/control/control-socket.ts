@@ -17,7 +17,7 @@ import { missingWrites, missingWritesNote } from '../damage/missing-writes.ts'
 import { verifyStore } from '../damage/verify.ts'
 import type { DocumentService } from '../document-service.ts'
 import { documentDeletions } from '../files/deletions.ts'
-import { expectedFiles } from '../files/expected-files.ts'
+import { expectedFiles, listedFiles } from '../files/expected-files.ts'
 import { filesOwner } from '../files/ownership.ts'
 import { filesPlace } from '../files/place.ts'
 import type { KeyRing } from '../keys.ts'
@@ -105,6 +105,8 @@ async function carryOut(request: ControlRequest, output: Output, context: Contex
       return send(output, { answer: (await filesPlace(store)) ?? null })
     case 'files.owner':
       return send(output, { answer: await filesOwner(store) })
+    case 'files.listed':
+      return await sendList(output, (from) => listedFiles(from, scopeOf(request)), context)
     case 'files.expected':
       return await sendList(output, (from) => expectedFiles(from, scopeOf(request)), context)
     case 'files.deletions':

@@ -52,9 +52,9 @@ export interface FilesRequest {
   readonly command: 'files' | 'files.owner'
 }
 
-/** The uploaded files that documents refer to, or the deletions that end files. Each is a line of progress. */
+/** The uploaded files, those that documents refer to, or the deletions that end files. Each is a line of progress. */
 export interface ExpectedFilesRequest extends Part {
-  readonly command: 'files.expected' | 'files.deletions'
+  readonly command: 'files.listed' | 'files.expected' | 'files.deletions'
 }
 
 export type ControlRequest =
@@ -84,6 +84,7 @@ const schema: z.ZodType<ControlRequest> = z.union([
     settings: limitSettings,
   }),
   z.strictObject({ command: z.literal('files.deletions'), ...part }).refine(isPart),
+  z.strictObject({ command: z.literal('files.listed'), ...part }).refine(isPart),
   z.strictObject({ command: z.literal('files.expected'), ...part }).refine(isPart),
   z.strictObject({ command: z.literal('limits.show'), tenant }),
   z.strictObject({

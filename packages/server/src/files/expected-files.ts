@@ -1,7 +1,8 @@
 /**
- * The store's own list of the files that were uploaded, by which their loss is noticed. Backups do not contain it:
- * the commands that fill a store, its first server and each search add the files that they find. A file that was
- * removed as unused stays in it until its document is deleted, so that a late reference to it is noticed too.
+ * The store's own list of the files that were uploaded, by which their loss is noticed. Backups contain only the
+ * entries that records do not imply: the commands that fill a store, its first server and each search add the files
+ * that they find. A file that was removed as unused stays in it until its document is deleted, so that a late
+ * reference to it is noticed too.
  */
 import { type DocumentHead, type DocumentKey, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
 import { hasLostGrants } from '../damage/lost-grants.ts'
@@ -21,15 +22,20 @@ const PREFIX = `${ownValuePrefix}file-list/`
 const LISTED = `${ownValuePrefix}files-listed`
 
 export interface ExpectedFile extends DamagedFile {
-  /** Of a document that has been deleted before: an older record would end the file. */
+  /** Of its document, unless that is damaged. */
   readonly state?: DocumentState
+  /** The list does not say that the file belongs to the present document, so its record has to. */
+  readonly needsBinding?: true
 }
 
-interface Entry extends DamagedFile, Binding {
-  /** An import is about to write the file. It is expected, but the entry does not say whose it is. */
-  readonly isAnnounced?: true
+export interface ListedFile extends DamagedFile, Binding {
   /** The file was added to a later state of its document than this store has. */
   readonly isAwaited?: true
+}
+
+interface Entry extends ListedFile {
+  /** An import is about to write the file. It is expected, but the entry does not say whose it is. */
+  readonly isAnnounced?: true
 }
 
 /** So many entries are written at a time, and share a flush. */
@@ -81,8 +87,12 @@ export async function isWithheld(
   state: DocumentState,
 ): Promise<boolean> {
   if (state.head?.deleted !== false || !isBoundElsewhere(record, state)) return false
-  const entry = await readEntry(store, folder)
-  return entry === undefined || (entry.incarnation ?? state.head.incarnation) !== state.head.incarnation
+  return !belongsTo(await readAnyEntry(store, folder), state.head)
+}
+
+function belongsTo(entry: Entry | undefined, { incarnation }: Pick<DocumentHead, 'incarnation'>): boolean {
+  if (entry === undefined || entry.isAnnounced || entry.isAwaited) return false
+  return (entry.incarnation ?? incarnation) === incarnation
 }
 
 /**
@@ -103,7 +113,7 @@ export async function isAwaited(
 }
 
 interface Listing {
-  /** The folders of the files that came with the documents. */
+  /** The folders of the files that came with the documents, and that their source did not await. */
   readonly brought?: ReadonlySet<string>
   /** When the backup was made that the store is restored from. */
   readonly backupMs?: number | undefined
@@ -123,12 +133,21 @@ export async function listServedFiles(store: Store, files: FileStore, options: L
     const { tenant, document } = record
     const state = await unlessDamaged(readState(store, { tenant, id: document }))
     if (state?.head?.deleted !== false || hasEnded(record, state)) continue
-    if (await isWithheld(store, folder, record, state)) continue
     const [file, binding] = [{ tenant, document, hash }, boundTo(state, nowMs)]
+    const isBrought = brought?.has(folder) === true
+    if (await isWithheld(store, folder, record, state)) {
+      // It stays withheld, but is reported if the document refers to it. An upload replaces the entry.
+      const elsewhere = { ...binding, incarnation: record.incarnation, version: state.tombstone?.version ?? 0 }
+      if (isBrought && (await referencesOf(store, { tenant, id: document })(hash)))
+        await listFile(store, file, elsewhere)
+      continue
+    }
     // The end of a rule takes no version, so a later file counts even at the version that the backup has.
-    const version = state.head.version - ((record.boundMs ?? 0) > backupMs ? 1 : 0)
+    const version = state.head.version - (!isBrought && (record.boundMs ?? 0) > backupMs ? 1 : 0)
     const head = { ...state.head, key: { tenant, id: document }, version }
-    if (brought?.has(folder) || !(await isAwaited(store, { record, hash }, head))) await listFile(store, file, binding)
+    // An import may add files to an older copy of their document; its guard has compared the grants.
+    const isImported = isBrought && options.backupMs === undefined
+    if (isImported || !(await isAwaited(store, { record, hash }, head))) await listFile(store, file, binding)
     else await store.setValue(PREFIX + folder, JSON.stringify({ ...file, ...binding, isAwaited: true } satisfies Entry))
     count += 1
   }
@@ -145,9 +164,40 @@ export async function listServedFilesOnce(store: Store, files: FileStore, option
 /** Lists files that the source of a restore, import or migration did not have, so that they are still missed. */
 export async function listLostFiles(store: Store, lost: Iterable<DamagedFile>, nowMs: number): Promise<void> {
   for (const { tenant, document, hash } of lost) {
+    if ((await readAnyEntry(store, folderOf({ tenant, document, hash })))?.isAwaited) continue
     const state = await readState(store, { tenant, id: document })
     if (state.head?.deleted === false) await listFile(store, { tenant, document, hash }, boundTo(state, nowMs))
   }
+}
+
+/** The entries of the list, whether or not documents refer to their files. */
+export async function* listedFiles(store: Store, scope: FileScope): AsyncGenerator<ListedFile, void, undefined> {
+  for (const { value } of await store.values(PREFIX + folderOfScope(scope), () => {})) {
+    const entry = parseEntry(value)
+    if (!entry.isAnnounced) yield entry
+  }
+}
+
+/** The entries that a copy of the store needs, because it could not derive them from the records in a place. */
+export async function entriesToCarry(
+  files: FileStore | undefined,
+  listed: readonly ListedFile[],
+  expected: readonly ExpectedFile[],
+): Promise<ListedFile[]> {
+  const servedByList = new Set<string>()
+  for (const file of expected) {
+    const record = files && !file.needsBinding && (await readRecord(files, folderOf(file)))
+    if (typeof record === 'object' && file.state && isBoundElsewhere(record, file.state))
+      servedByList.add(folderOf(file))
+  }
+  return listed.filter((file) => file.isAwaited || servedByList.has(folderOf(file)))
+}
+
+/** Adds the entries of another store, except for files that were uploaded to this one. */
+export function adoptEntries(store: Store, entries: readonly ListedFile[]): Promise<void> {
+  return forEachFile(entries, async (entry, folder) => {
+    if ((await readEntry(store, folder)) === undefined) await store.setValue(PREFIX + folder, JSON.stringify(entry))
+  })
 }
 
 /** Lists files before an import writes their documents. Listing a file later replaces its entry. */
@@ -166,9 +216,9 @@ export function withdrawAnnouncedFiles(store: Store, files: readonly DamagedFile
   })
 }
 
-async function forEachFile(
-  files: readonly DamagedFile[],
-  write: (file: DamagedFile, folder: string) => Promise<void>,
+async function forEachFile<File extends DamagedFile>(
+  files: readonly File[],
+  write: (file: File, folder: string) => Promise<void>,
 ): Promise<void> {
   for (let at = 0; at < files.length; at += WRITES_MAX)
     await Promise.all(files.slice(at, at + WRITES_MAX).map((file) => write(file, folderOf(file))))
@@ -195,8 +245,9 @@ export async function* expectedFiles(store: Store, scope: FileScope): AsyncGener
     if (last?.tenant !== key.tenant || last.id !== key.id) last = { ...key, refersTo: referencesOf(store, key) }
     if (!(await last.refersTo(file.hash))) continue
     const state = await unlessDamaged(readState(store, key))
-    if (state?.tombstone === undefined) yield file
-    else if (!isDeletedSince(entry, state)) yield { ...file, state }
+    if (state?.head === undefined) yield file
+    else if (!isDeletedSince(entry, state))
+      yield { ...file, state, ...(!belongsTo(entry, state.head) && { needsBinding: true }) }
   }
 }
 
@@ -223,7 +274,12 @@ async function absent(files: FileStore, expected: Iterable<ExpectedFile>): Promi
   for (const file of expected) {
     const record = await readRecord(files, folderOf(file))
     // `readFiles` reports a damaged record.
-    if (record === undefined || (record !== DAMAGED && file.state && hasEnded(record, file.state))) found.push(file)
+    if (record === undefined || (record !== DAMAGED && isRefused(record, file))) found.push(file)
   }
   return found
+}
+
+function isRefused(record: FileRecord, { state, needsBinding }: ExpectedFile): boolean {
+  if (state === undefined) return false
+  return hasEnded(record, state) || (needsBinding === true && isBoundElsewhere(record, state))
 }

@@ -1,4 +1,5 @@
 /** What is known about a complete file. It is written last and removed first: without it, there is no file. */
+import { createHash } from 'node:crypto'
 import type { FileStore } from '@joinery/sync'
 import { z } from 'zod'
 import { folderOfDocument, type Piece } from './pieces.ts'
@@ -33,7 +34,7 @@ export interface FileRecord extends Binding {
 
 export const RECORD = 'record'
 
-/** In place of a record that cannot be parsed, or that does not belong in its folder. */
+/** In place of a record that cannot be parsed, fails its checksum, or that does not belong in its folder. */
 export const DAMAGED = 'damaged'
 
 const count = z.int().nonnegative()
@@ -64,17 +65,28 @@ export async function readRecord(store: FileStore, folder: string): Promise<File
 
 export function parseRecord(bytes: Uint8Array): FileRecord | undefined {
   try {
-    const value: unknown = JSON.parse(Buffer.from(bytes).toString())
-    // The value is returned as it is, so that a copy of the record has the same bytes.
-    return schema.safeParse(value).success ? (value as FileRecord) : undefined
+    const text = Buffer.from(bytes).toString()
+    // The members are returned as they are, so that a copy of the record has the same bytes.
+    const { checksum: _, ...record } = JSON.parse(text) as FileRecord & { readonly checksum?: unknown }
+    if (!schema.safeParse(record).success) return undefined
+    return text.endsWith('}') || encodeRecord(record).equals(bytes) ? record : undefined
   } catch {
     // The caller reports the record as damaged.
     return undefined
   }
 }
 
+/**
+ * The final newline says that the checksum applies. An earlier release that changes a record keeps the member, which
+ * is then outdated, but drops the newline.
+ */
+export function encodeRecord(record: FileRecord): Buffer {
+  const checksum = createHash('sha256').update(JSON.stringify(record)).digest('hex').slice(0, 16)
+  return Buffer.from(`${JSON.stringify({ ...record, checksum })}\n`)
+}
+
 export async function writeRecord(store: FileStore, folder: string, record: FileRecord): Promise<void> {
-  await store.write(folder + RECORD, Buffer.from(JSON.stringify(record)))
+  await store.write(folder + RECORD, encodeRecord(record))
 }
 
 export function piecesOf({ pieces }: Pick<FileRecord, 'pieces'>): readonly Piece[] {

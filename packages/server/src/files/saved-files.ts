@@ -5,7 +5,16 @@ import { mergeRecords } from './bindings.ts'
 import { type DocumentDeletion, hasEnded } from './deletions.ts'
 import { examine } from './examine.ts'
 import { folderOfDocument, folderOfTenant, nameOfPiece } from './pieces.ts'
-import { DAMAGED, type FileRecord, parseRecord, piecesOf, RECORD, readRecord, writeRecord } from './record.ts'
+import {
+  DAMAGED,
+  encodeRecord,
+  type FileRecord,
+  parseRecord,
+  piecesOf,
+  RECORD,
+  readRecord,
+  writeRecord,
+} from './record.ts'
 import { type StoredFile, storedFiles } from './stored-files.ts'
 
 /** All files, those of a tenant, or those of one document. */
@@ -19,7 +28,7 @@ export interface FilePiece {
   readonly bytes: Uint8Array
 }
 
-/** If the record itself is damaged, `tenant` and `document` are the names of their folders. */
+/** If `readFiles` finds the record itself damaged, `tenant` and `document` are the names of their folders. */
 export interface DamagedFile {
   readonly tenant: string
   readonly document: string
@@ -81,7 +90,7 @@ async function* piecesIn(store: FileStore, folder: string, record: FileRecord): 
     if (bytes === undefined) return
     yield { name, bytes }
   }
-  yield { name: folder + RECORD, bytes: Buffer.from(JSON.stringify(record)) }
+  yield { name: folder + RECORD, bytes: encodeRecord(record) }
 }
 
 export interface CopiedFiles {
