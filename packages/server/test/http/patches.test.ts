@@ -98,3 +98,19 @@ describe('with since', () => {
     expect(outcome(await post([{ type: 'merge', value: { votes: null } }], 1))).toEqual({ n: 1 })
   })
 })
+
+describe('a member named __proto__', () => {
+  const sent = JSON.parse('{"__proto__":{"b":1},"a":2}')
+
+  test('is kept by a merge patch', async () => {
+    expect(Object.entries(outcome(await post([{ type: 'merge', value: sent }])) as object)).toEqual(
+      Object.entries(sent),
+    )
+  })
+
+  test('is kept in the values of a record', async () => {
+    const body = { type: 'rga', ops: [{ type: 'create', values: sent }] }
+    const { json } = await at.call('POST', '/v1/docs/list/ops', { body })
+    expect(Object.entries(json.snapshot[0])).toEqual(expect.arrayContaining(Object.entries(sent)))
+  })
+})

@@ -48,6 +48,14 @@ export const jsonValue: z.ZodType<JsonValue> = z
   .refine((value) => value !== undefined, 'is missing')
   .openapi({ description: 'Any JSON value.' }) as unknown as z.ZodType<JsonValue>
 
+const anyObject = z.looseObject({})
+
+/** An object as it was sent. The output of `looseObject` is a copy, which lacks a member named `__proto__`. */
+const jsonObject = z
+  .unknown()
+  .superRefine((value, context) => forwardIssues(context, anyObject.safeParse(value), []))
+  .openapi({ type: 'object', additionalProperties: {} })
+
 /**
  * An array that stops at its first bad element: the general schema collects an objection for each, and a body has room for a
  * million of them.
@@ -135,11 +143,11 @@ const insertText = z
     description: `Inserts text; ${PLACE}.`,
     example: { type: 'insert', index: 0, text: 'Hello' },
   })
-const values = z.looseObject({}).openapi('RecordValues', {
+const values = jsonObject.openapi('RecordValues', {
   description:
     'Values by field, as GET shows them. A rich text is `{"markdown": s}`, `{"html": s}` or `{"prosemirror": node}`.',
 })
-const types = z.looseObject({}).openapi('RecordTypes', {
+const types = jsonObject.openapi('RecordTypes', {
   description:
     'Types by field, for fields that no other record has yet; the default is `lww`. A type is a name, an object like this one for a record, or `["rga", T]`, `["ormap", T]` or `["tree", T]` for a collection of values of type T.',
   example: { title: 'text', notes: 'richtext', steps: ['rga', { done: 'ewflag' }] },
@@ -215,12 +223,10 @@ const removeKey = z
   .strictObject({ type: z.literal('remove'), key })
   .openapi('RemoveKeyOperation', { example: { type: 'remove', key: 'title' } })
 
-const mergePatch = z
-  .strictObject({ type: z.literal('merge'), value: z.looseObject({}) })
-  .openapi('MergePatchOperation', {
-    description: 'A JSON Merge Patch (RFC 7396): keys with null are removed, objects are merged.',
-    example: { type: 'merge', value: { title: 'milk', done: null } },
-  })
+const mergePatch = z.strictObject({ type: z.literal('merge'), value: jsonObject }).openapi('MergePatchOperation', {
+  description: 'A JSON Merge Patch (RFC 7396): keys with null are removed, objects are merged.',
+  example: { type: 'merge', value: { title: 'milk', done: null } },
+})
 const jsonPatch = z
   .strictObject({
     type: z.literal('patch'),
@@ -231,7 +237,7 @@ const jsonPatch = z
       .openapi({ description: 'Refuses a step whose parent is missing, instead of creating it.' }),
   })
   .openapi('JsonPatchOperation', {
-    description: 'A JSON Patch (RFC 6902). Elements that are moved keep what others write in them.',
+    description: 'A JSON Patch (RFC 6902). Elements that are moved within their array keep what others write in them.',
     example: { type: 'patch', patch: [{ op: 'add', path: '/tags/-', value: 'home' }] },
   })
 
