@@ -211,3 +211,19 @@ test('lists of tasks are those of TipTap', () => {
   const begun = [{ type: 'taskList', content: [task('Shop', true), empty] }]
   expect(fromMarkdown(toMarkdown({ content: begun }), { names: 'tiptap' }).content).toEqual(begun)
 })
+
+test.each(['horizontal_rule', 'image', 'blockquote', 'bullet_list', 'list_item', 'table', 'table_row', 'table_cell'])(
+  'text that stands directly in a %s shows',
+  (type) => {
+    const node = within(type, text('kept'))
+    const row = (child: RichNode) => within('table', within('table_row', child))
+    const places = [
+      node,
+      within('bullet_list', node),
+      within('table', node),
+      row(node),
+      row(within('table_cell', node)),
+    ]
+    for (const place of places) expect(toHtml({ content: [place] })).toContain('kept')
+  },
+)

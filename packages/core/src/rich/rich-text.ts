@@ -2,7 +2,8 @@
  * Rich text: blocks of formatted text, in lists, quotes and other containers. It is stored as a text, a map of formats and a map of containers, so every tool
  * that reads these types keeps it.
  *
- * For users: positions count the units of the text, and one for the border between two blocks. Conflicts: what several people type is all kept. Of two
+ * For users: positions count the units of the stored text, and one for the border between two blocks. A moved block keeps its positions, so take them from
+ * `blocks()`. Conflicts: what several people type is all kept. Of two
  * formats over the same text the later one shows, where they overlap; text that somebody types inside a format has it. Blocks that somebody splits keep their
  * type on both sides. If somebody writes in a block that others delete, that text stays. Space: some 60 bytes per format.
  */
@@ -17,7 +18,7 @@ import { EMBEDDED, INSERTED, isMark, REMOVED } from './names.ts'
 import { RichIndex, type RichParts } from './rich-index.ts'
 import type { StoredBlock } from './stored-blocks.ts'
 import { leaveOut, suggestedRanges } from './suggested.ts'
-import { fromTree, type RichNode, toTree } from './tree.ts'
+import { fromTree, type RichNode, toValidTree } from './tree.ts'
 import { typeAt } from './type-at.ts'
 
 /** How a mark behaves where text is typed at its end, or where it meets another one. */
@@ -33,7 +34,7 @@ export interface RichTextOptions {
   readonly inline?: readonly string[]
 }
 
-/** A block with the place of its text. */
+/** A block with the positions at which its text begins and ends. */
 export interface PlacedBlock extends Block {
   readonly from: number
   readonly to: number
@@ -79,19 +80,25 @@ export class RichText extends Handle {
     return this.#kinds[name.split('/')[0] as string] ?? 'grows'
   }
 
-  /** Number of units, and borders between blocks. */
+  /** Number of units, and borders between blocks. Once blocks were moved, the last one may end elsewhere: see `blocks()`. */
   get length(): number {
     return this.#parts.text.length
   }
 
-  /** The plain text, a line for each block. Suggestions are left out until they are accepted. */
+  /**
+   * The plain text, a line for each block. Suggestions are left out until they are accepted. Its indices are not positions if the text has moved blocks, embeds
+   * or suggestions: see `blocks()`.
+   */
   override toString(): string {
     return this.#settled()
       .map(({ runs }) => runs.map(({ text, embed }) => (embed === undefined ? text : '')).join(''))
       .join('\n')
   }
 
-  /** The blocks in order, each with its formatted text. Text that somebody suggests to insert is there, too. */
+  /**
+   * The blocks in the order in which they show, each with its formatted text and its positions. A moved block keeps its positions, so these need not ascend.
+   * Text that somebody suggests to insert is there, too.
+   */
   blocks(): PlacedBlock[] {
     return this.#index.blocks().map((block) => this.#placed(block))
   }
@@ -102,7 +109,7 @@ export class RichText extends Handle {
 
   /** A tree of nodes, as ProseMirror and its relatives have them. Suggestions are left out until they are accepted. */
   toJSON(): RichDocument {
-    return { type: 'doc', content: toTree(this.#settled()) }
+    return { type: 'doc', content: toValidTree(this.#settled()) }
   }
 
   /** The blocks without what is only suggested. */

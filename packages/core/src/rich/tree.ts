@@ -47,6 +47,23 @@ export function toTree(blocks: readonly Block[]): RichNode[] {
   return top
 }
 
+/**
+ * The tree that readers get. Concurrent edits can leave text in a rule, which cannot have content: that text follows
+ * the rule as a paragraph.
+ */
+export function toValidTree(blocks: readonly Block[]): RichNode[] {
+  return toTree(
+    blocks.flatMap((block) =>
+      block.runs.length > 0 && /^horizontal(_r|R)ule$/.test(block.type)
+        ? [
+            { ...block, runs: [] },
+            { ...block, type: PARAGRAPH, attrs: {} },
+          ]
+        : block,
+    ),
+  )
+}
+
 function inlineNode({ text, marks, embed }: Run): RichNode {
   const list = Object.keys(marks)
     .sort()

@@ -7,6 +7,7 @@ import { inlineMarkdown } from './write-inline.ts'
 /** Without images, which can also be blocks. */
 const INLINE: ReadonlySet<string> = new Set(['text', 'hard_break', 'mention', 'emoji'])
 const LISTS: ReadonlySet<string> = new Set(['bullet_list', 'ordered_list', 'task_list'])
+const LEAVES: ReadonlySet<string> = new Set(['horizontal_rule', 'image'])
 
 /** Lists that follow each other need different markers, or they would be one. */
 interface Former {
@@ -15,15 +16,24 @@ interface Former {
 }
 
 export function blocksMarkdown(nodes: readonly RichNode[]): string[] {
+  if (isText(nodes)) return blocksMarkdown([{ type: 'paragraph', content: nodes }])
   const written: string[] = []
   let former: Former | undefined
-  for (const node of nodes) {
+  for (const node of nodes.flatMap(withTextApart)) {
     const { text, ...shown } = LISTS.has(node.type) ? list(node, former) : { text: block(node), type: '', marker: '' }
     if (text === '') continue
     written.push(text)
     former = shown
   }
   return written
+}
+
+/** Concurrent edits can leave text in a block that cannot hold any. It shows as a paragraph. */
+function withTextApart(node: RichNode): RichNode[] {
+  const { type, content = [] } = node
+  const paragraph = { type: 'paragraph', content }
+  if (LEAVES.has(type) && content.length > 0) return [{ ...node, content: [] }, paragraph]
+  return (LISTS.has(type) || type === 'table') && isText(content) ? [paragraph] : [node]
 }
 
 function block(node: RichNode): string {
@@ -97,7 +107,9 @@ function item(blocks: readonly string[]): string {
 
 /** The first row is the head: Markdown has no table without one. */
 function table(rows: readonly RichNode[]): string {
-  const cells = rows.map(({ content = [] }) => content.map(cell))
+  const cells = rows.map(({ content = [] }) =>
+    isText(content) ? [cell({ type: 'table_cell', content })] : content.map(cell),
+  )
   const width = Math.max(0, ...cells.map((row) => row.length))
   if (width === 0) return ''
   const lines = cells.map((row) => `| ${Array.from({ length: width }, (_, i) => row[i] ?? '').join(' | ')} |`)
@@ -111,7 +123,7 @@ function cell({ content = [] }: RichNode): string {
 /** The content of blocks on one line, with a space between them. */
 function lineOf(blocks: readonly RichNode[]): readonly RichNode[] {
   if (isText(blocks)) return blocks
-  const lines = blocks.map((node) => {
+  const lines = blocks.flatMap(withTextApart).map((node) => {
     const { type, content = [] } = node
     return type === 'image' ? [node] : type === 'paragraph' ? content : lineOf(content)
   })

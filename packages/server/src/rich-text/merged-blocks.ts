@@ -1,6 +1,7 @@
 /** The blocks that the current text has after an author's edits. */
 import { type Block, isSameJson, type Marks, type Run } from '@joinery/core'
 import { extendsMark, mergeAttributes, mergeHead } from './attributes.ts'
+import { isLeaf } from './block-kinds.ts'
 import { type Edits, isPassed } from './edits.ts'
 import { contentOf, type Line, NONE } from './flat-text.ts'
 import type { Versions } from './versions.ts'
@@ -36,6 +37,8 @@ class Builder {
   readonly #leaders = new Map<Line, number>()
   /** The block that takes the next text. */
   #open: Draft | undefined
+  /** The last block that the author has added without content, such as a rule. */
+  #leaf: Draft | undefined
   #last: { readonly key: readonly unknown[]; readonly marks: Marks } | undefined
 
   constructor(versions: Versions, wrappers: Wrappers, edits: Edits) {
@@ -97,9 +100,12 @@ class Builder {
       if (run === undefined) {
         const isSplit = current.runAt(anchor + 1) !== undefined
         if (isSplit) this.#touch()
-        this.#begin(this.#newBlock(sent.lineAt(insertion)))
+        const line = sent.lineAt(insertion)
+        const draft = this.#begin(this.#newBlock(line))
+        if (isLeaf(line.block)) this.#leaf = draft
       } else {
         const marks = this.#remembered([run, anchor], () => this.#marksAfter(anchor, run.marks))
+        this.#leaveLeaf(anchor)
         this.#add(sent.text[insertion] as string, marks, run.embed)
         this.#touch()
       }
@@ -185,11 +191,18 @@ class Builder {
       marks = this.#remembered([wanted, run, was], () => this.#mergedMarks(unit))
       if (embed && was.embed && wanted.embed) embed = mergeHead(was.embed, wanted.embed, embed)
     }
+    this.#leaveLeaf(unit)
     this.#add(current.text[unit] as string, marks, embed)
     const { sources } = this.#open as Draft
     if (sources.at(-1) !== current.lineAt(unit)) sources.push(current.lineAt(unit))
     const isSame = marks === run.marks && embed === run.embed
     if (!isSame || this.#open?.unchanged !== current.lineAt(unit)) this.#touch()
+  }
+
+  /** Text whose marker others have deleted would go into a leaf that is inserted before it, so it gets a block again. */
+  #leaveLeaf(unit: number): void {
+    if (this.#leaf === undefined || this.#open !== this.#leaf) return
+    this.#begin({ ...this.#storedBlock(this.#versions.current.lineAt(Math.max(0, unit))), unchanged: undefined })
   }
 
   /** Consecutive units of the same runs share their marks, and so become one run. */
