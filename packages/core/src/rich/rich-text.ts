@@ -3,9 +3,11 @@
  * that reads these types keeps it.
  *
  * For users: positions count the units of the stored text, and one for the border between two blocks. A moved block keeps its positions, so take them from
- * `blocks()`. Conflicts: what several people type is all kept. Of two
- * formats over the same text the later one shows, where they overlap; text that somebody types inside a format has it. Blocks that somebody splits keep their
- * type on both sides. If somebody writes in a block that others delete, that text stays. Space: some 60 bytes per format.
+ * `blocks()`.
+ *
+ * Conflicts: what several people type is all kept. Of two formats over the same text the later one shows, where they overlap; text that somebody types inside
+ * a format has it. Blocks that somebody splits keep their type on both sides. If somebody writes in a block that others delete, that text stays. Space: some
+ * 60 bytes per format.
  */
 import { isSameJson } from '../codec/difference.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'

@@ -11,6 +11,7 @@ import { richTextOf } from '../rich-text/stored.ts'
 import { type TableGrids, withWholeTables } from '../rich-text/whole-tables.ts'
 import { rewrite, withFewMoves } from '../rich-text/write-blocks.ts'
 import { type Moments, withAddedLines } from './added-lines.ts'
+import { restorePrepended, withPrependedFirst } from './prepended.ts'
 import { strayText } from './stray-text.ts'
 
 type Path = readonly Wrapper[]
@@ -31,7 +32,11 @@ export function applyLate(doc: Doc, { seen, changes, texts, isServer }: LateRun)
   return doc.change(() => {
     for (const { text, base, server } of before) {
       const target = textIn(text, doc)
-      if (target) repair(target, { base, server, isServer, author: read(text, seen), merged: new Identified(target) })
+      if (target === undefined) continue
+      const moments = { base, server, isServer, author: read(text, seen), merged: new Identified(target) }
+      const prepended = restorePrepended(target, moments)
+      const merged = prepended === undefined ? moments.merged : new Identified(target, prepended)
+      repair(target, { ...moments, merged }, prepended)
     }
   })
 }
@@ -43,11 +48,11 @@ function textIn(text: Struct, doc: Doc): RichText | undefined {
 
 const read = (text: Struct, doc: Doc): Identified => new Identified(textIn(text, doc))
 
-function repair(target: RichText, moments: Moments): void {
+function repair(target: RichText, moments: Moments, prepended: number | undefined): void {
   const blocks = withWholeTables(blocksInOrder(moments), tablesIn(moments))
   const markers = deletedAmongDeleted(moments, blocks)
   for (const position of markers) target.delete(position, 1)
-  if (markers.length > 0) repair(target, { ...moments, merged: new Identified(target) })
+  if (markers.length > 0) repair(target, { ...moments, merged: new Identified(target, prepended) }, prepended)
   else write(target, moments.merged, withFewMoves(blocks))
 }
 
@@ -102,7 +107,7 @@ function tornTables({ lines }: Identified): Set<unknown> {
 function blocksInOrder(moments: Moments): MergedBlock[] {
   const pathOf = pathsIn(moments)
   const strays = strayText(moments)
-  return withAddedLines(moments).flatMap((line) => {
+  return withPrependedFirst(withAddedLines(moments), moments).flatMap((line) => {
     const [inside, runs, homeless] = [pathOf(line), strays.runs.get(line), strays.homeless.get(line)]
     const unchanged = inside === line.block.inside && runs === undefined ? line : undefined
     const block = { ...line.block, inside, runs: runs ?? line.block.runs, sources: [line], unchanged }

@@ -2,7 +2,7 @@
  * Text of a request that late changes have taken into another block: one that was inserted at the same place, or a cell
  * that has changed its column. Nobody goes on typing a request's text, so it can be written again where it belongs.
  */
-import type { ActorId, Run } from '@joinery/core'
+import type { Run } from '@joinery/core'
 import { emptyCells } from '../rich-text/empty-cells.ts'
 import { contentOf, type FlatText, type Line } from '../rich-text/flat-text.ts'
 import type { Moments } from './added-lines.ts'
@@ -36,9 +36,8 @@ export function strayText(moments: Moments): StrayText {
 }
 
 function isOfRequest(unit: number, { base, author, merged, isServer }: Moments): boolean {
-  const id = merged.ids[unit] as string
   const isUnseen = !author.lineWith(merged, unit) && !base.lineWith(merged, unit)
-  return isUnseen && isServer(id.slice(id.indexOf('@') + 1) as ActorId)
+  return isUnseen && isServer(merged.actorOf(unit))
 }
 
 /** Finds the line of `merged` in which a unit of a request belongs. */

@@ -48,12 +48,17 @@ export class RichTextWatch {
 /** The path of the record in which a patch writes where a block shows. */
 function layoutPath(patch: Patch): Patch['path'] | undefined {
   const isFormat = patch.type === 'set' && patch.path.at(-2) === 'formats' && Array.isArray(patch.value)
-  return isFormat && LAYOUT.includes(patch.value[0]) ? patch.path.slice(0, -2) : undefined
+  return isFormat && isLayout(patch.value) ? patch.path.slice(0, -2) : undefined
 }
 
-/** Whether inserted text adds no block, and is in none that was deleted. */
+/** The type and attributes of the first block count, too: they also cover the blocks that a request puts before it. */
+function isLayout([name, , begin]: readonly unknown[]): boolean {
+  return LAYOUT.includes(name) || (begin === '' && `${name}`.startsWith(':'))
+}
+
+/** Whether inserted text adds no block, is in none that was deleted, and is not at the very start. */
 function isTyping(rich: RichText, position: number, units: string): boolean {
-  if (units.includes('\n')) return false
+  if (position === 0 || units.includes('\n')) return false
   const index = rich.blockAt(Math.min(position + 1, rich.length))
   const blocks = rich.slice(Math.max(0, index - 1), index + 1)
   const [block, before] = blocks.reverse()

@@ -1,5 +1,5 @@
 /** A rich text at one moment, with the ids by which its units are found at another. */
-import type { PlacedBlock, RichText } from '@joinery/core'
+import type { ActorId, PlacedBlock, RichText } from '@joinery/core'
 import { FlatText, type Line, range } from './flat-text.ts'
 
 /** Stands for the marker that text in a deleted block does not have. */
@@ -10,16 +10,26 @@ export class Identified extends FlatText<PlacedBlock> {
   readonly ids: readonly string[]
   readonly #units: ReadonlyMap<string, number>
 
-  /** @param rich undefined for a text that does not exist. */
-  constructor(rich: RichText | undefined) {
+  /**
+   * @param rich undefined for a text that does not exist.
+   * @param prepended how many blocks were put before the first one. That keeps the id of the start, which it had before.
+   */
+  constructor(rich: RichText | undefined, prepended = 0) {
     super(rich?.blocks() ?? [])
-    this.ids = rich === undefined ? [] : idsOf(rich, this)
+    const ids = rich === undefined ? [] : idsOf(rich, this)
+    const first = this.lines[prepended]?.start
+    this.ids = first ? ids.with(0, ids[first] as string).with(first, ids[0] as string) : ids
     this.#units = new Map(this.ids.map((id, unit) => [id, unit]))
   }
 
   /** Whether a line is text that was typed in a deleted block. */
   isLoose({ start }: Line): boolean {
     return (this.ids[start] as string).startsWith(LOOSE)
+  }
+
+  actorOf(unit: number): ActorId {
+    const id = this.ids[unit] as string
+    return id.slice(id.indexOf('@') + 1) as ActorId
   }
 
   /** The line here that has a unit of another moment. */

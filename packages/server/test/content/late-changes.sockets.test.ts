@@ -10,7 +10,7 @@ const grid = (rows: string) => table(...rows.split(' ').map((row) => `|${row.rep
 const TABLE = grid('N,Q ant,1 bee,2 cat,3')
 
 /** A device whose changes wait on their way to the server. */
-async function openHeld(markdown: string) {
+async function openHeld(markdown: string, nodeId = 'tablet') {
   const { at, doc: other, call, ops } = await openBoard()
   const write = (value: string) => ops([{ path: ['body'], of: 'richtext', type: 'set', markdown: value }])
   await write(markdown)
@@ -21,7 +21,7 @@ async function openHeld(markdown: string) {
     socket.send = (data) => void (waiting?.push(() => send(data)) ?? send(data))
     return socket
   }
-  const doc = at.client('backend', { nodeId: 'tablet', openSocket: openHeldSocket }).open('board', schema)
+  const doc = at.client('backend', { nodeId, openSocket: openHeldSocket }).open('board', schema)
   await doc.loaded
   const shown = () => [doc, other].map(({ root }) => toMarkdown(root.body.toJSON()))
   return {
@@ -60,6 +60,7 @@ const addRow = (body: RichText) => {
 const type = (body: RichText) => body.insert(body.blocks()[5]!.to, 'X')
 const deleteRow = (body: RichText) => body.replace(4, 6, [])
 const addParagraph = (body: RichText) => body.replace(4, 4, [blockOf('X', [])])
+const makeHeading = (body: RichText) => body.setBlocks(0, 0, { type: 'heading', attrs: { level: 1 } })
 
 test.each([
   ['a column in sorted rows', TABLE, [addColumn], grid('N,Q cat,3 bee,2 ant,1'), grid('N,C,Q cat,z,3 bee,y,2 ant,x,1')],
@@ -73,11 +74,21 @@ test.each([
   ['the deletion of an edited row', TABLE, [deleteRow], TABLE.replace('2', '2 kg'), `${grid('N,Q ant,1 cat,3')}\n\nkg`],
   ['typing in a deleted row', TABLE, [type], grid('N,Q ant,1 cat,3'), `${grid('N,Q ant,1 cat,3')}\n\nX`],
   ['a paragraph in a moved section', '# A\na\n# B\nb', [addParagraph], '# B\nb\n# A\na', '# B\nb\n\nX\n# A\na'],
+  ['a type for the first block', 'Hello', [makeHeading], 'Intro\n\nHello', 'Intro\n# Hello'],
 ])('%s arrives late', async (_, before, edits, sent, wanted) => {
   const { write, edit, expectAfterArrival } = await openHeld(before)
   for (const each of edits) edit(each)
   await write(sent)
   await expectAfterArrival(wanted)
+})
+
+// Concurrent insertions are ordered by their authors.
+test.each(['ann', 'zoe'])('typing of %s at the very start arrives after a new title', async (nodeId) => {
+  const { write, edit, expectAfterArrival } = await openHeld('Hello', nodeId)
+  edit((body) => body.insert(0, 'Oh'))
+  edit((body) => body.insert(2, ' '))
+  await write('# Title\nHello')
+  await expectAfterArrival('# Title\nOh Hello')
 })
 
 test('a column arrives after two requests', async () => {

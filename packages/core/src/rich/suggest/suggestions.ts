@@ -7,7 +7,7 @@ import { shownOrder } from '../order.ts'
 import type { PlacedBlock, RichDocument, RichText } from '../rich-text.ts'
 import { addRun, type Range } from '../runs.ts'
 import { joinRanges, leaveOut } from '../suggested.ts'
-import { toValidTree } from '../tree.ts'
+import { toTree } from '../tree.ts'
 import { type StoredPart, StoredSuggestions } from './stored.ts'
 
 /** What a suggestion does with a part of the text. */
@@ -113,7 +113,7 @@ export class Suggestions {
     const blocks = text
       .blocks()
       .map((block) => formatted.reduce((changed, part) => this.#formatted(changed, part), block))
-    return { type: 'doc', content: toValidTree(leaveOut(text.parts.text, this.#inOrder(blocks), struck)) }
+    return { type: 'doc', content: toTree(leaveOut(text.parts.text, this.#inOrder(blocks), struck)) }
   }
 
   /** Blocks in the order in which they would show in the containers that they have now. */
