@@ -20,7 +20,7 @@ import { EMBEDDED, INSERTED, isMark, REMOVED } from './names.ts'
 import { RichIndex, type RichParts } from './rich-index.ts'
 import type { StoredBlock } from './stored-blocks.ts'
 import { leaveOut, suggestedRanges } from './suggested.ts'
-import { fromTree, type RichNode, toValidTree } from './tree.ts'
+import { fromTree, type RichNode, toTree } from './tree.ts'
 import { typeAt } from './type-at.ts'
 
 /** How a mark behaves where text is typed at its end, or where it meets another one. */
@@ -111,7 +111,7 @@ export class RichText extends Handle {
 
   /** A tree of nodes, as ProseMirror and its relatives have them. Suggestions are left out until they are accepted. */
   toJSON(): RichDocument {
-    return { type: 'doc', content: toValidTree(this.#settled()) }
+    return { type: 'doc', content: toTree(this.#settled()) }
   }
 
   /** The blocks without what is only suggested. */

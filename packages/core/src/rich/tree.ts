@@ -42,26 +42,11 @@ export function toTree(blocks: readonly Block[]): RichNode[] {
       open.push({ ref: wrapper.ref, node })
     }
     const content = block.runs.map(inlineNode)
-    add({ ...head(block), ...(content.length > 0 && { content }) })
+    // Concurrent edits can leave text in a rule, which cannot have content. It shows as a paragraph, as in editors.
+    const shown = /^horizontal_?rule$/i.test(block.type) ? { type: PARAGRAPH } : head(block)
+    add(content.length > 0 ? { ...shown, content } : head(block))
   }
   return top
-}
-
-/**
- * The tree that readers get. Concurrent edits can leave text in a rule, which cannot have content: that text follows
- * the rule as a paragraph.
- */
-export function toValidTree(blocks: readonly Block[]): RichNode[] {
-  return toTree(
-    blocks.flatMap((block) =>
-      block.runs.length > 0 && /^horizontal(_r|R)ule$/.test(block.type)
-        ? [
-            { ...block, runs: [] },
-            { ...block, type: PARAGRAPH, attrs: {} },
-          ]
-        : block,
-    ),
-  )
 }
 
 function inlineNode({ text, marks, embed }: Run): RichNode {
