@@ -148,7 +148,7 @@ export class Subscription<S extends FieldSpecs> {
   }
 
   /** Makes a document that was empty here when it was subscribed to, once the server said what it has. */
-  #make({ doc: blank, actor, remote }: ReplicaState<S>, base: readonly Uint8Array[]): SchemaDoc<S> | undefined {
+  #make({ doc: blank, actor, remote }: ReplicaState<S>, base: readonly Uint8Array[]): SchemaDoc<S> {
     if (base.length === 0) return blank
     const there = this.#copy.load(base, actor)
     // What was changed here meanwhile goes on top, as if it had been made beside what is there.
@@ -159,7 +159,7 @@ export class Subscription<S extends FieldSpecs> {
       // Nothing is sent. Unless the state is replaced by then, this is tried again after a while.
       remote?.fail('unavailable', 'the document began with another seed')
       void this.#meet(there, base)
-      return undefined
+      return there
     }
     if (own.length === 0) {
       this.#copy.enter(Object.assign(this.#copy.begin(there, actor, []), { remote, synced: true }))

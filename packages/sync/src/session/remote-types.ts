@@ -56,9 +56,9 @@ export interface RemoteOptions {
   readonly doc?: LocalDocument
   /**
    * Makes the document from all that the server has, in its order; from nothing where the server has none. A caller
-   * that cannot do so yet calls `fail`, returns undefined, and subscribes again later.
+   * that cannot do so yet calls `fail`, which discards the result, and subscribes again later.
    */
-  readonly make: (parts: readonly Uint8Array[]) => LocalDocument | undefined
+  readonly make: (parts: readonly Uint8Array[]) => LocalDocument
   /** Changes made here that the server has not stored, oldest first. */
   readonly pending: () => readonly PendingChange[]
   /** What is here already, in terms of the server's log, as an earlier session told `onUpdate`. */
