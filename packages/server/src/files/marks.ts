@@ -39,9 +39,20 @@ export async function readMarks(files: FileStore): Promise<readonly Mark[]> {
   return marks
 }
 
-export async function writeMark(files: FileStore, storeId: string, role: Role): Promise<void> {
-  const text = `The Joinery store ${storeId} keeps files here as ${role}. Do not remove this mark.\n`
+const TAKEN_OVER = 'It has taken this place over. '
+
+export async function writeMark(files: FileStore, storeId: string, role: Role, remark = ''): Promise<void> {
+  const text = `The Joinery store ${storeId} keeps files here as ${role}. ${remark}Do not remove this mark.\n`
   await files.write(`${MARKS}${role}-${digest(storeId)}`, Buffer.from(text))
+}
+
+/** Whether no other store has marked the place, now or before. */
+export async function isOnlyUser(files: FileStore, storeId: string): Promise<boolean> {
+  for (const mark of await readMarks(files)) {
+    if (mark.role === 'fork' || !isMarkOf(mark, storeId)) return false
+    if (Buffer.from((await files.read(mark.name)) ?? TAKEN_OVER).includes(TAKEN_OVER)) return false
+  }
+  return true
 }
 
 const tokenOf = (storeId: string): string => `${MARKS}token-${digest(storeId)}`
@@ -72,7 +83,7 @@ export async function replaceMarks(files: FileStore, storeId: string): Promise<n
   const others = (await readMarks(files)).filter((mark) => mark.role === 'fork' || !isMarkOf(mark, storeId))
   // A store that is moved back gets its earlier id again.
   await files.remove([tokenOf(storeId)])
-  await writeMark(files, storeId, 'owner')
+  await writeMark(files, storeId, 'owner', TAKEN_OVER)
   await files.remove(others.map(({ name }) => name))
   return others.length
 }

@@ -14,6 +14,7 @@ import { examine } from './examine.ts'
 import { hasHadFile, listFile } from './expected-files.ts'
 import type { FileLocks, Renew } from './file-locks.ts'
 import type { FileLimits } from './limits.ts'
+import { isOnlyUser } from './marks.ts'
 import { requireIncarnation } from './origin.ts'
 import { type Part, withoutKnown } from './overlap.ts'
 import { filesOwner, markFiles, standingOf } from './ownership.ts'
@@ -174,8 +175,13 @@ export class Upload {
 
   /** Pieces count if they were sent to this recipient, or if the document has had the whole file. */
   async #mayUseTarget(): Promise<boolean> {
-    const { store } = this.#context
-    if (mayContinue(this.#file.recipient, await readRecipient(store, this.#target))) return true
+    const { files, store } = this.#context
+    const { recipient } = this.#file
+    const noted = await readRecipient(store, this.#target)
+    if (mayContinue(recipient, noted)) return true
+    // Earlier releases keep no notes. Their pieces are this document's if no other one can have had its id.
+    const isUnnoted = noted === undefined && recipient.lastDeletion === 0
+    if (isUnnoted && (await isOnlyUser(files, store.identity.storeId))) return true
     return await hasHadFile(store, this.#folder, await readState(store, this.#key))
   }
 

@@ -118,6 +118,21 @@ test('pieces that have lost their record are still the file, but only for their 
   await expectNeedsAllBytes(server)
 })
 
+test.each([false, true])(
+  'pieces without a note, as earlier releases leave them; deleted since: %s',
+  async (isDeleted) => {
+    const { server, store, create, remove } = start()
+    await create()
+    await send(server, 0, LAST)
+    for (const { name } of await store.values('own/file-recipient/')) await store.setValue(name, undefined)
+    if (isDeleted) {
+      await remove()
+      await create()
+      await expectNeedsAllBytes(server)
+    } else expect(await send(server, LAST, file.length)).toMatchObject({ complete: true })
+  },
+)
+
 test('the note of an abandoned upload is removed with it', async () => {
   const { server, store } = start()
   await send(server, 0, LAST)
