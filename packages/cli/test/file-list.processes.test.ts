@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** What the store's list of files knows reaches reports, and the copies of the store. */
 import { join } from 'node:path'
 import { createSyncServer } from '@joinery/server'

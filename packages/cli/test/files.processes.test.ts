@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** Files of a server of the command: beside its store, copied elsewhere, and served from there. */
 import { createHash, randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'

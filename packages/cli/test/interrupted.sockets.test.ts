@@ -1,3 +1,4 @@
+// Release test: interrupts commands at every transaction.
 /** The commands that fill a store, interrupted at each of their transactions. */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'

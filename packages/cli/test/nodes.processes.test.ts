@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** docs/guides/nodes.md is correct: runs its commands in order with real processes and compares the output. */
 
 import type { ChildProcess } from 'node:child_process'

@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** `joinery serve` on PostgreSQL: several servers on one database, without revealing its password. */
 import { postgresStore } from '@joinery/storage/postgres'
 import { formatStoreUrl, parseStoreUrl } from '@joinery/storage/url'

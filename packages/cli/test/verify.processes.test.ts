@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** `joinery verify`, and backups of a damaged store. */
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** Connection problems of agents and of readers of a bucket. */
 import { appendFileSync } from 'node:fs'
 import { type NatsSite, type NatsSites, startNatsSites } from '@joinery/test-servers'

@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { startPostgres } from '@joinery/test-servers'

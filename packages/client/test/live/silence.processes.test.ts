@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** A network that goes away without a word, and comes back. */
 import { defineSchema, pnCounter } from '@joinery/core'
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'

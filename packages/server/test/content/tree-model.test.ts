@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /** One restore, PUT or `set` gives a tree the wanted value, whatever its history. */
 import { Doc, defineSchema, type JsonValue, list, lww, orMap, type SchemaDoc, struct, tree } from '@joinery/core'
 import { type SeededRandom, seededRandom } from '@joinery/testing'
