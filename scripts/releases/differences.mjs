@@ -100,10 +100,6 @@ export const differences = {
   ],
   '6d19412f': [
     {
-      reason: 'Of a second seed, only the records that were edited are added.',
-      tests: { 'client/test/live/seeds.sockets': /of another release stays beside the first/ },
-    },
-    {
       reason: 'Clients offer newer versions of the protocol.',
       tests: { 'sync/test/session/recovery': /is offered less by who cannot inflate/ },
     },

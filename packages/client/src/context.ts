@@ -1,6 +1,6 @@
 /** What the documents of a client share, and what each of them is made with. */
 
-import type { ActorId, FieldSpecs, Migration, Schema, Seed, TypeTable } from '@joinery/core'
+import type { ActorId, FieldSpecs, Schema, Seed, TypeTable } from '@joinery/core'
 import type { Host } from '@joinery/http-client/common'
 import type { DocumentRequestOptions, HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import type { Peers, SyncSession } from '@joinery/sync'
@@ -66,7 +66,6 @@ export interface ReplicaOptions<S extends FieldSpecs> {
   readonly schema: Schema<S>
   readonly types: TypeTable | undefined
   readonly seed: Seed | undefined
-  readonly migrations?: readonly Migration[] | undefined
   /** Ends the incarnation of a document that is created here, and names the migrations that it begins with. */
   readonly incarnationSuffix?: string
   /** Type of the document as the server knows it. */

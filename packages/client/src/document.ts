@@ -35,7 +35,7 @@ import { UndoHistory } from './undo.ts'
 export interface LiveDocumentOptions<S extends FieldSpecs>
   extends Pick<
     ReplicaOptions<S>,
-    'id' | 'schema' | 'type' | 'types' | 'seed' | 'migrations' | 'incarnationSuffix' | 'context' | 'after'
+    'id' | 'schema' | 'type' | 'types' | 'seed' | 'incarnationSuffix' | 'context' | 'after'
   > {
   /** Whether the client is connected. */
   readonly connection: () => ClientConnection

@@ -90,7 +90,6 @@ export class Documents {
       type: options.type ?? 'doc',
       types: options.types ?? (options.migrations && typesOfMigrations(options.migrations)),
       seed: options.seed,
-      migrations: options.migrations,
       incarnationSuffix: incarnationSuffixOf(options.migrations),
       context,
       connection,

@@ -5,10 +5,9 @@ import type { ReplicaOptions } from './context.ts'
 import type { LocalCopy } from './local/local-copy.ts'
 import { beginsWithSeed, nameOf } from './local/pending-changes.ts'
 import type { RebuiltState, ReplicaState } from './local/replica-state.ts'
-import { forIncarnation } from './local/restamp.ts'
+import { ownOnTop } from './recovery/own-on-top.ts'
 import { refusedError } from './recovery/refused-error.ts'
 import { ServerRecovery } from './recovery/server-recovery.ts'
-import { settleTools } from './recovery/settle-tools.ts'
 
 export interface SubscriptionEvents {
   /** The state of the subscription changed, or the server refused something. */
@@ -112,7 +111,7 @@ export class Subscription<S extends FieldSpecs> {
         pending: () => this.#copy.state.pending,
         stored: this.#recovery,
         ...(!isBlank && { doc }),
-        ...(!isBlank && position && { position }),
+        ...(position && { position }),
       },
       {
         onPeers,
@@ -152,15 +151,7 @@ export class Subscription<S extends FieldSpecs> {
     if (base.length === 0) return blank
     const there = this.#copy.load(base, actor)
     // What was changed here meanwhile goes on top, as if it had been made beside what is there.
-    const own = forIncarnation(this.#copy.state.pending, there.incarnation).filter(
-      ({ actor, last }) => there.known(actor) < last,
-    )
-    if (beginsWithSeed(own)) {
-      // Nothing is sent. Unless the state is replaced by then, this is tried again after a while.
-      remote?.fail('unavailable', 'the document began with another seed')
-      void this.#meet(there, base)
-      return there
-    }
+    const own = ownOnTop(this.#copy, there, base)
     if (own.length === 0) {
       this.#copy.enter(Object.assign(this.#copy.begin(there, actor, []), { remote, synced: true }))
       return there
@@ -168,20 +159,6 @@ export class Subscription<S extends FieldSpecs> {
     const doc = this.#copy.load([...base, ...own.map(({ bytes }) => bytes)], actor)
     void this.#copy.replace({ doc, actor, base, pending: own, position: undefined }, remote)
     return doc
-  }
-
-  /** Puts what was changed here on a document that lacks the seed. */
-  async #meet(there: SchemaDoc<S>, base: readonly Uint8Array[]): Promise<void> {
-    const copy = this.#copy
-    const { state } = copy
-    const code = await import('./recovery/other-seed.ts').catch(() => {
-      // It is tried again.
-    })
-    if (!code || (await code.migrateFirst(this.#options, state.doc, there)) || state !== copy.state || this.#hasEnded)
-      return
-    const rebuilt = code.withoutSeed(copy, base, there.incarnation, settleTools)
-    copy.waiters.settle(rebuilt.pending[0]?.order)
-    await this.replace(rebuilt)
   }
 
   /** Replaces the state, and subscribes again once the storage has the new one. */

@@ -9,7 +9,7 @@ export { below, type Found, fits, isList, isMap, jsonOf } from './document/json/
 export { withTextWriter } from './document/json/write.ts'
 export { storedMigration } from './document/migration.ts'
 export { planOf } from './document/migration-plan.ts'
-export { finderOf } from './document/seed.ts'
+export { separatorOf } from './document/seed.ts'
 export { standAloneField } from './document/stand-alone.ts'
 export type { GestureUndoManager } from './document/undo-manager.ts'
 export {

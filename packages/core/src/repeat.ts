@@ -9,12 +9,37 @@ import type { ChangeOptions } from './document/doc-types.ts'
 import type { Container } from './kernel/container.ts'
 import type { Patch } from './kernel/patch.ts'
 import * as $ from './kernel/repeat-keys.ts'
-import type { Counterparts, Target } from './kernel/repeat-types.ts'
 import type { Spec } from './kernel/spec.ts'
 import { specIn } from './kernel/spec-in.ts'
 import { repeatNodes } from './types/repeat-nodes.ts'
 import * as tags from './types/tag-numbers.ts'
 import type { Tree } from './types/tree.ts'
+
+/** The members of all types that are used here. Their classes are not imported, so that a bundle only holds the types that it uses. */
+interface Target extends Container {
+  readonly length: number
+  [$.find](step: string | number, tag?: number): Target | undefined
+  [$.childAt](name: string, tag: number): Target | undefined
+  get(index: number): JsonValue
+  keys(): string[]
+  ids(): string[]
+  indexOf(id: string): number | undefined
+  idAt(index: number): string
+  insertAfter(id: string | undefined, content: JsonValue): string[]
+  create(index: number, spec: Spec<Target>): Target
+  deleteById(id: string): boolean
+  moveBefore(id: string, otherId?: string): void
+  set(value: JsonValue): void
+  setLww(key: string, value: JsonValue): void
+  open(key: string, spec: Spec<Target>): Target
+  remove(elem: JsonValue): void
+  add(elem: JsonValue): void
+  has(elem: JsonValue): boolean
+  increment(by: number): void
+  decrement(by: number): void
+  enable(): void
+  disable(): void
+}
 
 type AnyDoc = Pick<SchemaDoc, 'find'>
 
@@ -50,32 +75,12 @@ export function stepsIn(after: AnyDoc, patches: readonly Patch[]): ReadonlySet<s
   return steps
 }
 
-/** The container of an element of a list. */
-function elementOf(list: Target | undefined, id: string): Target | undefined {
-  return list?.[$.tag] === tags.rga ? list[$.find](list.indexOf(id) ?? -1) : undefined
-}
-
-/** Whether somebody has renewed a key of a seed, whose writes have the time 1. A new edge does so to its nodes. */
-function isTouched(map: Target, key: string, value: Target): boolean {
-  const writes = map.slots.get(key, value[$.tag])?.state.live() ?? []
-  return writes.some(({ time }) => time > 1)
-}
-
-const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
-
 export class RepeatedEdits {
   /** The ids of elements that were made again, by their former ones. */
-  readonly #ids: Map<string, string>
-  readonly #seed: Counterparts | undefined
+  readonly #ids = new Map<string, string>()
   #steps: ReadonlySet<string> | undefined
   /** False once an edit was left out because what it edited is missing. */
   isComplete = true
-
-  /** @param seed for edits of a seed that the document lacks. What they edit is inserted if it has no counterpart. */
-  constructor(seed?: Counterparts) {
-    this.#seed = seed
-    this.#ids = seed?.ids ?? new Map()
-  }
 
   /** Answers the change; undefined where nothing is left to do, or nothing can be done. Throws what the types throw, such as `CORE_PRECONDITION_FAILED`. */
   repeat(
@@ -94,30 +99,16 @@ export class RepeatedEdits {
     // A field that is empty now may have had something.
     const tag = (is[$.find](name) ?? was?.[$.find](name))?.[$.tag]
     const field = tag && is[$.childAt](name, tag)
-    if (!field) return
-    const former = was?.[$.find](name, tag)
-    const target = to[$.childAt](name, tag)
-    // A counter keeps the difference, as several devices may count.
-    const isRevived = tag > tags.bcounter && target?.isBottom() && this.#revives(former, field)
-    this.#repeat(isRevived ? undefined : former, field, target)
-  }
-
-  /** Whether content of a seed has to be inserted as a whole if the document lacks it. */
-  #revives(was: Target | undefined, is: Target | undefined): boolean {
-    return this.#seed !== undefined && !isSame(was, is)
-  }
-
-  #renamed<V extends JsonValue>(value: V, at?: Target): V {
-    return (this.#seed?.renamed(value, at) ?? value) as V
+    if (field) this.#repeat(was?.[$.find](name, field[$.tag]), field, to[$.childAt](name, field[$.tag]))
   }
 
   #repeat(was: Target | undefined, is: Target, to: Target | undefined): void {
     if (to !== undefined && is[$.tag] === tags.tree) this.#nodes(was, is, to)
     else if (to !== undefined && is[$.tag] === tags.ormap) this.#keys(was, is, to)
     else if (to !== undefined && (is[$.tag] === tags.rga || is[$.tag] === tags.text)) this.#elements(was, is, to)
-    else if (isSame(was, is)) return
+    else if (JSON.stringify(was?.toJSON()) === JSON.stringify(is.toJSON())) return
     else if (to === undefined) this.isComplete = false
-    else this.#write(was && this.#renamed(was.toJSON()), this.#renamed(is.toJSON()), was, is, to)
+    else this.#write(was?.toJSON(), is.toJSON(), was, is, to)
   }
 
   #write(before: JsonValue | undefined, now: JsonValue, was: Target | undefined, is: Target, to: Target): void {
@@ -131,11 +122,11 @@ export class RepeatedEdits {
         else to.disable()
         break
       case tags.lww:
+        to.set(now)
+        break
       case tags.mvreg:
-        // Its key was removed and is there again.
-        if (is.isBottom()) to.observedReset()
         // One edit writes one value.
-        else to.set(is[$.tag] === tags.lww ? now : ((now as JsonValue[])[0] ?? null))
+        to.set((now as JsonValue[])[0] ?? null)
         break
       default:
         if (is[$.tag] <= tags.bcounter) this.#count(to, Number(now), Number(before ?? 0))
@@ -148,7 +139,7 @@ export class RepeatedEdits {
     else if (now < before && to[$.tag] !== tags.gcounter) to.decrement(before - now)
     else if (now < before) {
       // Its key was removed and is there again.
-      to.observedReset()
+      to[$.reset]()
       if (now > 0) to.increment(now)
     }
   }
@@ -165,28 +156,25 @@ export class RepeatedEdits {
   #nodes(was: Container | undefined, is: Container, to: Container): void {
     const content = (...records: [Container | undefined, Container, Container | undefined]): void =>
       this.#repeat(...(records as [Target | undefined, Target, Target | undefined]))
-    if (!repeatNodes(was as Tree | undefined, is as Tree, to as Tree, content, this.#seed?.nameOf))
-      this.isComplete = false
+    if (!repeatNodes(was as Tree | undefined, is as Tree, to as Tree, content)) this.isComplete = false
   }
 
   #keys(was: Target | undefined, is: Target, to: Target): void {
     const keys = new Set(is.keys())
-    for (const key of was?.keys() ?? []) if (!keys.has(key)) to.remove(this.#renamed(key))
+    for (const key of was?.keys() ?? []) if (!keys.has(key)) to.remove(key)
     for (const key of keys) {
       if (was !== undefined && this.#steps?.has(key) === false) continue
       const value = is[$.find](key) as Target
-      const name = this.#renamed(key)
-      const isLacking = this.#seed !== undefined && to[$.find](name, value[$.tag]) === undefined
       const former = was?.[$.find](key, value[$.tag])
       // One key may have values of several types, of which the one that was written last shows.
       const hasShown = former !== undefined && was?.[$.find](key)?.[$.tag] === value[$.tag]
-      if (hasShown && isSame(former, value) && !(isLacking && isTouched(is, key, value))) continue
-      if (value[$.tag] === tags.lww) to.setLww(name, this.#renamed(value.toJSON(), value))
+      if (hasShown && JSON.stringify(former.toJSON()) === JSON.stringify(value.toJSON())) continue
+      if (value[$.tag] === tags.lww) to.setLww(key, value.toJSON())
       else {
-        const made = to.open(name, specIn(to[$.place].site.types, value[$.tag]) as Spec<Target>)
+        const made = to.open(key, specIn(to[$.place].site.types, value[$.tag]) as Spec<Target>)
         // So that the key is there even if the value has no content.
-        if (!hasShown || isLacking) made[$.touch]()
-        this.#repeat(isLacking ? undefined : former, value, made)
+        if (!hasShown) made[$.touch]()
+        this.#repeat(former, value, made)
       }
     }
   }
@@ -208,20 +196,18 @@ export class RepeatedEdits {
     const isBoth = (id: string): boolean => old.has(id) && all.has(id) && there.has(this.#idOf(id))
     this.#move(before.filter(isBoth), now.filter(isBoth), to)
     const isMissing = (id: string | undefined): boolean =>
-      id !== undefined &&
-      !there.has(this.#idOf(id)) &&
-      (!old.has(id) || this.#revives(elementOf(was, id), elementOf(is, id)))
+      id !== undefined && !old.has(id) && !there.has(this.#idOf(id))
     let last: string | undefined
     for (let at = 0; at < now.length; at += 1) {
       const id = now[at] as string
-      const isInserted = isMissing(id)
-      if (isInserted) {
+      if (isMissing(id)) {
         const from = at
         // Only texts are long enough for steps of several elements to matter.
         while (is[$.tag] === tags.text && isMissing(now[at + 1])) at += 1
         this.#insert(is, to, last, now.slice(from, at + 1), from)
       } else if (is[$.tag] === tags.rga && this.#steps?.has(id) !== false) this.#element(was, is, to, id)
-      if (isInserted || there.has(this.#idOf(id))) last = this.#idOf(now[at] as string)
+      if (old.has(id) && !there.has(this.#idOf(id))) continue
+      last = this.#idOf(now[at] as string)
     }
   }
 
@@ -229,8 +215,7 @@ export class RepeatedEdits {
   #insert(is: Target, to: Target, last: string | undefined, ids: readonly string[], from: number): void {
     const child = is[$.tag] === tags.rga ? is[$.find](from) : undefined
     if (child === undefined) {
-      const content =
-        is[$.tag] === tags.text ? `${is.toJSON()}`.slice(from, from + ids.length) : this.#renamed(is.get(from))
+      const content = is[$.tag] === tags.text ? `${is.toJSON()}`.slice(from, from + ids.length) : is.get(from)
       for (const [i, made] of to.insertAfter(last, content).entries()) this.#ids.set(ids[i] as string, made)
       return
     }
@@ -242,8 +227,9 @@ export class RepeatedEdits {
 
   /** What is in an element that was there before. */
   #element(was: Target | undefined, is: Target, to: Target, id: string): void {
-    const [former, child, target] = [elementOf(was, id), elementOf(is, id), elementOf(to, this.#idOf(id))]
-    if (child !== undefined && (target !== undefined || !isSame(former, child))) this.#repeat(former, child, target)
+    const child = is[$.find](is.indexOf(id) ?? -1)
+    if (child !== undefined)
+      this.#repeat(was?.[$.find](was.indexOf(id) ?? -1), child, to[$.find](to.indexOf(this.#idOf(id)) ?? -1))
   }
 
   /** Moves elements, most often one, to where they were moved. */

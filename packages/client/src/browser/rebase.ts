@@ -13,7 +13,7 @@ export function rebased<S extends FieldSpecs>(
   copy: LocalCopy<S>,
   actor: Actor,
   own: readonly LocalChange[],
-  { base, unstored, incarnation, repeats }: StateMessage,
+  { base, unstored, incarnation }: StateMessage,
 ): { readonly doc: SchemaDoc<S>; readonly pending: LocalChange[] } {
   const parts = [...base, ...unstored]
   const there = parts.length === 0 ? copy.blank(actor, incarnation) : copy.load(parts, actor)
@@ -25,7 +25,7 @@ export function rebased<S extends FieldSpecs>(
   // Changes of this tab's earlier actor, too, which survived when another edit was discarded.
   const theirs = unstored
     .map((bytes) => localChange(bytes, 0, 'written'))
-    .filter((each) => repeats || each.actor === actor.id || orders.has(nameOf(each)))
+    .filter((each) => each.actor === actor.id || orders.has(nameOf(each)))
   // The document leader may have rewritten the changes that these follow.
   const rest = forIncarnation(
     parts.length === 0 ? mine : mine.filter(({ last }) => last > there.known(actor.id)),

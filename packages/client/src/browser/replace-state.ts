@@ -35,7 +35,7 @@ export function replaceState<S extends FieldSpecs>(
     if (before.length > 0) {
       // The document leader parked what it had; what had not arrived there follows, and waits until that is written.
       writer.park(new ParkedEdits(copy).describeUnwritten())
-      if (!state.repeats) copy.waiters.rejectParked(refusedError(copy.state.refusal))
+      copy.waiters.rejectParked(refusedError(copy.state.refusal))
     }
   }
   copy.enter(copy.begin(next.doc, actor, next.pending))

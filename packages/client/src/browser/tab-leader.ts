@@ -50,7 +50,7 @@ export class TabLeader<S extends FieldSpecs> {
   readonly #ahead = new Set<string>()
   #states = 1
   /** Pending edits of the state before: they went along, or were parked. */
-  #gone: readonly LocalChange[] = []
+  #gone: ReadonlySet<string> = new Set()
   /** Written since the others were told last. */
   #written: LocalChange[] = []
   #scheduled = false
@@ -79,7 +79,7 @@ export class TabLeader<S extends FieldSpecs> {
       replaced: (state, before) => {
         this.#states += 1
         this.#written = []
-        this.#gone = before.pending
+        this.#gone = new Set(before.pending.map(editIdOf))
         for (const [tab] of this.#followers) this.#state(tab, state.actor.id === before.actor.id)
       },
     }
@@ -157,9 +157,7 @@ export class TabLeader<S extends FieldSpecs> {
         this.#follow(said, from)
         break
       case 'changes':
-        // Once a new state is written all tabs get it, and hand over their changes again.
-        if (said.life === this.#name && !copy.isEntering) this.#changes(said.changes, from)
-        else copy.state.repeat?.(said.changes)
+        if (said.life === this.#name) this.#changes(said.changes, from)
         break
       case 'aside':
         void this.#park(said.edits, from)
@@ -205,8 +203,7 @@ export class TabLeader<S extends FieldSpecs> {
 
   async #park(edits: readonly ParkedEdit[], from: string): Promise<void> {
     const { bus, topic, replica } = this.#options
-    const gone = new Set(this.#gone.map(editIdOf))
-    await replica.park(edits.filter(({ id }) => !gone.has(id)))
+    await replica.park(edits.filter(({ id }) => !this.#gone.has(id)))
     bus.post(topic, { is: 'durable', names: edits.map(({ id }) => id) } satisfies FromLeader, from)
   }
 
@@ -238,6 +235,8 @@ export class TabLeader<S extends FieldSpecs> {
 
   #changes(changes: readonly Uint8Array[], from: string): void {
     const { copy } = this.#options
+    // Once the new state is written all tabs get it, and hand over their changes again.
+    if (copy.isEntering) return
     const known: string[] = []
     const stored: string[] = []
     for (const bytes of changes) {
@@ -334,18 +333,8 @@ export class TabLeader<S extends FieldSpecs> {
 
   #sendState(tab: string, goesOn: boolean, base: readonly Uint8Array[], pending: readonly LocalChange[]): void {
     const changes = pending.filter((own) => own.state !== 'made').map(({ bytes }) => bytes)
-    const { doc, repeat } = this.#options.copy.state
-    const { incarnation } = doc
-    this.#send(tab, {
-      is: 'state',
-      life: this.#name,
-      incarnation,
-      base,
-      unstored: changes,
-      anew: true,
-      goesOn,
-      repeats: !!repeat,
-    })
+    const { incarnation } = this.#options.copy.state.doc
+    this.#send(tab, { is: 'state', life: this.#name, incarnation, base, unstored: changes, anew: true, goesOn })
   }
 
   #send(tab: string, said: FromLeader): void {

@@ -64,8 +64,6 @@ export interface StateMessage {
   readonly anew: boolean
   /** Whether the dots of the state before went into this one. */
   readonly goesOn?: boolean
-  /** Whether `unstored` repeats the edits of the state before, so that none is lost. */
-  readonly repeats?: boolean
 }
 
 export interface LeaderStatus {

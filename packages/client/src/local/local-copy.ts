@@ -401,9 +401,9 @@ export class LocalCopy<S extends FieldSpecs> {
    * @param remote the document at the server, where that goes on with the new state.
    */
   async replace(rebuilt: RebuiltState<S>, remote?: RemoteDocument): Promise<void> {
-    const { doc, actor, base, pending, position, parked, repeat } = rebuilt
+    const { doc, actor, base, pending, position, parked } = rebuilt
     const before = this.#state.pending
-    const state = Object.assign(this.begin(doc, actor, pending), { synced: base.length > 0, position, remote, repeat })
+    const state = Object.assign(this.begin(doc, actor, pending), { synced: base.length > 0, position, remote })
     const log = this.#log
     this.enter(state, false)
     const record = { actor: actor.id, stored: 0, former: [], timed: true }

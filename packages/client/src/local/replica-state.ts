@@ -30,7 +30,6 @@ export interface ReplicaState<S extends FieldSpecs> {
   /** What the server refused, until the application decides. */
   refusal: SessionRefusal | undefined
   unsubscribe: () => void
-  readonly repeat?: RebuiltState<S>['repeat']
 }
 
 /** A state that is to replace the present one. */
@@ -43,8 +42,6 @@ export interface RebuiltState<S extends FieldSpecs> {
   readonly position: Position | undefined
   /** Edits of the present state that are parked with it. */
   readonly parked?: readonly ParkedEdit[]
-  /** If all edits of the present state were made again in it: does the same with those that other tabs still bring. */
-  readonly repeat?: ((changes: readonly Uint8Array[]) => void) | undefined
 }
 
 /** Whether nobody has written anything in a document. */

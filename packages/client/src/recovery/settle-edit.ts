@@ -7,7 +7,7 @@ import { type Difference, RepeatedEdits, stepsIn } from '@joinery/core/repeat'
 import type { LocalCopy } from '../local/local-copy.ts'
 import type { LocalChange } from '../local/pending-changes.ts'
 import type { RebuiltState } from '../local/replica-state.ts'
-import { effectOf, fieldsOf, placeOf, type Replay, replayOn } from './replay.ts'
+import type { Replay } from './building-on.ts'
 import type { SettleTools } from './settle-tools.ts'
 
 /**
@@ -19,10 +19,10 @@ export function withoutEdit<S extends FieldSpecs>(
   index: number,
   tools: SettleTools,
 ): RebuiltState<S> | undefined {
-  const { stored, isPossible, edits } = new Rebuilding(copy, tools)
+  const { stored, isPossible, base, edits } = new Rebuilding(copy, tools)
   if (!isPossible) return undefined
   if (edits.length === 1) return stored
-  const building = new Set([index])
+  const building = new Set(tools.buildingOn(copy, base, edits, new Set([index])))
   for (;;) {
     const rebuilding = new Rebuilding(copy, tools)
     const changed = rebuilding.replay((i) => i === index, building)
@@ -83,7 +83,7 @@ class Rebuilding<S extends FieldSpecs> {
   #load(actor = this.#copy.drawActor()): Replay<S> {
     const { incarnation } = this.#copy.state.doc
     const doc = this.base.length > 0 ? this.#copy.load(this.base, actor) : this.#copy.blank(actor, incarnation)
-    return replayOn(doc, this.#tools)
+    return this.#tools.replayOn(doc)
   }
 
   get state(): RebuiltState<S> {
@@ -109,20 +109,13 @@ class Rebuilding<S extends FieldSpecs> {
       const { doc } = scratch
       return {
         patches,
-        text: textOf(patches),
-        counted: patches.filter(({ path }) => 'increment' in Object(doc.find(path))).map(({ path }) => placeOf(path)),
+        text: textOf(patches, tools),
+        counted: tools.countedIn(doc, patches),
         steps: stepsIn(doc, patches),
       }
     })
     const counters = new Set<string>()
-    const written =
-      building &&
-      tools
-        .leaveOutChanges(
-          this.edits.map(({ bytes }) => bytes),
-          (i) => building.has(i),
-        )
-        .values()
+    const written = building && tools.leaveOut(this.edits, building).values()
     const changed: number[] = []
     let waiting: LocalChange[] = []
     let steps: ReadonlySet<string> | undefined
@@ -149,10 +142,8 @@ class Rebuilding<S extends FieldSpecs> {
         this.#pending.push(tools.localChange(bytes, edit.order, 'made'))
         // Sums of a counter contain what was counted before.
         const isCounted = counted.some((place) => counters.has(place))
-        if (effectOf(shown) === effectOf(patches) && !isCounted) continue
+        if (shown !== undefined && effectOf(shown, tools) === effectOf(patches, tools) && !isCounted) continue
         changed.push(i)
-        // The changes behind one that cannot be read would all wait for it.
-        if (shown === undefined) return changed
       }
       for (const place of counted) counters.add(place)
     }
@@ -162,7 +153,7 @@ class Rebuilding<S extends FieldSpecs> {
 
   #repeat(difference: Omit<Difference, 'fields'>, edits: readonly LocalChange[]): void {
     const { CoreError, localChange, openChange } = this.#tools
-    const fields = fieldsOf(edits, this.#tools)
+    const fields = new Set(edits.flatMap((edit) => fieldsOf(edit, this.#tools)))
     const { order, timeMicros, bytes: last } = edits.at(-1) as LocalChange
     const { message } = openChange(last).header
     // The time decides between writes, so it stays as long as the order does.
@@ -179,10 +170,20 @@ class Rebuilding<S extends FieldSpecs> {
   }
 }
 
+/** Names of the root fields that an edit changes. */
+function fieldsOf({ bytes }: LocalChange, { writtenFields, openChange }: SettleTools): string[] {
+  return writtenFields(openChange(bytes)).map(({ name }) => name)
+}
+
 /** The text that an edit types in; undefined for other edits. */
-function textOf(patches: readonly Patch[]): string | undefined {
+function textOf(patches: readonly Patch[], { placeOf }: SettleTools): string | undefined {
   const isTyping = (patch: Patch): boolean =>
     patch.type === 'delete' || (patch.type === 'insert' && typeof patch.value === 'string')
   const places = new Set(patches.map(({ path }) => placeOf(path)))
   return places.size === 1 && patches.every(isTyping) ? [...places][0] : undefined
+}
+
+/** What an edit changed, without values and indices. */
+function effectOf(patches: readonly Patch[], { placeOf }: SettleTools): string {
+  return patches.map(({ type, path }) => type + placeOf(path)).join()
 }

@@ -1,22 +1,24 @@
 /**
- * What `settle.ts` and `other-seed.ts` share with the rest of a page. They are loaded on demand, so they are passed
- * these instead of importing them (see "Code that loads on demand" in docs/architecture.md).
+ * What `settle.ts` shares with the rest of a page. It is loaded on demand, so it is passed these instead of importing them
+ * (see "Code that loads on demand" in docs/architecture.md).
  */
-import { CoreError, leaveOutChanges, openChange } from '@joinery/core'
-import { finderOf, writtenFields } from '@joinery/core/internal'
+import { CoreError, openChange } from '@joinery/core'
+import { writtenFields } from '@joinery/core/internal'
 import { editIdOf, localChange, splitSeed } from '../local/pending-changes.ts'
 import { storedVersion } from '../local/replica-state.ts'
-import { forIncarnation } from '../local/restamp.ts'
+import { buildingOn, countedIn, leaveOut, placeOf, replayOn } from './building-on.ts'
 import { storedState } from './rebuild.ts'
 
 export interface SettleTools {
   readonly CoreError: typeof CoreError
+  readonly buildingOn: typeof buildingOn
+  readonly countedIn: typeof countedIn
   readonly editIdOf: typeof editIdOf
-  readonly finderOf: typeof finderOf
-  readonly forIncarnation: typeof forIncarnation
-  readonly leaveOutChanges: typeof leaveOutChanges
+  readonly leaveOut: typeof leaveOut
   readonly localChange: typeof localChange
   readonly openChange: typeof openChange
+  readonly placeOf: typeof placeOf
+  readonly replayOn: typeof replayOn
   readonly splitSeed: typeof splitSeed
   readonly storedState: typeof storedState
   readonly storedVersion: typeof storedVersion
@@ -25,12 +27,14 @@ export interface SettleTools {
 
 export const settleTools: SettleTools = {
   CoreError,
+  buildingOn,
+  countedIn,
   editIdOf,
-  finderOf,
-  forIncarnation,
-  leaveOutChanges,
+  leaveOut,
   localChange,
   openChange,
+  placeOf,
+  replayOn,
   splitSeed,
   storedState,
   storedVersion,

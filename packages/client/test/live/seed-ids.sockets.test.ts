@@ -62,9 +62,9 @@ it('the id of a list element that a seed has stored finds the element on every d
 })
 
 it.each([
-  ['edits go to the nodes of another seed', newSeed, ['Ideas!', 'Next,Bread,Salad,Soup'], 'Ideas'],
-  ['the same seed is there once', oldSeed, ['Done,Bread,Salad,Soup', 'To do!'], 'To do'],
-])('two devices begin a board offline that exists: %s', async (_, seed, columns, favourite) => {
+  ['another seed keeps its own nodes', newSeed, ['Done,Salad,Soup', 'Ideas', 'Next,Bread', 'To do!']],
+  ['the same seed is there once', oldSeed, ['Done,Bread,Salad,Soup', 'To do!']],
+])('two devices begin a board offline that exists: %s', async (_, seed, columns) => {
   line.cut()
   const medium = memoryMedium()
   const before = client(line.url, 'a', { storage: memoryStore({ medium }) })
@@ -88,6 +88,6 @@ it.each([
   for (const doc of [first, updated, b, await load('d', seed)]) {
     await expect.poll(() => columnsOf(doc)).toEqual(columns)
     for (const { body } of doc.root.cards.children()) expect(JSON.stringify(body)).toContain('bold')
-    expect(doc.root.labels.byId(doc.root.favourite.value as string)?.name.value).toBe(favourite)
+    expect(doc.root.labels.byId(doc.root.favourite.value as string)?.name.value).toBe('To do')
   }
 })

@@ -99,26 +99,3 @@ it('of two releases of the application, in two tabs, is there with each edit tha
   await until(() => [one, two].every((each) => sorted(each.doc).join() === all.join()), 'the same in both')
   expect(await atServer()).toEqual(all)
 })
-
-it('of another release gives way while a tab that does not lead is being edited', async () => {
-  const other = client(line.url, 'other').open('board', schema, { seed: later })
-  await other.ready
-  other.change(({ columns }) => columns.push('Plans'))
-  await other.saved()
-  line.cut()
-  const [one, two] = [await tab(), await tab()]
-  const add = (name: string): boolean => two.doc.change(({ columns }) => columns.push(name))
-  add('Later')
-  await two.doc.durable()
-  const saved = two.doc.saved()
-  // The leader has replaced its state, and the other tab does not know yet.
-  const stop = one.doc.subscribe(({ origin }) => {
-    if (origin !== 'reset') return
-    stop()
-    add('Meanwhile')
-  })
-  line.restore()
-  await saved
-  await expect.poll(atServer).toEqual(['Ideas', 'Later', 'Meanwhile', 'Plans'])
-  expect([one.doc.refused.list, two.doc.refused.list]).toEqual([[], []])
-})

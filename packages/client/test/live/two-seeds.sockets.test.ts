@@ -62,7 +62,7 @@ async function begin(x: number) {
   return doc
 }
 
-it.each([1, 2])('edits of seeded content add nothing else of their seed (%d)', async (x) => {
+it.each([1, 2, 3])('edits of seeded values add nothing else of their seed (%d)', async (x) => {
   const ben = await begin(x)
   const devices = ['ann', 'cem'].map((node) => client(line.url, node).open('canvas', schema, { seed: seedOf(9) }))
   for (const doc of devices) {
@@ -72,10 +72,6 @@ it.each([1, 2])('edits of seeded content add nothing else of their seed (%d)', a
     doc.change((root) => root.tree.get('title')?.x.set(6))
     doc.change((root) => root.map.get('title')?.props.set(['colour'], 'red'))
   }
-  devices[0]?.change((root) => {
-    root.list.get(0)?.label.append(' world')
-    root.map.get('title')?.props.insert(['pos'], 2, 30)
-  })
   line.restore()
   await Promise.all(devices.map((doc) => doc.saved()))
   const values = { x, likes: 3, label: 'Hello', props: { pos: [10, 20] } }
@@ -83,30 +79,25 @@ it.each([1, 2])('edits of seeded content add nothing else of their seed (%d)', a
     await expect
       .poll(() => doc.toJSON())
       .toEqual({
-        map: { title: { ...values, x: 5, likes: 5, props: { pos: [10, 20, 30], colour: 'red' } } },
-        list: [{ ...values, label: 'Hello world' }],
+        map: { title: { ...values, x: 5, likes: 5, props: { pos: [10, 20], colour: 'red' } } },
+        list: [values],
         tree: [{ ...values, x: 6, id: 'title', children: [] }],
         page: { zoom: x },
       })
   }
 })
 
-it.each([1, 2])('a converted seed and its edits are not migrated again (%d)', async (x) => {
+it.each([1, 2, 3, 4])('a converted seed is not migrated again (%d)', async (x) => {
   await begin(x)
   const ann = client(line.url, 'ann').open('canvas', schema, { seed: seedOf(x * 10), migrations: [tenfold] })
   await ann.ready
-  ann.change((root) => {
-    root.map.get('title')?.y.set(2)
-    root.list.get(0)?.label.append('!')
-    root.list.create({ x: 70 })
-  })
+  ann.change((root) => root.map.get('title')?.y.set(2))
   line.restore()
-  await ann.saved()
-  await expect.poll(() => ann.status.needsMigration).toBe(false)
-  const list = [{ x: x * 10, label: 'Hello!' }, { x: 70 }]
+  await ann.loaded
+  const shapes = [{ x: x * 10 }]
   await expect
     .poll(() => ann.toJSON())
-    .toMatchObject({ map: { title: { x: x * 10, y: 2 } }, list, tree: [{ x: x * 10 }] })
+    .toMatchObject({ map: { title: { x: x * 10, y: 2 } }, list: shapes, tree: shapes })
 })
 
 it.each(['map', 'tree'] as const)('an edited record that the %s lacks arrives whole', async (field) => {

@@ -5,15 +5,13 @@
 import { type ActorId, replicaOf } from '../causality/actor.ts'
 import { SEED_REPLICA } from '../causality/reserved-actors.ts'
 import { refuse } from '../errors.ts'
-import type { Counterparts, Target } from '../kernel/repeat-types.ts'
-import { anchoringIn } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
 import { type Change, openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, isNamedByContent, NOWHERE, unnamedActor } from './content-actor.ts'
-import { counterpartsOf } from './counterparts.ts'
 import { SchemaDoc } from './doc.ts'
 import { type NoPromise, refusePromise } from './no-promise.ts'
 import type { FieldSpecs, Fields, Schema } from './schema.ts'
+import { separateSeed } from './separate-seed.ts'
 
 /** Initial content of documents. */
 export interface Seed<S extends FieldSpecs = FieldSpecs> {
@@ -24,14 +22,11 @@ export interface Seed<S extends FieldSpecs = FieldSpecs> {
   change(incarnation: string): Uint8Array
 }
 
-const COUNTERPARTS: unique symbol = Symbol.for('joinery.counterparts')
+const SEPARATE: unique symbol = Symbol.for('joinery.separate')
 
-/** The parameters are a document with only a seed, the same after edits, and one that began differently. */
-type Finder = (docs: readonly Pick<SchemaDoc, 'find'>[]) => Counterparts
-
-/** `counterpartsOf`, which is reached through a seed, so that pages without seeds do not contain it. */
-export function finderOf(seed: Seed | undefined): Finder | undefined {
-  return (seed as { readonly [COUNTERPARTS]?: Finder } | undefined)?.[COUNTERPARTS]
+/** `separateSeed`, which is reached through a seed, so that pages without seeds do not contain it. */
+export function separatorOf(seed: Seed | undefined): typeof separateSeed | undefined {
+  return (seed as { readonly [SEPARATE]?: typeof separateSeed } | undefined)?.[SEPARATE]
 }
 
 /**
@@ -49,12 +44,7 @@ export function defineSeed<S extends FieldSpecs, R>(
     refuse('CORE_PRECONDITION_FAILED', 'a seed must be the same each time: it has random ids, or the time')
   }
   const seed = { schema, actor, change: (incarnation: string) => changeBy(actor, change, incarnation) }
-  const find: Finder = (docs) =>
-    counterpartsOf(
-      docs.map((doc) => doc.find([]) as Target),
-      anchoringIn(schema),
-    )
-  return Object.assign(seed, { [COUNTERPARTS]: find })
+  return Object.assign(seed, { [SEPARATE]: separateSeed })
 }
 
 function makeUnnamed<S extends FieldSpecs, R>(

@@ -79,11 +79,6 @@ export interface Anchoring {
   copied(text: Container): void
   /** The same inverse, naming the units by their present ids. */
   rewrite(container: Container, inverse: Inverse): Inverse
-  /**
-   * The format in a register, for another text. Undefined for other values.
-   * @param idOf the id of a unit in that text, if it has the unit.
-   */
-  renamed(register: Container, idOf: (id: string) => string | undefined): JsonValue | undefined
 }
 
 /** A site, with what its containers need of each other. The names of its members are part of released types and stay. */

@@ -7,5 +7,6 @@ import type * as members from './members.ts'
 export const childAt: typeof members.childAt = Symbol.for('joinery.childAt') as never
 export const find: typeof members.find = Symbol.for('joinery.find') as never
 export const place: typeof members.place = Symbol.for('joinery.place') as never
+export const reset: typeof members.reset = Symbol.for('joinery.reset') as never
 export const tag: typeof members.tag = Symbol.for('joinery.tag') as never
 export const touch: typeof members.touch = Symbol.for('joinery.touch') as never

@@ -2,7 +2,6 @@
  * The formatting of a rich text: writes over ranges. Each is a plain value in a map, `[name, value, begin, end]`, under a key that says who wrote it.
  * Begin and end are units of the text, so nothing is put into the text itself.
  */
-import type { ActorId } from '../causality/actor.ts'
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { nameWhenWriting } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -37,13 +36,7 @@ export interface Format {
 /** The text begins or ends there. */
 const OUTSIDE = ''
 
-/** An anchor as text: `>` before a unit, `<` behind it, its counter, and the name of its author where the key has another. */
-export function anchorText(actor: ActorId, counter: number, isEnd: boolean, author?: string): string {
-  const name = shortName(nameWhenWriting(actor))
-  return `${isEnd ? '<' : '>'}${counter.toString(36)}${name === author ? '' : `.${name}`}`
-}
-
-/** Writes and reads the anchors of one text. */
+/** Anchors as text: `>` before a unit, `<` behind it, its counter, and the name of its author where the key has another. */
 export class Anchors {
   readonly #text: Text
   readonly #authors = new Map<string, number[]>()
@@ -59,7 +52,8 @@ export class Anchors {
   }
 
   name(unit: number, isEnd: boolean, author?: string): string {
-    return anchorText(this.#text[$.place].site.actors.id(dotActor(unit)), dotCounter(unit), isEnd, author)
+    const name = shortName(nameWhenWriting(this.#text[$.place].site.actors.id(dotActor(unit))))
+    return `${isEnd ? '<' : '>'}${dotCounter(unit).toString(36)}${name === author ? '' : `.${name}`}`
   }
 
   /** Undefined for what is no anchor here: the unit may not have arrived, or somebody has written something else. */

@@ -298,11 +298,8 @@ export class RemoteDocument {
   /** All at once: own changes among them are what its actor made before, not somebody else under its name. */
   #load(): void {
     const parts = this.#partial.take()
-    const refusal = this.#refusal
-    const doc = this.options.make(parts.map(({ payload }) => payload))
-    if (this.#refusal !== refusal) return
-    this.#doc = doc
-    this.#greet(doc)
+    this.#doc = this.options.make(parts.map(({ payload }) => payload))
+    this.#greet(this.#doc)
     for (const { payload, position } of parts) this.#events.onUpdate?.(payload, position)
     this.#log.tell()
   }

@@ -54,10 +54,7 @@ export interface RemoteOptions {
   readonly actor: Pick<Actor, 'id'>
   /** What is here already. */
   readonly doc?: LocalDocument
-  /**
-   * Makes the document from all that the server has, in its order; from nothing where the server has none. A caller
-   * that cannot do so yet calls `fail`, which discards the result, and subscribes again later.
-   */
+  /** Makes the document from all that the server has, in its order; from nothing where the server has none. */
   readonly make: (parts: readonly Uint8Array[]) => LocalDocument
   /** Changes made here that the server has not stored, oldest first. */
   readonly pending: () => readonly PendingChange[]

@@ -1,0 +1,82 @@
+/** Finds the pending edits that build on others, and so cannot stay as they are without them. */
+import { CoreError, type FieldSpecs, leaveOutChanges, type Patch, type Path, type SchemaDoc } from '@joinery/core'
+import type { LocalCopy } from '../local/local-copy.ts'
+import type { LocalChange } from '../local/pending-changes.ts'
+
+export function leaveOut(changes: readonly LocalChange[], leftOut: ReadonlySet<number>): Uint8Array[] {
+  return leaveOutChanges(
+    changes.map(({ bytes }) => bytes),
+    (i) => leftOut.has(i),
+  )
+}
+
+/**
+ * The edits that are left out, by default the first one, and those that have no effect without them, such as words typed in an item that was added.
+ * Counters send their sums, so a later edit of a counter contains what the former did to it.
+ */
+export function buildingOn<S extends FieldSpecs>(
+  copy: LocalCopy<S>,
+  base: readonly Uint8Array[],
+  pending: readonly LocalChange[],
+  leftOut: ReadonlySet<number> = new Set([0]),
+): ReadonlySet<number> {
+  const dropped = new Set(leftOut)
+  const counters = new Set<string>()
+  const { incarnation } = copy.state.doc
+  const begin = (): Replay<S> =>
+    replayOn(base.length > 0 ? copy.load(base, copy.drawActor()) : copy.blank(copy.drawActor(), incarnation))
+  const [all, others] = [begin(), begin()]
+  const without = leaveOut(pending, leftOut).values()
+  for (const [i, { bytes }] of pending.entries()) {
+    const patches = all.apply(bytes) ?? []
+    const counted = countedIn(all.doc, patches)
+    if (!leftOut.has(i)) {
+      const left = others.apply(without.next().value as Uint8Array)
+      if (left === undefined) return buildingOn(copy, base, pending, new Set([...leftOut, i]))
+      const isLost = patches.length > 0 && left.length === 0
+      if (!isLost && !counted.some((place) => counters.has(place))) continue
+    }
+    dropped.add(i)
+    for (const place of counted) counters.add(place)
+  }
+  return dropped
+}
+
+/** The counters that an edit has just changed. */
+export function countedIn<S extends FieldSpecs>(doc: SchemaDoc<S>, patches: readonly Patch[]): string[] {
+  return patches.filter(({ path }) => 'increment' in Object(doc.find(path))).map(({ path }) => placeOf(path))
+}
+
+export interface Replay<S extends FieldSpecs> {
+  readonly doc: SchemaDoc<S>
+  /** Answers what a change changed; undefined where it names an author whose changes are missing. */
+  apply(bytes: Uint8Array): readonly Patch[] | undefined
+  /** From now on the document is an ordinary one. */
+  end(): void
+}
+
+export function replayOn<S extends FieldSpecs>(doc: SchemaDoc<S>): Replay<S> {
+  let patches: readonly Patch[] = []
+  const end = doc.subscribe((event) => {
+    patches = event.patches
+  })
+  return {
+    doc,
+    end,
+    apply(bytes) {
+      patches = []
+      try {
+        doc.apply(bytes)
+        return patches
+      } catch (error) {
+        if (error instanceof CoreError) return undefined
+        throw error
+      }
+    },
+  }
+}
+
+/** Indices in lists differ without the edits before. */
+export function placeOf(path: Path): string {
+  return JSON.stringify(path.map((step) => (typeof step === 'number' ? 0 : step)))
+}

@@ -1,0 +1,76 @@
+/**
+ * Keeps two seeds apart that meet in one document. A seed is made before its author has a name, so all seeds draw the
+ * same ids for the nodes of trees and graphs, and unrelated nodes would merge. The bytes of a seed must not change,
+ * because all releases have to make the same ones. Therefore the seed that comes second is rewritten when it meets
+ * another, with the edits that build on it. Devices with the same seed rewrite it in the same way.
+ *
+ * A seed can also be emptied. Its dots remain, so that edits which have overwritten its values stay valid.
+ */
+import type { ActorId } from '../causality/actor.ts'
+import { SEED_REPLICA, unnamed } from '../causality/reserved-actors.ts'
+import { checksum32 } from '../codec/checksum.ts'
+import type { JsonValue } from '../codec/json.ts'
+import { offsetsOf, overwritten } from '../codec/replace-bytes.ts'
+import { shortName } from '../types/new-ids.ts'
+import { type Change, openChange } from './change.ts'
+import { contentActor } from './content-actor.ts'
+import { rewriteChange } from './restamp.ts'
+
+const SLASH = 0x2f
+
+/**
+ * Returns the changes with other ids for the nodes of the seed.
+ * @param changes a seed, followed by all edits that were made on top of it. None has left this device.
+ * @param content the plain data of the seed. Without it the seed is emptied, unless an edit has one of its ids as text.
+ */
+export function separateSeed(changes: readonly Uint8Array[], content?: JsonValue): readonly Uint8Array[] {
+  const opened = changes.map((bytes) => openChange(bytes))
+  let seed = opened[0] as Change
+  const before = seed.header.actor
+  const shared = `.${shortName(unnamed(SEED_REPLICA))}`
+  const own = `.${shortName(before)}`.padEnd(shared.length, '0').slice(0, shared.length)
+  if (content === undefined) {
+    // The content of an empty change is the number of its fields.
+    opened[0] = seed = { ...seed, bytes: Uint8Array.of(0), payloadAt: 0 }
+    for (const { bytes, payloadAt } of opened) {
+      for (const id of [shared, before]) if ([...offsetsOf(bytes, id, payloadAt)].length > 0) return changes
+    }
+  }
+  const ids = new Set(nodeIdsIn(content))
+  const renamed = (change: Change): Change => {
+    const { bytes, payloadAt } = change
+    // A key `parent/child` may be so long that its length, which comes first, looks like a digit.
+    const isNode = (at: number): boolean =>
+      bytes[at + shared.length] === SLASH || ids.has(counterBefore(bytes, at) + shared)
+    return { ...change, bytes: overwritten(bytes, [...offsetsOf(bytes, shared, payloadAt)].filter(isNode), own) }
+  }
+  const after = contentActor(renamed(seed))
+  if (after === before) return changes
+  const name = (actor: ActorId): ActorId => (actor === before ? after : actor)
+  const checks = new Map<ActorId, number>()
+  return opened.map(renamed).map(({ bytes, header, actors, ...change }) => {
+    const deps = header.deps.map((dep) => ({ ...dep, actor: name(dep.actor) }))
+    // Edits may have stored the ids of the seed's list elements, which contain its author.
+    const edited = overwritten(bytes, offsetsOf(bytes, before, change.payloadAt), after)
+    const next = { ...change, bytes: edited, header: { ...header, deps }, actors: actors.map(name) }
+    const written = rewriteChange(next, {}, checks.get(header.actor))
+    checks.set(header.actor, checksum32(written))
+    return written
+  })
+}
+
+/** The ids of tree nodes, and the keys of graphs. Rich text has ids of the same form, which must stay. */
+function* nodeIdsIn(value?: JsonValue): Generator<string> {
+  if (typeof value !== 'object' || value === null) return
+  const { id, children } = value as Readonly<Record<string, JsonValue>>
+  if (typeof id === 'string' && children !== undefined) yield id
+  for (const [key, inner] of Object.entries(value)) {
+    if (key === 'nodes' || key === 'edges') yield* Object.keys(inner ?? {})
+    yield* nodeIdsIn(inner)
+  }
+}
+
+/** The digits in base 36 that end at an offset. */
+function counterBefore(bytes: Uint8Array, end: number): string {
+  return /[0-9a-z]*$/.exec(String.fromCharCode(...bytes.subarray(Math.max(0, end - 8), end)))?.[0] ?? ''
+}
