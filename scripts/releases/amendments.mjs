@@ -5,8 +5,24 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** @type {Record<string, { reason: string, edits: [file: string, from: string | RegExp, to: string][] }[]>} */
+/** @typedef {{ reason: string, edits: [file: string, from: string | RegExp, to: string][] }} Amendment */
+
+/** @param {string} file @returns {Amendment} */
+const awaitingCompaction = (file) => ({
+  reason: 'The test kills the server without waiting for a background compaction, which now saves a checkpoint first.',
+  edits: [
+    [
+      file,
+      "await write(killed, 'a', 50)",
+      "$&\nconst first = () => fetch(killed.url + '/v1/docs/a?version=1', { headers })\n" +
+        'await expect.poll(async () => (await first()).status, { timeout: 20_000 }).toBe(410)',
+    ],
+  ],
+})
+
+/** @type {Record<string, Amendment[]>} */
 const amendments = {
+  ab281bc: [awaitingCompaction('packages/cli/test/compact.test.ts')],
   '6d19412f': [
     {
       reason: 'An async function in `change` compiles again, as in the first release.',
@@ -55,18 +71,7 @@ const amendments = {
         ],
       ],
     },
-    {
-      reason:
-        'The test kills the server without waiting for a background compaction, which now saves a checkpoint first.',
-      edits: [
-        [
-          'packages/cli/test/compact.processes.test.ts',
-          "await write(killed, 'a', 50)",
-          "$&\nconst first = () => fetch(killed.url + '/v1/docs/a?version=1', { headers })\n" +
-            'await expect.poll(async () => (await first()).status, { timeout: 20_000 }).toBe(410)',
-        ],
-      ],
-    },
+    awaitingCompaction('packages/cli/test/compact.processes.test.ts'),
     {
       reason: 'A store may have several listeners. The wrapper of this test keeps only the last one.',
       edits: [
