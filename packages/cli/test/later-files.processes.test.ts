@@ -8,7 +8,12 @@ import { joineryHere, temporaryDirectory } from './joinery.ts'
 
 const [unused, first, second] = [Buffer.from('unused'), Buffer.from('first'), Buffer.from('second')]
 
-test.each([[[]], [['--no-files']]])('a later file is served once its document refers to it (%j)', async (flags) => {
+test.each([
+  [[], 'before'],
+  [['--no-files'], 'before'],
+  [[], 'after'],
+  [['--no-files'], 'after'],
+])('a later file is served once its document refers to it (%j, added %s the restore)', async (flags, added) => {
   const directory = temporaryDirectory()
   const [original, restored] = [`sqlite:${join(directory, 'a')}`, `sqlite:${join(directory, 'b')}`]
   const [place, backup] = [`folder:${join(directory, 'files')}`, join(directory, 'backup')]
@@ -21,11 +26,14 @@ test.each([[[]], [['--no-files']]])('a later file is served once its document re
   })
   const from = flags.length > 0 ? flags : ['--files', place]
   expect(await joineryHere(['backup', '--store', original, backup, ...from])).toMatchObject({ code: 0 })
+  const restore = async () =>
+    expect(await joineryHere(['restore', backup, '--store', restored, '--files', place])).toMatchObject({ code: 0 })
+  if (added === 'after') await restore()
   await serving(original, 1_000, async ({ add, send }) => {
     await send('plan', first)
     await add('plan', second)
   })
-  expect(await joineryHere(['restore', backup, '--store', restored, '--files', place])).toMatchObject({ code: 0 })
+  if (added === 'before') await restore()
 
   await serving(restored, 2_000, async ({ write, send, read }) => {
     expect(await read('plan', unused)).toEqual(unused)

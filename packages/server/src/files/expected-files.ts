@@ -21,6 +21,9 @@ const PREFIX = `${ownValuePrefix}file-list/`
 /** The id of the store, once the files that were in its place have been listed. */
 const LISTED = `${ownValuePrefix}files-listed`
 
+/** When the backup was made that the store was restored from. */
+const BACKUP_TIME = `${ownValuePrefix}files-backup-time`
+
 export interface ExpectedFile extends DamagedFile {
   /** Of its document, unless that is damaged. */
   readonly state?: DocumentState
@@ -95,6 +98,12 @@ function belongsTo(entry: Entry | undefined, { incarnation }: Pick<DocumentHead,
   return (entry.incarnation ?? incarnation) === incarnation
 }
 
+/** The end of a rule takes no version, so a file is later even at a version that the store has. */
+async function isAfterBackup(store: Store, { boundMs = 0 }: FileRecord): Promise<boolean> {
+  const time = await unlessDamaged(store.value(BACKUP_TIME))
+  return time !== undefined && boundMs > Number(time)
+}
+
 /**
  * Whether a file is from a part of its document's history that the store has lost, and with it perhaps the end of a
  * role. It is served once the document refers to it, or it is uploaded again. The list remembers that, because other
@@ -102,11 +111,13 @@ function belongsTo(entry: Entry | undefined, { incarnation }: Pick<DocumentHead,
  */
 export async function isAwaited(
   store: Store,
-  { record, hash }: { readonly record: FileRecord; readonly hash: string },
+  { record, hash, isBrought }: { readonly record: FileRecord; readonly hash: string; readonly isBrought?: boolean },
   head: Pick<DocumentHead, 'key' | 'incarnation' | 'version'>,
 ): Promise<boolean> {
   const entry = await readAnyEntry(store, folderOfFile(head.key, hash))
-  const isLater = entry === undefined ? lastBoundVersion(record, head) > head.version : entry.isAwaited
+  const isLater = entry
+    ? entry.isAwaited
+    : lastBoundVersion(record, head) > head.version || (!isBrought && (await isAfterBackup(store, record)))
   // A document that a backup has left out comes back closed, and gets the files that were restored without it.
   if (!isLater || (entry === undefined && (await hasLostGrants(store, head.key)))) return false
   return !(await referencesOf(store, head.key)(hash))
@@ -124,7 +135,8 @@ interface Listing {
 
 /** Lists the files in a place that the store serves. Returns their number. */
 export async function listServedFiles(store: Store, files: FileStore, options: Listing): Promise<number> {
-  const { scope = {}, nowMs, signal, brought, backupMs = Number.POSITIVE_INFINITY } = options
+  const { scope = {}, nowMs, signal, brought, backupMs } = options
+  if (backupMs !== undefined) await store.setValue(BACKUP_TIME, String(backupMs))
   let count = 0
   for await (const { folder, hash, record: piece } of storedFiles(files, folderOfScope(scope))) {
     signal?.throwIfAborted()
@@ -142,12 +154,10 @@ export async function listServedFiles(store: Store, files: FileStore, options: L
         await listFile(store, file, elsewhere)
       continue
     }
-    // The end of a rule takes no version, so a later file counts even at the version that the backup has.
-    const version = state.head.version - (!isBrought && (record.boundMs ?? 0) > backupMs ? 1 : 0)
-    const head = { ...state.head, key: { tenant, id: document }, version }
+    const head = { ...state.head, key: { tenant, id: document } }
     // An import may add files to an older copy of their document; its guard has compared the grants.
-    const isImported = isBrought && options.backupMs === undefined
-    if (isImported || !(await isAwaited(store, { record, hash }, head))) await listFile(store, file, binding)
+    const isImported = isBrought && backupMs === undefined
+    if (isImported || !(await isAwaited(store, { record, hash, isBrought }, head))) await listFile(store, file, binding)
     else await store.setValue(PREFIX + folder, JSON.stringify({ ...file, ...binding, isAwaited: true } satisfies Entry))
     count += 1
   }
