@@ -21,7 +21,7 @@ const storeAdvice: Partial<Record<StoreError['code'], string>> = {
     'Check that --store names a Joinery store, and that this version of joinery is not older than the one that wrote it.',
   STORE_FULL: 'Free some disk space; no acknowledged write is lost.',
   STORE_IO:
-    'Check the permissions and the free space of the directory, and the disk; for a database, its address and its log.\n  Even reading a store needs write access. If it is in a read-only place, use a copy of the directory that contains it.',
+    'For a database or bucket, check its address and its log. For a directory, check its permissions, the free space and the disk.\n  Even reading a store in a directory needs write access: if that is read-only, use a copy of it.',
   STORE_GONE: 'Find out what has removed its files. Stop every program that uses a store before you replace it.',
   STORE_ARGUMENT: 'joinery serve --help shows the addresses that --store accepts.',
   STORE_UNFINISHED: 'Run the same migrate or restore again to complete it, or remove the store.',

@@ -7,6 +7,7 @@ import { createSyncServer } from '@joinery/server'
 import { openFileStore } from '@joinery/storage/files'
 import { startPostgres, startS3 } from '@joinery/test-servers'
 import { afterAll, expect, test } from 'vitest'
+import { sql } from '../../storage/test/postgres-helpers.ts'
 import { isUnfinished } from './data-helpers.ts'
 import {
   type Finished,
@@ -205,5 +206,15 @@ test('a migration takes files along, and continues after it was killed', async (
   rmSync(join(directory, 'app.sqlite.files'), { recursive: true })
   const server = await serve(['--store', to])
   await expectPictures(server, pictures)
+  await server.stop()
+})
+
+test('a server reports a schema for files that it may not create, and creates it once it may', async () => {
+  await sql(postgres.url, 'CREATE ROLE modest LOGIN')
+  const place = Object.assign(new URL(`${postgres.url}?schema=later`), { username: 'modest' })
+  const server = await serve(['--store', `sqlite:${join(temporaryDirectory(), 'app.sqlite')}`, '--files', place.href])
+  await expect.poll(server.stderr, { timeout: 20_000 }).toMatch(/no schema \\?"later/)
+  await sql(postgres.url, `GRANT CREATE ON DATABASE ${place.pathname.slice(1)} TO modest`)
+  await expectPictures(server, await addPictures(server))
   await server.stop()
 })
