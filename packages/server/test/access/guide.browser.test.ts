@@ -115,13 +115,18 @@ test('two people sign in, and write one text', async () => {
   expect(await anna.inputValue('textarea')).toBe('Bread and milk')
 
   const headers = { 'Access-Control-Allow-Origin': origin }
-  await ben.route(`${issuer}/token`, (route) =>
-    route.fulfill({ status: 400, headers, json: { error: 'invalid_grant' } }),
-  )
-  await Promise.all([
-    ben.waitForRequest((request) => request.url().startsWith(`${issuer}/auth?`)),
-    signOut(ben, server.url),
-  ])
+  const erik = await (await browser.browser.newContext()).newPage()
+  await signIn(erik, origin, 'erik')
+  for (const [page, error] of [
+    [ben, 'invalid_grant'],
+    [erik, 'login_required'],
+  ] as const) {
+    await page.route(`${issuer}/token`, (route) => route.fulfill({ status: 400, headers, json: { error } }))
+    await Promise.all([
+      page.waitForRequest((request) => request.url().startsWith(`${issuer}/auth?`)),
+      signOut(page, server.url),
+    ])
+  }
 
   // Another tab has made the library forget Anna, and with her the refresh token.
   await secondTab.evaluate(() => {
