@@ -4,6 +4,7 @@ import type { Scope } from '@joinery/storage/archive'
 import type { StoreError } from '@joinery/sync'
 import type { AccessLease } from './access/lease.ts'
 import type { SignOuts } from './access/sign-outs.ts'
+import type { Once } from './api/once.ts'
 import type { DAMAGE, DamageControl } from './damage/control.ts'
 import type { DocumentFiles } from './files.ts'
 import type { DocumentHistory } from './history.ts'
@@ -78,6 +79,8 @@ export interface DocumentService {
   readonly signOuts?: SignOuts | undefined
   /** @internal Absent where no other server can change keys, rules and sign-outs. */
   readonly lease?: AccessLease | undefined
+  /** @internal */
+  readonly once?: Once
   /** Absent where sessions are not told which documents they may open. */
   readonly lists?: DocumentLists
   /** Absent where sessions get no lists with fields. */

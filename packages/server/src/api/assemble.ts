@@ -38,6 +38,7 @@ import { GrantEditor, type GrantEditorOptions } from './grants.ts'
 import { documentHistory } from './history.ts'
 import type { HistoryFeature } from './history-feature.ts'
 import { InvitationEditor } from './invitations.ts'
+import { executingOnce } from './once.ts'
 import { findPerson } from './person-search.ts'
 import { tenantQuotas } from './quotas.ts'
 import { Reader } from './reader.ts'
@@ -55,7 +56,7 @@ type Writes = Pick<Writer, 'put' | 'ops' | 'remove'>
 type Editors = Pick<DocumentService, 'access' | 'invitations' | 'rules' | 'people'>
 
 /** What the service has beside the documents. */
-type Offered = Editors & Pick<DocumentService, 'lists' | 'collections' | 'quotas' | 'webhooks' | typeof DAMAGE>
+type Offered = Editors & Pick<DocumentService, 'lists' | 'collections' | 'quotas' | 'webhooks' | 'once' | typeof DAMAGE>
 
 interface Lists {
   readonly directories: Directories
@@ -157,7 +158,7 @@ export function assemble(options: DocumentServiceOptions): Parts {
   const parts = { mutex, registry, compactor, committer, live, reader, writer: writesOf(writer, peers), peers, stop }
   const offered = { ...editors, lists: lists.directories, collections: lists.collections, [DAMAGE]: damage }
   const ofTenants = forTenants(options, { permissions, gate })
-  return { ...parts, offered: { ...offered, ...ofTenants }, history, kept, files, damage }
+  return { ...parts, offered: { ...offered, ...ofTenants, once: executingOnce(context) }, history, kept, files, damage }
 }
 
 function compactorOf(

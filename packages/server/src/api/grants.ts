@@ -18,7 +18,7 @@ import { isWho, ownNameOf, RULES } from '../permissions/who.ts'
 import type { Gate } from '../policy/gate.ts'
 import { granting, reading } from '../policy/requests.ts'
 import type { DocumentAccess, Grant, GrantAnswer, GrantRequest, GrantsAnswer } from '../sharing.ts'
-import type { Caller, DocumentState } from '../types.ts'
+import type { Caller } from '../types.ts'
 import { entryOf } from './entries.ts'
 
 export interface GrantEditorOptions extends ServiceContext {
@@ -52,12 +52,15 @@ export class GrantEditor implements DocumentAccess {
     }
     const { type } = await this.list(caller, id)
     await this.#options.gate.require(granting(caller, id, { type, who, role }))
-    const shown = (state: DocumentState): GrantAnswer => ({ ...state, who, role })
-    const again = async (before: ShortAnswer): Promise<GrantAnswer> => shown(before)
+    const again = async (before: ShortAnswer): Promise<GrantAnswer> => ({ ...before, who, role })
     return this.#options.committer.commitRequest({ caller, id, idempotency, again }, async (loaded) => {
       this.#requireAllowed(caller, id, request, loaded)
       const { head, doc } = requireExisting(loaded, id, this.#storeId)
-      const answer = (next: typeof head): GrantAnswer => shown(stateOf(next, this.#storeId))
+      const answer = (next: typeof head): GrantAnswer => ({
+        ...stateOf(next, this.#storeId),
+        who,
+        role: grantsOf(next)?.[who] ?? 'none',
+      })
       const outcome = { doc, type: stateOf(head, '').type, entries: [], answer }
       // Giving up a role that a rule gives must not count as the first grant, which would make the caller the owner.
       const isSame = (grantsOf(head)?.[who] ?? 'none') === role

@@ -128,3 +128,10 @@ export function receiptFor(
     ...(sequence === undefined ? { expiresAtMs: nowMs + (idempotency.keptMs ?? receiptMsMax) } : {}),
   }
 }
+
+/** A receipt without an answer. */
+export function receiptOfExecution(caller: Caller, idempotency: Idempotency, expiresAtMs: number): Receipt {
+  const { scope, key } = slotOf(caller, idempotency)
+  const answer = JSON.stringify({ answer: null } satisfies Kept)
+  return { tenant: caller.tenant, scope, key, requestHash: idempotency.bodyHash, answer, expiresAtMs }
+}

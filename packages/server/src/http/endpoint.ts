@@ -58,6 +58,8 @@ export interface Input<Query, Body> {
   /** A header of the request. */
   readonly header: (name: string) => string | undefined
   readonly idempotency: Idempotency | undefined
+  /** Runs the change of a setting, unless the request repeats one with the same idempotency key. */
+  readonly once: <A>(action: () => Promise<A>) => Promise<A | undefined>
   /** What the document has to be like, by `If-Match` and `If-None-Match`. */
   readonly conditions: Conditions | undefined
   readonly accepted: Accepted
@@ -174,7 +176,9 @@ async function inputOf<Query, Body>(
   const gone = c.req.raw.signal
   const content = whileAdmitted(caller, bodyChunks(endpoint.takesBytes ? sourceOf(c) : null))
   const made = { caller, document, who, hash, query, body: body as Body, content, header, idempotency, conditions }
-  return { ...made, accepted, lastEventId, gone, visit }
+  const once = <A>(action: () => Promise<A>) =>
+    (idempotency && options.service.once?.(caller, idempotency, action)) ?? action()
+  return { ...made, once, accepted, lastEventId, gone, visit }
 }
 
 async function readBody(
@@ -278,7 +282,10 @@ function headersOf(
   const isWrite = method !== 'get'
   const name = (bytesMax: number, description: string): z.ZodString =>
     z.string().openapi({ description: `${description} 1 to ${bytesMax} bytes of UTF-8, no control characters.` })
-  const key = name(limits.idempotencyKeyBytesMax, 'Makes a retry safe: `NODE:SEQ` with growing SEQ, or any other text.')
+  const key = name(
+    limits.idempotencyKeyBytesMax,
+    'Makes a retry safe, except where the guide to the HTTP API says otherwise: `NODE:SEQ` with growing SEQ, or any other text.',
+  )
   return z.object({
     'X-Tenant-ID': name(limits.tenantIdBytesMax, 'Whose documents these are.'),
     'X-Node-ID': name(limits.nodeIdBytesMax, 'The replica that acts: recorded with every operation.'),

@@ -142,3 +142,29 @@ test.each([
   expect(await set(at, rule)).toMatchObject({ status: 400, json: { code: 'BODY_INVALID' } })
   expect((await at.call('eve', 'GET', 'docs')).status).toBe(200)
 })
+
+test('a rule for everybody without a role restricts the fields of those who have a grant', async () => {
+  const at = await startPeople()
+  await put(at, 'backend', 'plans/a')
+  await set(at, { ...everybody, role: 'none' })
+  await at.call('backend', 'PUT', 'docs/plans%2Fa/access/user:ben', { role: 'writer' })
+  await at.call('backend', 'PUT', 'docs/plans%2Fa/access/user:cy', { role: 'commenter' })
+  const status = async (who: string, field: string) => (await write(at, who, 'plans/a', field)).status
+  expect([await status('ben', 'title'), await status('ben', 'settings')]).toEqual([200, 403])
+  expect([await status('cy', 'comments'), await status('eve', 'comments')]).toEqual([200, 403])
+})
+
+test.each(['backend:1', 'any text'])('a repetition under the key %j undoes no later change', async (key) => {
+  const at = await startPeople()
+  const headers = { 'Idempotency-Key': key }
+  const removal = 'access/rules?documents=plans/*&who=group:design'
+  const add = async (rule: object) => (await at.call('backend', 'PUT', 'access/rules', rule, headers)).json.rules
+  const remove = async () => (await at.call('backend', 'DELETE', removal, undefined, headers)).json.rules
+  expect(await add(design)).toEqual([design])
+  expect(await remove()).toEqual([])
+  expect(await add(design)).toEqual([])
+  await set(at, design)
+  expect(await remove()).toEqual([design])
+  // Earlier releases accepted one key with different requests.
+  expect(await add(everybody)).toEqual([design, everybody])
+})

@@ -88,3 +88,19 @@ test('is kept in the store, also where the tenant itself invites and the documen
   const again = await startPeople({ store: memoryStore({ medium }) })
   expect(await accept(again, 'ben', json.token)).toMatchObject({ status: 200, json: { role: 'writer' } })
 })
+
+test('a repeated acceptance is answered, and does not bring back a role that has ended', async () => {
+  const at = await withPlan()
+  const { token } = await invite(at, { role: 'writer', uses: 2 })
+  const repeat = () => at.call('ben', 'POST', `${DOCUMENT}/access`, { invitation: token }, { 'Idempotency-Key': 'k' })
+  const { status, json } = await repeat()
+  expect(await repeat()).toMatchObject({ status, json })
+  await at.call('ann', 'DELETE', `${DOCUMENT}/access/user:ben`)
+  expect((await repeat()).status).toBe(403)
+  expect((await accept(at, 'cleo', token)).status).toBe(200)
+})
+
+test('whoever gives themselves the first grant is told that they are the owner', async () => {
+  const at = await withPlan()
+  expect((await at.call('ann', 'PUT', `${DOCUMENT}/access/user:ann`, { role: 'reader' })).json.role).toBe('owner')
+})

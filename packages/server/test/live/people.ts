@@ -21,7 +21,7 @@ export interface PeopleServer {
   readonly wsUrl: string
   readonly logged: readonly string[]
   /** A request on behalf of somebody; answers status and body. */
-  call(who: string, method: string, path: string, body?: object): Promise<Answered>
+  call(who: string, method: string, path: string, body?: object, headers?: Record<string, string>): Promise<Answered>
   client(who: string, options?: Partial<ClientOptions>): Client
 }
 
@@ -55,10 +55,14 @@ export async function startPeople(options: SyncServerOptions = {}): Promise<Peop
     url,
     wsUrl: `ws://127.0.0.1:${port}/v1/sync`,
     logged,
-    async call(who, method, path, body) {
+    async call(who, method, path, body, more) {
       const { tenant, user = 'backend' } = identityOf(who)
       const headers = { 'X-Tenant-ID': tenant, 'X-Node-ID': user, 'X-API-Key': who, 'Content-Type': 'application/json' }
-      const answer = await fetch(`${url}/v1/${path}`, { method, headers, ...(body && { body: JSON.stringify(body) }) })
+      const answer = await fetch(`${url}/v1/${path}`, {
+        method,
+        headers: { ...headers, ...more },
+        ...(body && { body: JSON.stringify(body) }),
+      })
       return { status: answer.status, headers: answer.headers, json: await answer.json() }
     },
     client(who, more = {}) {

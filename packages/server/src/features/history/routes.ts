@@ -107,8 +107,8 @@ function addDelete(to: Endpoints, versions: DocumentVersions): void {
     query: versionQuery,
     answers: { 200: { description: 'The versions that remain.', schema: versionList } },
     refusals: ['NOT_FOUND', 'GONE', 'CONDITION_FAILED'],
-    async handle({ caller, document, query, conditions }) {
-      await versions.remove(caller, document, { ...query, precondition: preconditionOf(conditions) })
+    async handle({ caller, document, query, conditions, once }) {
+      await once(() => versions.remove(caller, document, { ...query, precondition: preconditionOf(conditions) }))
       return { status: 200, body: await versions.list(caller, document) }
     },
   })

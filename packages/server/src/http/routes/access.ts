@@ -1,7 +1,7 @@
 /** The endpoints about the roles that a document grants. */
 import { z } from '@hono/zod-openapi'
 import { roles } from '@joinery/sync'
-import type { DocumentAccess } from '../../sharing.ts'
+import type { DocumentAccess, GrantAnswer, GrantsAnswer } from '../../sharing.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { grantAnswer, grantsAnswer } from '../schemas/answers.ts'
 import { noQuery } from '../schemas/requests.ts'
@@ -10,6 +10,10 @@ const ACCESS = '/v1/docs/{docID}/access'
 const GRANT = `${ACCESS}/{who}`
 
 const [, ...granted] = roles
+
+export function grantIn({ grants, ...state }: GrantsAnswer, who: string): GrantAnswer {
+  return { ...state, who, role: grants.find((grant) => grant.who === who)?.role ?? 'none' }
+}
 
 export function addAccessRoutes(to: Endpoints, access: DocumentAccess): void {
   addEndpoint(to, {
@@ -32,11 +36,10 @@ export function addAccessRoutes(to: Endpoints, access: DocumentAccess): void {
     query: noQuery,
     answers: { 200: { description: 'The role.', schema: grantAnswer } },
     refusals: ['NOT_FOUND', 'GONE'],
-    async handle({ caller, document, who }) {
-      const { grants, ...state } = await access.list(caller, document)
-      const role = grants.find((grant) => grant.who === who)?.role ?? 'none'
-      return { status: 200, body: { ...state, who, role } }
-    },
+    handle: async ({ caller, document, who }) => ({
+      status: 200,
+      body: grantIn(await access.list(caller, document), who),
+    }),
   })
   addEndpoint(to, {
     method: 'put',

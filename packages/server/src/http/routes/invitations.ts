@@ -1,10 +1,12 @@
 /** The endpoints about invitations to documents. */
 import { z } from '@hono/zod-openapi'
 import { roles } from '@joinery/sync'
+import { ownNameOf } from '../../permissions/who.ts'
 import type { DocumentInvitations } from '../../sharing.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { documentState, grantAnswer, invitationList, newInvitation } from '../schemas/answers.ts'
 import { noQuery } from '../schemas/requests.ts'
+import { grantIn } from './access.ts'
 
 const INVITATIONS = '/v1/docs/{docID}/invitations'
 
@@ -85,9 +87,11 @@ export function addInvitationRoutes(to: Endpoints, invitations: DocumentInvitati
       .openapi('AcceptRequest', { description: 'The token of the invitation.' }),
     answers: { 200: { description: 'The role of the caller.', schema: grantAnswer } },
     refusals: ['LIMIT_EXCEEDED'],
-    handle: async ({ caller, document, body }) => ({
-      status: 200,
-      body: await invitations.accept(caller, document, body.invitation),
-    }),
+    async handle({ caller, document, body, once }) {
+      const [{ access }, who] = [to.options.service, ownNameOf(caller)]
+      const accept = () => invitations.accept(caller, document, body.invitation)
+      if (access === undefined || who === undefined) return { status: 200, body: await accept() }
+      return { status: 200, body: (await once(accept)) ?? grantIn(await access.list(caller, document), who) }
+    },
   })
 }

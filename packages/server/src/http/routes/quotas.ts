@@ -28,6 +28,10 @@ export function addLimitsRoutes(to: Endpoints, quotas: TenantQuotas): void {
     body: limitSettings,
     answers: { 200: { description: 'Limits and use.', schema: quotaAnswer } },
     refusals: [],
-    handle: async ({ caller, body }) => ({ status: 200, body: await quotas.set(caller.tenant, body) }),
+    async handle({ caller, body, once }) {
+      const changed = await once(() => quotas.set(caller.tenant, body))
+      // Unlike `show`, this does not ask the policy, which knows nothing of operators.
+      return { status: 200, body: changed ?? (await quotas.set(caller.tenant, {})) }
+    },
   })
 }

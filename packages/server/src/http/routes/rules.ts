@@ -33,8 +33,8 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     body: rule(limits),
     answers,
     refusals: ['LIMIT_EXCEEDED'],
-    async handle({ caller, body }) {
-      await access.setRule(caller, body)
+    async handle({ caller, body, once }) {
+      await once(() => access.setRule(caller, body))
       return { status: 200, body: { rules: await access.rules(caller) } }
     },
   })
@@ -47,8 +47,8 @@ export function addRuleRoutes(to: Endpoints, access: TenantAccess): void {
     query: z.strictObject({ documents: pattern(limits), who }),
     answers,
     refusals: [],
-    async handle({ caller, query }) {
-      await access.removeRule(caller, query)
+    async handle({ caller, query, once }) {
+      await once(() => access.removeRule(caller, query))
       return { status: 200, body: { rules: await access.rules(caller) } }
     },
   })

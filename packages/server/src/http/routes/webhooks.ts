@@ -49,8 +49,8 @@ export function addWebhookRoutes(to: Endpoints, webhooks: TenantWebhooks): void 
     query: webhookId,
     answers: list,
     refusals: ['WEBHOOK_UNKNOWN'],
-    async handle({ caller, query }) {
-      await webhooks.remove(caller, query.id)
+    async handle({ caller, query, once }) {
+      await once(() => webhooks.remove(caller, query.id))
       return { status: 200, body: { webhooks: await webhooks.list(caller) } }
     },
   })
@@ -85,8 +85,8 @@ export function addWebhookRoutes(to: Endpoints, webhooks: TenantWebhooks): void 
     query: replayQuery,
     answers: list,
     refusals: ['WEBHOOK_UNKNOWN'],
-    async handle({ caller, query: { id, since } }) {
-      await webhooks.replay(caller, id, { since })
+    async handle({ caller, query: { id, since }, once }) {
+      await once(() => webhooks.replay(caller, id, { since }))
       return { status: 200, body: { webhooks: await webhooks.list(caller) } }
     },
   })
