@@ -1,10 +1,13 @@
 // Release test: starts many processes.
 /** `joinery serve` on PostgreSQL: several servers on one database, without revealing its password. */
+import { join } from 'node:path'
+import { migrate } from '@joinery/storage/archive'
 import { postgresStore } from '@joinery/storage/postgres'
 import { formatStoreUrl, parseStoreUrl } from '@joinery/storage/url'
 import { startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
-import { joineryHere, type Serving, serve } from './joinery.ts'
+import { fill, withStore } from './data-helpers.ts'
+import { joineryHere, type Serving, serve, temporaryDirectory } from './joinery.ts'
 
 const postgres = await startPostgres()
 afterAll(() => postgres.remove())
@@ -144,4 +147,30 @@ describe('the address', () => {
     expect(await server.stop()).toBe(0)
     expect(server.stdout() + server.stderr()).not.toContain(secret)
   })
+})
+
+test('a server that runs on the target of a restore serves nothing without the restored keys', async () => {
+  const [source, target] = [`sqlite:${join(temporaryDirectory(), 'a')}`, `${postgres.url}?schema=filled`]
+  const key = await fill(source, 2)
+  const server = await serve(['--store', target])
+  const status = async (more = {}) => {
+    const answer = await fetch(`${server.url}/v1/docs/doc%200`, { headers: { ...headers, ...more } })
+    return answer.status
+  }
+  expect(await status()).toBe(404)
+  const seen: number[] = []
+  await withStore(source, (from) =>
+    withStore(target, (to) => migrate({ from, to, nowMs: 0, onFilled: async () => void seen.push(await status()) })),
+  )
+  expect([...seen, await status(), await status({ 'X-API-Key': key })]).toEqual([503, 401, 200])
+  await server.stop()
+})
+
+test('nor does it in the moment after one that it has not noticed', async () => {
+  const [source, target] = [`sqlite:${join(temporaryDirectory(), 'a')}`, `${postgres.url}?schema=unnoticed`]
+  await fill(source, 2)
+  const server = await serve(['--store', target])
+  await withStore(source, (from) => withStore(target, (to) => migrate({ from, to, nowMs: 0 })))
+  expect((await fetch(`${server.url}/v1/docs/doc%200`, { headers })).status).toBe(401)
+  await server.stop()
 })

@@ -30,6 +30,7 @@ const unreachable: ReadonlySet<string> = new Set([
   'STORE_LOCKED',
   'STORE_FULL',
   'STORE_GONE',
+  'STORE_UNFINISHED',
 ])
 
 /** Refusals as they are sent. */

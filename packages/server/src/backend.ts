@@ -2,7 +2,7 @@
 
 import { HybridClock } from '@joinery/core'
 import { boundedLog, shownFailure } from '@joinery/http'
-import type { DamagedRecordError, FileStore, SessionLimits, Store } from '@joinery/sync'
+import { type DamagedRecordError, type FileStore, requireFinished, type SessionLimits, type Store } from '@joinery/sync'
 import type { Logger } from 'pino'
 import { AccessLease, leasedStore } from './access/lease.ts'
 import { openSignOuts } from './access/sign-outs.ts'
@@ -95,7 +95,9 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
   const onFailure = (cause: unknown): void => onWarning('traces were not delivered', cause)
   const tracer = options.traces && new EditTracer({ ...options.traces, instance, nowMs, onFailure })
   const reads = [keys, rules, signOuts].map((each) => () => each.refresh())
-  const lease = store.watch && new AccessLease({ reads, nowMs: () => performance.now() })
+  const lease =
+    store.watch &&
+    new AccessLease({ reads, requireFinished: () => requireFinished(store), nowMs: () => performance.now() })
   const service = createDocumentService({
     tracer,
     quotas,
