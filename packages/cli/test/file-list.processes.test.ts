@@ -1,6 +1,8 @@
 // Release test: starts many processes.
 /** What the store's list of files knows reaches reports, and the copies of the store. */
-import { join } from 'node:path'
+import { execFileSync } from 'node:child_process'
+import { existsSync, rmSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { createSyncServer } from '@joinery/server'
 import { openFileStore, parseFilesUrl } from '@joinery/storage/files'
 import { expect, test } from 'vitest'
@@ -122,4 +124,25 @@ test.each([true, false])('so it does in the backup of a running server (added be
   await succeed('backup --store B 2.gz').finally(() => server.close())
   await succeed('restore 2.gz --store C')
   await serve('C', '@C', expectAwaited)
+})
+
+test('copy-files names a file that the place has lost, even if an earlier copy has it', async () => {
+  const { expand, run, succeed, serve } = workspace()
+  await serve('A', '@A', async ({ add }) => {
+    await add('plan', file)
+    await add('trip', file)
+  })
+  await succeed('copy-files --from A --to @C')
+  rmSync(join(expand('@A').slice('folder:'.length), dirname(record)), { recursive: true })
+  expect(await run('copy-files --from A --to @C')).toMatchObject({ code: 3, stderr: expect.stringContaining('"plan"') })
+})
+
+test('an archive in a pipe is refused before a store is created', async () => {
+  const { expand, run } = workspace()
+  execFileSync('mkfifo', [expand('pipe.gz')])
+  for (const command of ['restore', 'import']) {
+    const refusal = { code: 2, stderr: expect.stringContaining('can be read only once') }
+    expect(await run(`${command} pipe.gz --store B`)).toMatchObject(refusal)
+  }
+  expect(existsSync(expand('B').slice('sqlite:'.length))).toBe(false)
 })

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { createReadStream, createWriteStream, existsSync } from 'node:fs'
-import { access, link, open, rename, rm } from 'node:fs/promises'
+import { link, open, rename, rm, stat } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
 import { Writable } from 'node:stream'
 import { finished, pipeline } from 'node:stream/promises'
@@ -14,10 +14,11 @@ import { STDOUT } from '../options.ts'
 
 /** Opens an existing file for reading, as often as needed. */
 export async function fileBytes(path: string): Promise<OpenBytes> {
-  try {
-    await access(path)
-  } catch (error) {
-    throw new UsageError(`cannot read ${path}: ${(error as Error).message}`, 'Give the path of an archive.')
+  const stats = await stat(path).catch((error: Error) => {
+    throw new UsageError(`cannot read ${path}: ${error.message}`, 'Give the path of an archive.')
+  })
+  if (stats.isFIFO() || stats.isSocket() || stats.isCharacterDevice()) {
+    throw new UsageError(`${path} can be read only once`, 'An archive is checked before it is used: save it to a file.')
   }
   return () => createReadStream(path)
 }

@@ -59,7 +59,9 @@ export async function copyFilesBetween({ from, to, json }: CopyFilesOptions, env
     const totals = await copying.finally(shown.end)
     const text = `${totals.files} files: ${totals.copied} pieces copied, ${totals.present} were there already`
     printLine(stdout, json ? totals : text)
-    const missing = await missingFiles(target, await missingFiles(source, start.of?.files ?? []))
+    const absent = await missingFiles(source, start.of?.files ?? [])
+    // A server that has moved to the target has put its later files there.
+    const missing = start.of?.known === formatFilesUrl(targetUrl) ? await missingFiles(target, absent) : absent
     requireIntact(damaged.map(namingBy(start.of?.listed ?? [])), missing)
   } finally {
     await source.close()
