@@ -11,7 +11,6 @@ import {
   type Submission,
   type Verdict,
 } from '@joinery/sync'
-import type { LateChanges } from '../late/late-changes.ts'
 import { outcomeOfFailure } from '../metrics/measure.ts'
 import type { ServiceObserver } from '../metrics/observer.ts'
 import type { Permissions } from '../permissions/permissions.ts'
@@ -22,10 +21,16 @@ import { type Excess, sessionRefusalOf } from '../quotas/refusals.ts'
 import type { EditTracer } from '../tracing/edit-tracer.ts'
 import type { DocumentType } from '../types.ts'
 import { type AdmitOptions, admitAll, type Batch, type Decision } from './admit.ts'
+import type { LoadedDocument } from './loaded-document.ts'
 import type { Commit, Outcome, WriteTask } from './outcome.ts'
 import type { Previews } from './previews.ts'
 import type { RecoveryTurn } from './recovery.ts'
 import { asSessionRefusal } from './session-refusal.ts'
+
+/** May add changes of the server to those that it lets `admit` accept. */
+export interface Repairs {
+  admit<A>(loaded: LoadedDocument | undefined, admit: () => Outcome<A>): Outcome<A> | Promise<Outcome<A>>
+}
 
 export interface InboxOptions {
   readonly limits: SessionLimits
@@ -40,7 +45,7 @@ export interface InboxOptions {
   readonly tracer: EditTracer | undefined
   readonly commit: Commit
   readonly previews: Previews
-  readonly late: LateChanges
+  readonly late: Repairs
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
   readonly remainsOf?: (key: DocumentKey) => Promise<AdmitOptions['hasRemains']>
   /** Whether the server takes no more changes. */

@@ -5,6 +5,7 @@ import type { Store } from '@joinery/sync'
 import { SERVER } from '../documents/arrivals.ts'
 import { writeEntryAttributes } from '../documents/attributes.ts'
 import { labelOf } from '../documents/document-name.ts'
+import type { Repairs } from '../documents/inbox.ts'
 import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
 import type { Outcome } from '../documents/outcome.ts'
 import type { PastStates } from '../documents/past-states.ts'
@@ -33,7 +34,7 @@ interface Run {
   readonly texts: Set<Struct>
 }
 
-export class LateChanges {
+export class LateChanges implements Repairs {
   readonly #options: LateChangesOptions
 
   constructor(options: LateChangesOptions) {
