@@ -14,6 +14,7 @@ import { ServerError } from '../errors.ts'
 import { matchesPattern } from '../permissions/document-pattern.ts'
 import { hasOwningMaker, makerOf, type Setting, withSuspended } from '../permissions/invitation-maker.ts'
 import { denial } from '../permissions/permission.ts'
+import type { Grants } from '../permissions/permissions.ts'
 import { requireNone } from '../permissions/require.ts'
 import type { TenantRule } from '../permissions/tenant-rules.ts'
 import { EVERYBODY, ownNameOf } from '../permissions/who.ts'
@@ -65,7 +66,7 @@ export class InvitationEditor implements DocumentInvitations {
 
   async create(caller: Caller, id: string, request: InvitationRequest): Promise<NewInvitation> {
     const { role, uses, expiresIn } = request
-    const { gate, nowMs, newSecret } = this.#options
+    const { gate, permissions, nowMs, newSecret } = this.#options
     const { type } = await this.list(caller, id)
     await gate.require(granting(caller, id, { type, who: EVERYBODY, role }))
     const by = ownNameOf(caller)
@@ -80,12 +81,13 @@ export class InvitationEditor implements DocumentInvitations {
         throw new ServerError('LIMIT_EXCEEDED', `a document has at most ${INVITATIONS_MAX} open invitations`)
       }
       const before = grantsOf(existing.head)
-      // The first grant of a document closes it to all others, so its owner has to be known by then.
-      const access = before ?? (by === undefined ? undefined : { [by]: 'owner' })
+      // The first grant closes an open document to all others, so its owner has to be known by then.
+      const isOpen = before === undefined && permissions.rules.of(caller.tenant) === undefined
+      const owner = isOpen ? by : undefined
+      const access: Grants | undefined = owner === undefined ? before : { [owner]: 'owner' }
       const maker = makerOf(caller, this.#setting(existing.head))
       const invitations = [...open, { ...invitation, hash: hashOf(token), by, maker }]
-      const owner = before === undefined && by !== undefined && { owner: by }
-      const event = { event: 'invitation', document: id, invitation, ...owner } as const
+      const event = { event: 'invitation', document: id, invitation, ...(owner !== undefined && { owner }) } as const
       return { access, invitations, event, op: { type: 'invitation', id: name, role, by: by ?? null } }
     })
     return { ...state, invitation: { ...invitation, ...(by !== undefined && { by }) }, token }

@@ -111,3 +111,14 @@ test('whoever makes somebody else an owner with the first grant can take it back
   await call('ann', ...byName)
   expect((await call('ann', 'DELETE', byName[1])).status).toBe(200)
 })
+
+test('an owner by a rule gains nothing by inviting to a document that grants no roles', async () => {
+  const { call } = await startPeople()
+  await call('backend', 'PUT', PLAN, { type: 'lww', value: 1 })
+  await call('backend', ...byRule)
+  const { token } = (await call(BEN, 'POST', `${PLAN}/invitations`, { ...owner, uses: 9 })).json
+  const accept = async (who: string) => (await call(who, 'POST', `${PLAN}/access`, { invitation: token })).status
+  expect(await accept('cleo')).toBe(200)
+  await call('backend', 'DELETE', `access/rules?${new URLSearchParams(rule)}`)
+  expect([(await call(BEN, 'GET', PLAN)).status, await accept('dora')]).toEqual([403, 403])
+})
