@@ -1,6 +1,7 @@
 /** Single requests about a file of a document. Files travel in parts, so that a connection that breaks costs little. Pages load this when they need it. */
 import { fetchWrite } from '@joinery/transport/redirects'
 import type { DocumentRequestOptions } from './document-requests.ts'
+import { ClientError } from './errors.ts'
 import { accept, callerHeaders, unreachable, withDeadline } from './http/exchange.ts'
 import { refusedError } from './http/failure.ts'
 import { idProblem } from './http/id-problem.ts'
@@ -44,6 +45,9 @@ type FetchBytes = (
 /** Problem documents and states of uploads are short. */
 const answerBytesMax = 65_536
 
+/** The media types under which the server sends files. */
+const SERVED_TYPES = /^(image\/|application\/octet-stream)/
+
 /** @param part content from a position on; without it the server only says what it has. Throws a `ClientError`. */
 export async function sendPart(
   file: FileAddress,
@@ -85,11 +89,18 @@ export async function readPart(
       signal,
     })
     if (answer.status === 206) return answer.blob()
-    // A proxy may leave out the range.
-    if (answer.status === 200) return (await answer.blob()).slice(from, to)
-    accept(answer, await answer.text(), answerBytesMax)
+    const body = await answer.blob()
+    // A proxy may leave out the range, and a captive portal answers with a page of its own.
+    const isFile = answer.status === 200 && (body.size === file.size || SERVED_TYPES.test(body.type))
+    if (isFile) return body.slice(from, to)
+    accept(answer, await body.text(), answerBytesMax)
     throw unreachable(undefined, false)
-  })
+  }).catch(refuseIfDamaged)
+}
+
+/** Unlike other failures of the server, this one is permanent. */
+function refuseIfDamaged(error: unknown): never {
+  throw error instanceof ClientError && error.problem?.code === 'FILE_DAMAGED' ? refusedError(error.problem) : error
 }
 
 function urlOf({ document, hash }: Omit<FileAddress, 'size'>, { url }: DocumentRequestOptions): string {

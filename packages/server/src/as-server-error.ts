@@ -4,7 +4,7 @@ import { ConditionError, HttpError, type Refusal } from '@joinery/http'
 import { DamagedRecordError, StoreError } from '@joinery/sync'
 import { DamageError } from './damage/errors.ts'
 import { ServerError, type ServerErrorCode } from './errors.ts'
-import { FileError } from './files/errors.ts'
+import { FileError, isDamagedFile } from './files/errors.ts'
 import { QuotaError } from './quotas/errors.ts'
 import { VersionError } from './version-errors.ts'
 import { WebhookError } from './webhooks/errors.ts'
@@ -41,6 +41,7 @@ export function asServerError(error: unknown): Refusal {
   if (own.some((kind) => error instanceof kind)) return error as Refusal
   // With the titles and advice of this server.
   if (error instanceof HttpError) return new ServerError(error.code, error.message, error)
+  if (isDamagedFile(error)) return new FileError('FILE_DAMAGED', 'the stored file is damaged', { cause: error })
   if (error instanceof CoreError) {
     const code = coreCodes[error.code]
     if (code !== undefined) return new ServerError(code, error.message, { cause: error })

@@ -25,8 +25,9 @@ export class Downloads {
 
   async read(key: FileKey, file: FileValue, { onProgress, signal }: ReadOptions): Promise<Blob> {
     signal?.throwIfAborted()
-    const name = nameOfKey(key)
-    const download = this.#running.get(name) ?? this.#begin(key, file)
+    // The size decides the outcome too, and another reader may have a wrong one.
+    const name = `${nameOfKey(key)} ${file.size}`
+    const download = this.#running.get(name) ?? this.#begin(name, key, file)
     if (onProgress !== undefined) download.listeners.add(onProgress)
     download.waiting += 1
     try {
@@ -37,8 +38,7 @@ export class Downloads {
     }
   }
 
-  #begin(key: FileKey, file: FileValue): Download {
-    const name = nameOfKey(key)
+  #begin(name: string, key: FileKey, file: FileValue): Download {
     const listeners = new Set<(received: number) => void>()
     const isWanted = (): boolean => download.waiting > 0 && !this.#transfer.isClosed
     const tell = (received: number): void => {

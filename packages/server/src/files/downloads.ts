@@ -14,7 +14,7 @@ export interface FileSource {
   readonly record: FileRecord
   /** Throws if too many transfers are in progress. */
   readonly takeSlot: () => Slot
-  /** Receives a failure after the response has begun, which the client sees only as a broken connection. */
+  /** Receives a failure. Once the response has begun, the client sees it only as a broken connection. */
   readonly onFailure: (error: unknown) => void
 }
 

@@ -32,6 +32,11 @@ export const fileErrors = {
     title: 'The file has no such range',
     advice: 'Ask for bytes before its end, or for all of it.',
   },
+  FILE_DAMAGED: {
+    status: 500,
+    title: 'The stored file is damaged',
+    advice: 'Add the file again, or restore it from a backup.',
+  },
 }
 
 /** Stored content is not what was written. Not a refusal: the code makes the log show the message. */
@@ -39,6 +44,9 @@ export function damagedFile(folder: string, problem: string): Error {
   const message = `the file in ${folder} is damaged: ${problem}. Add it again, or restore it from a backup`
   return Object.assign(new Error(message), { code: 'FILE_DAMAGED' })
 }
+
+export const isDamagedFile = (error: unknown): boolean =>
+  error instanceof Error && 'code' in error && error.code === 'FILE_DAMAGED'
 
 export type FileErrorCode = keyof typeof fileErrors
 

@@ -1,4 +1,5 @@
 /** The endpoints that add and read the files of a document. */
+import { blob } from 'node:stream/consumers'
 import { z } from '@hono/zod-openapi'
 import { unmetCondition } from '@joinery/http'
 import { ServerError } from '../../errors.ts'
@@ -8,6 +9,12 @@ import { addEndpoint, type Endpoints, type Input } from '../endpoint.ts'
 import { fileState } from '../schemas/files.ts'
 
 const FILE = '/v1/docs/{docID}/files/{hash}'
+
+/**
+ * A part up to this size is read before the response begins, so that damage is reported instead of breaking the
+ * connection. Clients shrink their parts to this size (`partBytesMin`) while requests fail.
+ */
+const READ_AHEAD_BYTES = 65_536
 
 export function addFileRoutes(to: Endpoints, files: DocumentFiles): void {
   addPut(to, files)
@@ -97,7 +104,7 @@ function addGet(to: Endpoints, files: DocumentFiles): void {
       200: { description: 'The file.', schema: z.string().openapi({ format: 'binary' }) },
       206: { description: 'The part that was asked for.', schema: z.string().openapi({ format: 'binary' }) },
     },
-    refusals: ['NOT_FOUND', 'GONE', 'FILE_UNKNOWN', 'RANGE_INVALID'],
+    refusals: ['NOT_FOUND', 'GONE', 'FILE_UNKNOWN', 'RANGE_INVALID', 'FILE_DAMAGED'],
     async handle({ caller, document, hash, query, conditions, header }) {
       const file = await files.open(caller, document, hash)
       const etag = `"${hash}"`
@@ -107,9 +114,10 @@ function addGet(to: Endpoints, files: DocumentFiles): void {
       if (isKnown) return { status: 304, body: undefined, headers }
       const range = rangeAsked(header, file.size, etag)
       const { from, to } = range ?? { from: 0, to: file.size }
+      const content = file.read(from, to)
       return {
         status: range === undefined ? 200 : 206,
-        body: file.read(from, to),
+        body: to - from > READ_AHEAD_BYTES ? content : (await blob(content)).stream(),
         headers: {
           ...headers,
           ...harmless(file, query.name),

@@ -1,0 +1,67 @@
+/** A read retries after temporary failures, and rejects after permanent ones. */
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { startPeople } from '../../../server/test/live/people.ts'
+import { memoryFiles } from '../../../storage/src/files/memory.ts'
+import { openFiles } from '../../src/files.ts'
+import type { ClientOptions } from '../../src/index.ts'
+
+async function start(size: number) {
+  const place = memoryFiles()
+  const { client, call } = await startPeople({ files: place, fileLimits: { filePieceBytesMax: 100_000 } })
+  const device = (who: string, options?: Partial<ClientOptions>) =>
+    openFiles(client(who, options), { limits: { retryMsMin: 1, retryMsMax: 10 } })
+  const content = new Uint8Array(size).fill(7)
+  const anns = device('ann')
+  const file = await anns.add('plan', content)
+  await anns.saved()
+  await call('ann', 'PUT', 'docs/plan', { type: 'lww', value: file })
+  const pieces: string[] = []
+  for await (const { name } of place.list('')) if (/\/\d+-\d+$/.test(name)) pieces.push(name)
+  return { place, device, content, file, lastPiece: pieces.sort().at(-1)! }
+}
+
+test.each([
+  ['changed', 5000, { code: 'CLIENT_REFUSED', problem: { code: 'FILE_DAMAGED' } }],
+  ['changed', 90_000, { code: 'CLIENT_REFUSED', problem: { code: 'FILE_DAMAGED' } }],
+  ['changed', 150_000, { code: expect.stringMatching(/^CLIENT_(REFUSED|BAD_ANSWER)$/) }],
+  ['lost', 900_000, { code: 'CLIENT_REFUSED', problem: { code: 'FILE_DAMAGED' } }],
+])('a read rejects if the server has %s a piece of %i bytes, until they are added again', async (how, size, error) => {
+  const { place, device, content, file, lastPiece } = await start(size)
+  // The HTTP server prints why it broke off a response.
+  const printed = vi.spyOn(console, 'error').mockReturnValue()
+  onTestFinished(() => printed.mockRestore())
+  if (how === 'lost') await place.remove([lastPiece])
+  else await place.write(lastPiece, new Uint8Array((await place.read(lastPiece))!.length))
+  const bobs = device('bob')
+  await expect(bobs.read('plan', file)).rejects.toMatchObject(error)
+  const cats = device('cat')
+  await cats.add('plan', content)
+  await cats.saved()
+  expect((await bobs.read('plan', file)).size).toBe(size)
+})
+
+test.each([200, 403])('a read outlasts the page of a captive portal with status %i', async (status) => {
+  const { device, file } = await start(5000)
+  const pages = [new Response('<html>Sign in</html>', { status, headers: { 'Content-Type': 'text/html' } })]
+  const bobs = device('bob', { fetch: async (url, init) => pages.pop() ?? fetch(url, init as RequestInit) })
+  expect((await bobs.read('plan', file)).size).toBe(5000)
+  expect(pages).toEqual([])
+})
+
+test('behind a proxy that leaves out ranges, a read succeeds, and rejects if its size is wrong', async () => {
+  const { device, file } = await start(300_000)
+  const bobs = device('bob', {
+    fetch: (url, { headers: { Range: _, ...headers }, ...init }) => fetch(url, { ...init, headers } as RequestInit),
+  })
+  await expect(bobs.read('plan', { ...file, size: 5 })).rejects.toMatchObject({ code: 'CLIENT_BAD_ANSWER' })
+  expect((await bobs.read('plan', file)).size).toBe(300_000)
+})
+
+test('a read with a wrong size does not fail a simultaneous one', async () => {
+  const { device, file } = await start(999)
+  const bobs = device('bob')
+  expect(await Promise.allSettled([bobs.read('plan', { ...file, size: 5 }), bobs.read('plan', file)])).toMatchObject([
+    { reason: { code: 'CLIENT_BAD_ANSWER' } },
+    { value: { size: 999 } },
+  ])
+})
