@@ -173,6 +173,13 @@ describe('identity', () => {
     expect(await visit(path)).not.toHaveProperty('missingSteps')
   })
 
+  test('a directory that is there but empty, like the mount point of a missing volume, reports the missing writes', async () => {
+    const { path } = await closedStore()
+    rmSync(path, { recursive: true })
+    mkdirSync(path)
+    for (const _ of ['first', 'again']) expect((await visit(path)).missingSteps).toBeGreaterThan(0)
+  })
+
   test('a copy of the whole directory takes a new identity, the original keeps its own', async () => {
     const { path, storeId } = await closedStore()
     const copy = newPath()

@@ -165,6 +165,17 @@ describe('the schema', () => {
     await expect(refused).rejects.toMatchObject({ code: 'STORE_IO', cause: { code: '42501' } })
   })
 
+  test.each([
+    ['constraint', 'ALTER TABLE store DROP CONSTRAINT store_pkey; DELETE FROM store'],
+    ['table', 'DROP TABLE seats'],
+    ['rows', 'DELETE FROM migrations'],
+  ])('that lacks a %s, as after half a dump, is refused as incomplete', async (schema, statement) => {
+    await (await postgresStore({ url, schema: `no_${schema}` })).close()
+    await sql(url, `SET search_path = no_${schema}; ${statement}`)
+    const refusal = { code: 'STORE_FORMAT', message: expect.stringContaining('is incomplete') }
+    await expect(postgresStore({ url, schema: `no_${schema}` })).rejects.toMatchObject(refusal)
+  })
+
   test('where commits are not durable is refused', async () => {
     await sql(url, 'CREATE ROLE hasty LOGIN SUPERUSER; ALTER ROLE hasty SET synchronous_commit = off')
     const hasty = new URL(url)

@@ -26,6 +26,8 @@ export interface IdentityOptions {
   readonly notedMissing: string | undefined
   /** A part of the data is older than its mark, so it lacks at least one transaction. */
   readonly isMixed?: boolean | undefined
+  /** The data has vanished from its place, and with it at least one transaction. */
+  readonly isEmptied?: boolean
 }
 
 /** The identity, if the fence vouches for the data; `undefined` means that the store needs a new mark. */
@@ -48,9 +50,9 @@ export function notedSteps(note: string | undefined): number {
   return note === undefined ? 0 : Math.max(1, Number.parseInt(note, 10) || 0)
 }
 
-function stepsAhead({ mark, fencePath, outerFencePath, isMixed }: IdentityOptions): number {
+function stepsAhead({ mark, fencePath, outerFencePath, isMixed, isEmptied }: IdentityOptions): number {
   const outer = outerFencePath === undefined ? 0 : transactionsAhead(outerFencePath, mark)
-  return Math.max(outer, transactionsAhead(fencePath, mark), isMixed ? 1 : 0)
+  return Math.max(outer, transactionsAhead(fencePath, mark), isMixed || isEmptied ? 1 : 0)
 }
 
 function identityOf({ storeId }: StoreMark, continuous: boolean, missing: number): StoreIdentity {

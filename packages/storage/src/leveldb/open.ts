@@ -19,7 +19,7 @@ import { type Database, openDatabase, requireUnlocked } from './database.ts'
 import { type InspectOptions, inspect } from './inspect.ts'
 import { markKey, valueKey } from './keys.ts'
 import type { LevelLimits } from './limits.ts'
-import { outerFencePath, withOuterFence } from './outer-fence.ts'
+import { outerFencePath, wasEmptied, withOuterFence } from './outer-fence.ts'
 import { decodeStore, decodeValue, encodeStore, encodeValue, format, type StoreRecord } from './records.ts'
 import { TableGuard } from './table-guard.ts'
 import { watchFiles } from './watch-files.ts'
@@ -49,6 +49,7 @@ export const DATABASE: string = formatName(1)
 
 /** Opens the directory as its only owner, makes it a store when it is empty, and finds out whether it is what it was. */
 export async function openStore({ path, random, limits }: OpenOptions): Promise<OpenedStore> {
+  const isEmptied = wasEmptied(path)
   const directory = claimDirectory(path)
   const fencePath = join(directory, 'fence')
   const wasStore = existsSync(fencePath)
@@ -73,6 +74,7 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
       mark: record,
       fencePath,
       outerFencePath: outerFencePath(directory),
+      isEmptied: isEmptied && stored === undefined,
       random,
       notedMissing: noted && decodeValue(missingStepsValue, noted).value,
     }

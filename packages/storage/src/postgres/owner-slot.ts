@@ -1,9 +1,10 @@
-import { StoreError, type StoreIdentity } from '@joinery/sync'
+import { DamagedStoreError, StoreError, type StoreIdentity } from '@joinery/sync'
 import { missingStepsValue } from '@joinery/sync/internal'
 import type { Client } from 'pg'
 import { notedSteps } from '../common/identity.ts'
 import { newStoreId, type RandomBytes } from '../common/random.ts'
 import { placeOf } from './connect.ts'
+import { stateOf } from './failure.ts'
 import { migrate } from './migrations.ts'
 import { restoreWitnesses } from './value-witnesses.ts'
 
@@ -66,10 +67,19 @@ export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions):
     return { number, fence: taken.rows[0]!.fence, place, identity }
   } catch (error) {
     // The connection is given up by the caller, and the transaction with it.
-    throw (error as { code?: unknown }).code === '42501'
-      ? new StoreError('STORE_IO', `the user may not work in schema ${options.schema}`, { cause: error })
-      : error
+    throw refusalOf(error, options.schema)
   }
+}
+
+/** A table, column or constraint is missing, or a table is there whose migration is not recorded. */
+const INCOMPLETE = ['42P01', '42703', '42P10', '42P07']
+
+function refusalOf(cause: unknown, schema: string): unknown {
+  const state = stateOf(cause) ?? ''
+  if (state === '42501') return new StoreError('STORE_IO', `the user may not work in schema ${schema}`, { cause })
+  if (!INCOMPLETE.includes(state)) return cause
+  const message = `schema ${schema} is incomplete, as after loading a part of a dump: ${(cause as Error).message}`
+  return new DamagedStoreError('STORE_FORMAT', message, { cause })
 }
 
 async function firstFreeSlot(client: Client, { schema, seatsMax }: OwnerSlotOptions): Promise<number> {
