@@ -46,6 +46,10 @@ const KINDS = {
     'changes are lost',
     'A running server that has the document in memory repairs it now: run joinery verify again. Otherwise lost changes come back when an owner opens the document on a device that has them. If no device has them, save what is readable with --extract FILE, then accept the loss with --repair.',
   ],
+  refilled: [
+    'a copy that a device brought back earlier makes up for the damage, possibly for all of it',
+    'A document whose content may be complete is repaired when an owner opens it on a device that has it. Or check its value with --extract FILE, then accept it with --repair.',
+  ],
   version: [
     'its content is lost',
     'Neither a device nor an import brings back a kept version, and --repair deletes it. Afterwards name that version again, if the history of its document still reaches it. Otherwise restore an earlier backup into a new store, and read the version there.',
@@ -103,8 +107,9 @@ const UNKNOWN_SETTING =
 
 type Kind = keyof typeof KINDS
 
-function kindOf({ record: { type, tenant = '' }, lost }: Finding): Kind {
+function kindOf({ record: { type, tenant = '' }, lost, mayBeComplete }: Finding): Kind {
   if (lost === undefined) return type === 'value' ? type : 'receipt'
+  if (mayBeComplete) return 'refilled'
   if (!isCompanionTenant(tenant) || lost === 'nothing') return lost
   return lost === 'grants' ? 'name' : lost === 'changes' ? 'version' : 'unreadableVersion'
 }
@@ -201,11 +206,11 @@ async function verifyOpened(
   const files = new DocumentFiles({ environment, shown, signal })
   let extracted: FileHandle | undefined
   const onFinding = async (finding: Finding): Promise<void> => {
-    const { record, lost, value, kept, isRepaired = false } = finding
+    const { record, lost, mayBeComplete, value, kept, isRepaired = false } = finding
     const { type, tenant, id } = record
     if (value !== undefined) await extracted?.appendFile(`${JSON.stringify({ tenant, id, lost, value })}\n`)
     if (type === 'value' && isRepaired) return findings.addReplaced(record)
-    const json = { damaged: type, tenant, id, lost, kept, isRepaired }
+    const json = { damaged: type, tenant, id, lost, mayBeComplete, kept, isRepaired }
     findings.add(kindOf(finding), describeRecord(record, kept), json, isRepaired)
   }
   try {

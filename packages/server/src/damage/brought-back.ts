@@ -8,17 +8,17 @@ import { applyReady, type Salvage } from './salvage.ts'
 
 /**
  * Merges a snapshot and the changes that were blocked, in place, and returns the dots that have arrived. Returns
- * undefined unless it has something of what is lost, and every intact change can be applied after it: otherwise a
- * repair would destroy what another device can still complete. Throws `SessionRefusal`.
+ * undefined unless it or an earlier recovery has something of what is lost, and every intact change can be applied
+ * after it: otherwise a repair would destroy what another device can still complete. Throws `SessionRefusal`.
  */
 export function bringBack(
-  { doc, arrivals, blocked }: Salvage,
+  { doc, arrivals, blocked, isRefilled }: Salvage,
   snapshot: Uint8Array,
   { version, ...rules }: RecoveryRules & { readonly version: number },
 ): readonly Arrived[] | undefined {
   const known = new Map(doc.version().entries())
   try {
-    if (recover(doc, snapshot, rules).length === 0) return undefined
+    if (recover(doc, snapshot, rules).length === 0 && !isRefilled) return undefined
   } catch (error) {
     throw error instanceof CoreError ? new SessionRefusal('malformed', error.message, { cause: error }) : error
   }

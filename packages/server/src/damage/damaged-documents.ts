@@ -67,6 +67,8 @@ interface Found {
   /** The last dot of each actor that the intact records have. */
   readonly known: ReadonlyMap<string, number>
   readonly missing: ReadonlyMap<ActorId, number>
+  /** Then even a device that has everything may have no more than the intact records. */
+  readonly isRefilled: boolean
 }
 
 /** Damaged documents that are remembered. One that is forgotten is noticed again by the next read. */
@@ -162,7 +164,8 @@ export class DamagedDocuments {
       if (isComplete && (await this.#repair(remains, { ...how, node: REPAIR_NODE }))) return
       await this.#saveCopy(damage, remains)
       const known = new Map(content?.doc.version().entries())
-      damage.found = { atMs: nowMs(), head: remains.head, known, missing: content ? missingOf(content) : new Map() }
+      const missing = content ? missingOf(content) : new Map()
+      damage.found = { atMs: nowMs(), head: remains.head, known, missing, isRefilled: content?.isRefilled === true }
       registry.drop(key)
       registry.live(key)?.feed.end('unavailable', DAMAGED)
     })
@@ -303,7 +306,7 @@ function mayHelp(from: From, { found, turn }: Damage, nowMs: number): boolean {
   const has = new Map<string, number>(from.entries)
   const hasMore = from.entries.some(([actor, counter]) => counter > (found.known.get(actor) ?? 0))
   const isEnough = [...found.missing].every(([actor, counter]) => (has.get(actor) ?? 0) >= counter)
-  return hasMore && isEnough && turn.begin(nowMs)
+  return (hasMore || found.isRefilled) && isEnough && turn.begin(nowMs)
 }
 
 function lossOfHead({ tenant }: DocumentKey): string {

@@ -3,7 +3,7 @@ import { type ActorId, type ChangeHeader, Doc, isSnapshot, openChange } from '@j
 import { newActor } from '@joinery/core/system'
 import type { LogEntry } from '@joinery/sync'
 import { Arrivals } from '../documents/arrivals.ts'
-import { documentAttributes } from '../documents/attributes.ts'
+import { arrivedWith, documentAttributes } from '../documents/attributes.ts'
 import { noteArrival } from '../documents/loaded-document.ts'
 import { readSnapshotAttributes } from '../documents/snapshot-attributes.ts'
 import type { Remains } from './remains.ts'
@@ -15,6 +15,8 @@ export interface Salvage {
   readonly blocked: readonly LogEntry[]
   /** Whether the document is all there, because only its history or a record that can be made again is damaged. */
   readonly isComplete: boolean
+  /** Whether a recovery after the damage contains some of what is lost. No record tells whether that is all of it. */
+  readonly isRefilled: boolean
 }
 
 /** Returns undefined if the document is deleted, or if no record names its incarnation. */
@@ -27,32 +29,64 @@ export function salvage(remains: Remains): Salvage | undefined {
   const doc = snapshot === undefined ? new Doc({ actor, incarnation }) : Doc.load(snapshot.bytes, { actor })
   const arrivals = snapshot === undefined ? new Arrivals() : readSnapshotAttributes(snapshot.attributes).arrivals
   const after = log.filter(({ version }) => version > (snapshot?.version ?? 0))
-  const blocked = applyReady(doc, after, (entry) => noteArrival(arrivals, entry))
-  return { doc, arrivals, blocked, isComplete: blocked.length === 0 && hasEverything(remains) }
+  // Changes that a repair has left out are given up.
+  const start = after.findIndex((entry) => isRepair(entry, remains)) + 1
+  const note = (entry: LogEntry) => noteArrival(arrivals, entry)
+  applyReady(doc, after.slice(0, start), note)
+  const since = after.slice(start)
+  let accounted = dotsIn(doc)
+  const blocked = applyReady(doc, since, (entry) => {
+    note(entry)
+    accounted += dotsOf(entry)
+  })
+  const hasLaterRecovery = since.some(({ version, change }) => version > remains.lastLost && isSnapshot(change))
+  const isRefilled = hasLaterRecovery && dotsIn(doc) > accounted
+  return { doc, arrivals, blocked, isComplete: blocked.length === 0 && hasEverything(remains), isRefilled }
 }
 
-function hasEverything({ head, snapshot, log, lastLost, isSnapshotLost, tombstone }: Remains): boolean {
-  const { base = tombstone?.version ?? 0, repairedAt = 0 } = head === undefined ? {} : documentAttributes(head)
-  // The entry of a repair contains the whole document.
-  const repair = log.find(({ version }) => repairedAt > 0 && version === repairedAt + 1)
-  if (repair !== undefined && repair.version > lastLost) return true
+/** The entry of a repair contains the whole document. */
+function isRepair({ version }: LogEntry, { head }: Remains): boolean {
+  const { repairedAt = 0 } = head === undefined ? {} : documentAttributes(head)
+  return repairedAt > 0 && version === repairedAt + 1
+}
+
+const dotsIn = (doc: Doc): number => [...doc.version().entries()].reduce((sum, [, counter]) => sum + counter, 0)
+
+/** The number of dots that an entry added to the document when it was stored. */
+function dotsOf(entry: LogEntry): number {
+  if (!isSnapshot(entry.change)) return openChange(entry.change).header.length
+  return arrivedWith(entry).reduce((sum, [, first, last]) => sum + last - first + 1, 0)
+}
+
+function hasEverything(remains: Remains): boolean {
+  const { head, snapshot, log, lastLost, isSnapshotLost, tombstone } = remains
+  const { base = tombstone?.version ?? 0 } = head === undefined ? {} : documentAttributes(head)
+  if (log.some((entry) => isRepair(entry, remains) && entry.version > lastLost)) return true
   if (snapshot !== undefined) return lastLost <= snapshot.version
   return lastLost === 0 && (!isSnapshotLost || log[0]?.version === base + 1)
 }
 
-/** Applies the entries whose dependencies are there, and returns the others. A log has each change after those. */
+/**
+ * Applies the entries whose dependencies are there, and returns the others. A log has each change after those, but if
+ * they are lost, a later snapshot may contain them.
+ * @param onApplied is called in the order of the log.
+ */
 export function applyReady(doc: Doc, log: readonly LogEntry[], onApplied: (entry: LogEntry) => void): LogEntry[] {
-  const blocked: LogEntry[] = []
+  let blocked: LogEntry[] = []
   for (const entry of log) {
-    const needs = isSnapshot(entry.change) ? [] : dependenciesOf(openChange(entry.change).header)
-    if (needs.some(([actor, counter]) => doc.known(actor) < counter)) {
-      blocked.push(entry)
-      continue
-    }
-    doc.apply(entry.change)
-    onApplied(entry)
+    if (!applyIfReady(doc, entry)) blocked.push(entry)
+    else if (isSnapshot(entry.change)) blocked = blocked.filter((earlier) => !applyIfReady(doc, earlier))
   }
+  const left = new Set(blocked)
+  for (const entry of log) if (!left.has(entry)) onApplied(entry)
   return blocked
+}
+
+function applyIfReady(doc: Doc, { change }: LogEntry): boolean {
+  const needs = isSnapshot(change) ? [] : dependenciesOf(openChange(change).header)
+  const isReady = needs.every(([actor, counter]) => doc.known(actor) >= counter)
+  if (isReady) doc.apply(change)
+  return isReady
 }
 
 type Dependency = readonly [actor: ActorId, counter: number]

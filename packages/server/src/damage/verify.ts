@@ -30,6 +30,8 @@ export interface Finding {
    * receipt or value.
    */
   readonly lost?: 'nothing' | 'grants' | 'changes' | 'everything'
+  /** A copy that a device brought back earlier contains lost changes, possibly all of them. */
+  readonly mayBeComplete?: boolean
   /** The value of the document as far as it is readable, if that was asked for. */
   readonly value?: unknown
   /** Which kept version it is, if its head is intact. A checkpoint has no name. */
@@ -178,9 +180,11 @@ function describe(record: DamagedRecord, remains: Remains, extracts: boolean): F
   const content = salvage(remains)
   if (content === undefined) return { record, lost: isDeleted(remains) ? 'nothing' : 'everything' }
   const lost = !content.isComplete ? 'changes' : head === undefined ? 'grants' : 'nothing'
-  if (!extracts) return { record, lost }
+  const mayBeComplete = lost === 'changes' && content.isRefilled && content.blocked.length === 0
+  const finding: Finding = { record, lost, ...(mayBeComplete && { mayBeComplete }) }
+  if (!extracts) return finding
   const type = head === undefined ? typeOf(content.doc) : documentAttributes(head).type
-  return { record, lost, value: documentValue(content.doc, type) }
+  return { ...finding, value: documentValue(content.doc, type) }
 }
 
 function describeKept({ key, head }: Remains): Pick<Finding, 'kept' | 'lost'> {
