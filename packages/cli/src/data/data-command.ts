@@ -42,6 +42,7 @@ export function addData(program: Command, environment: Environment): void {
       return restoreStore({ ...flags, file }, environment)
     })
   addMarkRestored(program, environment)
+  addForgetLeftOut(program, environment)
   filesFlag(scopeFlags(gzipFlag(hashFlags(storeFlag(program.command('export'), SOURCE)))), FILES_SOURCE)
     .description('write documents as JSON lines, with readable values')
     .argument('[file]', `a new file, compressed if its name ends in .gz; ${STDOUT} is the standard output`, STDOUT)
@@ -80,6 +81,16 @@ function addMarkRestored(program: Command, environment: Environment): void {
     .action(async (flags: { readonly store: string; readonly json: boolean }) => {
       const { markRestored } = await import('./mark-restored.ts')
       return markRestored(flags, environment)
+    })
+}
+
+function addForgetLeftOut(program: Command, environment: Environment): void {
+  storeFlag(program.command('forget-left-out'), 'the restored store; stop its server first, unless it is PostgreSQL')
+    .description('stop closing documents that a backup may have left out without their names')
+    .option('--json', 'print JSON', false)
+    .action(async (flags: { readonly store: string; readonly json: boolean }) => {
+      const { forgetLeftOut } = await import('./forget-left-out.ts')
+      return forgetLeftOut(flags, environment)
     })
 }
 

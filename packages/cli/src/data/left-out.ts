@@ -1,5 +1,5 @@
 /** Tells whoever reads a backup of a damaged store what it lacks. */
-import { documentsAmong, type ImportGuard, type LeftOut } from '@joinery/server/internal'
+import { documentsAmong, type ImportGuard, type LeftOut, unnamedMarksOf } from '@joinery/server/internal'
 import type { Output } from '../output.ts'
 import { printable } from '../printable.ts'
 import { describeRecord } from './damage.ts'
@@ -9,12 +9,17 @@ export function printLeftOut(stderr: Output, { records, store }: Pick<LeftOut, '
   for (const record of records) stderr.write(`${printable(`Left out the damaged ${describeRecord(record)}.`)}\n`)
 }
 
+const CLOSED_BECAUSE = {
+  remains: 'the store may have later versions or files of it',
+  unnamed: 'it may be one that a backup left out without its name (joinery forget-left-out ends this)',
+}
+
 /** Names the documents whose grants an import did not trust with later versions and files. */
 export function printGuarded(stderr: Output, { closed, withheld }: ImportGuard): void {
   const print = (text: string) => stderr.write(`${printable(text)}\n`)
-  for (const key of closed) {
+  for (const { key, reason } of closed) {
     print(
-      `The ${describeRecord({ type: 'head', ...key })} is closed to everybody, because the store may have later versions or files of it. Name its owner with joinery access reopen.`,
+      `The ${describeRecord({ type: 'head', ...key })} is closed to everybody, because ${CLOSED_BECAUSE[reason]}. Name its owner with joinery access reopen.`,
     )
   }
   for (const key of withheld) {
@@ -32,6 +37,8 @@ export function leftOutAdvice(leftOut: LeftOut): string {
     'All other data is restored. Devices bring back the documents they have, or import them from an earlier backup.',
     documentsAmong(records).length > 0 &&
       'A document that was left out comes back closed to everybody: name its owner with joinery access reopen.',
+    unnamedMarksOf(leftOut).length > 0 &&
+      'Names of documents may be lost, so every missing document that may be one of them comes back closed, until you run joinery forget-left-out.',
     tenants !== '' &&
       `Rules may be lost, so these tenants have an empty list of rules: ${tenants}. Set their rules again before people connect.`,
     ...Object.entries(outdatedRules).map(([tenant, rules]) =>

@@ -1,5 +1,14 @@
 /** `joinery restore` and `joinery import`: write the content of an archive into a store. */
-import { documentsAmong, ImportGuard, type LeftOut, leftOutValue, restoredInvitations } from '@joinery/server/internal'
+import {
+  documentsAmong,
+  ImportGuard,
+  isUnnamedMark,
+  type LeftOut,
+  leftOutValue,
+  markUnnamed,
+  restoredInvitations,
+  unnamedMarksOf,
+} from '@joinery/server/internal'
 import { importArchive, restore, type Scope } from '@joinery/storage/archive'
 import { requireImportable } from '@joinery/storage/internal'
 import { formatStoreUrl, openStore } from '@joinery/storage/url'
@@ -79,8 +88,11 @@ export async function restoreStore(
 async function takeLeftOut(restored: Store): Promise<LeftOut | undefined> {
   const text = await restored.value(leftOutValue)
   if (text === undefined) return undefined
+  const leftOut = JSON.parse(text) as LeftOut
+  // Backups of earlier releases lack these marks.
+  await markUnnamed(restored, unnamedMarksOf(leftOut))
   await restored.setValue(leftOutValue, undefined)
-  return JSON.parse(text) as LeftOut
+  return leftOut
 }
 
 /** Throws `DamagedDataError` if the backup was made of a damaged store. */
@@ -116,6 +128,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
     await files.openFor(to!, url, options)
     if (isNew) environment.stderr.write(`Created the store ${formatStoreUrl(url)}.\n`)
     let leftOut: LeftOut | undefined
+    const unnamed: string[] = []
     const guard = new ImportGuard(to!)
     const isInScope = ({ tenant, id }: DocumentKey) => tenant === (scope.tenant ?? tenant) && id === (scope.id ?? id)
     const importing = importArchive({
@@ -126,15 +139,18 @@ export async function importDocuments(options: ImportOptions, environment: Envir
       guard,
       signal,
       onValue(name, value) {
+        if (isUnnamedMark(name)) unnamed.push(name)
         if (name !== leftOutValue) return
         environment.stderr.write('Warning: the backup was made of a damaged store.\n')
         leftOut = JSON.parse(value) as LeftOut
+        unnamed.push(...unnamedMarksOf(leftOut))
         printLeftOut(environment.stderr, leftOut)
       },
       onUnrelated: (key) => files.skip(key),
       onPieceFound: (piece) => files.note(piece, scope, guard),
       async onAccepted() {
         await guard.markLeftOut([...documentsAmong(leftOut?.records ?? []).filter(isInScope), ...files.documents])
+        if (scope.id === undefined) await markUnnamed(to!, unnamed, scope.tenant)
         await files.announce()
       },
       onPiece: (piece) => files.write(piece, scope, guard),

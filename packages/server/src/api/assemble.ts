@@ -6,7 +6,7 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { nodeScheduler } from '@joinery/transport/scheduler'
 import { DAMAGE } from '../damage/control.ts'
 import { DamagedDocuments } from '../damage/damaged-documents.ts'
-import { hasLostGrants } from '../damage/lost-grants.ts'
+import { isLeftOut } from '../damage/unnamed-documents.ts'
 import { watchedStore } from '../damage/watched-store.ts'
 import type { DocumentService } from '../document-service.ts'
 import { Collections, type CollectionsOptions } from '../documents/collections.ts'
@@ -123,7 +123,7 @@ export function assemble(options: DocumentServiceOptions): Parts {
       late: new LateChanges({ store, pasts, nowMs, onWarning }),
       commit: (key, write) => committer.commit(key, write),
       isDraining: () => live.draining,
-      remainsOf: async (key) => ((await hasLostGrants(store, key)) ? () => true : keptVersions?.heldFor(key)),
+      remainsOf: async (key, copy) => ((await isLeftOut(store, key, copy)) ? () => true : keptVersions?.heldFor(key)),
     },
   })
   const kept = options.openHistory?.({ ...context, loader, gate, previews, scheduler })

@@ -10,10 +10,19 @@ import { originOf } from '../features/history/origin.ts'
 import { Slots, slotsOf } from '../features/history/slots.ts'
 import { hasLostGrants, markLostGrants } from './lost-grants.ts'
 import { CLOSED } from './repair.ts'
+import { lacksUnnamed } from './unnamed-documents.ts'
 import { unlessDamaged } from './watched-store.ts'
 
-/** `closed`: the archive has the older copy. `withheld`: the store has it. */
-type Verdict = 'unchanged' | 'closed' | 'withheld'
+/** `remains`: the store may have later versions or files. `unnamed`: it may have lost the document with its name. */
+type Reason = 'remains' | 'unnamed'
+
+/** With a `Reason`, the archive has the older copy. `withheld`: the store has it. */
+type Verdict = 'unchanged' | Reason | 'withheld'
+
+interface ClosedDocument {
+  readonly key: DocumentKey
+  readonly reason: Reason
+}
 
 const nameOf = ({ tenant, id }: DocumentKey): string => JSON.stringify([tenant, id])
 const timeOf = (entry: LogEntry | undefined): number | undefined => entry && originOf(entry).atMs
@@ -22,14 +31,14 @@ export class ImportGuard {
   readonly #store: Store
   readonly #verdicts = new Map<string, Verdict>()
   readonly #withheld = new Map<string, DocumentKey>()
-  readonly #closed: DocumentKey[] = []
+  readonly #closed: ClosedDocument[] = []
 
   constructor(store: Store) {
     this.#store = store
   }
 
   /** The documents that `prepare` has closed. */
-  get closed(): readonly DocumentKey[] {
+  get closed(): readonly ClosedDocument[] {
     return this.#closed
   }
 
@@ -41,7 +50,7 @@ export class ImportGuard {
   /** Call it for each document of the archive, before anything is written. */
   async examine(copy: StoredDocument, present: DocumentHead | undefined): Promise<void> {
     let verdict: Verdict = 'unchanged'
-    if (present === undefined && (await this.#hasLaterRemains(copy))) verdict = 'closed'
+    if (present === undefined && !copy.head.deleted) verdict = await this.#verdictOfMissing(copy)
     if (present !== undefined && (await this.#hasOutdatedGrants(present, copy))) verdict = 'withheld'
     this.#verdicts.set(nameOf(copy.head.key), verdict)
   }
@@ -58,8 +67,9 @@ export class ImportGuard {
   /** The document as it is to be stored. A closed one keeps no grants, so that reopening it brings none back. */
   prepare(copy: StoredDocument): StoredDocument {
     const { head } = copy
-    if (this.#verdicts.get(nameOf(head.key)) !== 'closed') return copy
-    this.#closed.push(head.key)
+    const reason = this.#verdicts.get(nameOf(head.key))
+    if (reason !== 'remains' && reason !== 'unnamed') return copy
+    this.#closed.push({ key: head.key, reason })
     const closed = { ...documentAttributes(head), access: CLOSED, suspended: CLOSED, invitations: undefined }
     return { ...copy, head: { ...head, attributes: writeDocumentAttributes(closed, listingOf(head)) } }
   }
@@ -77,9 +87,13 @@ export class ImportGuard {
     return isPresent && !(await hasLostGrants(this.#store, key)) ? 'withheld' : 'unchanged'
   }
 
+  async #verdictOfMissing(copy: StoredDocument): Promise<Verdict> {
+    if (await this.#hasLaterRemains(copy)) return 'remains'
+    return (await lacksUnnamed(this.#store, copy.head.key.tenant)) ? 'unnamed' : 'unchanged'
+  }
+
   /** Kept versions that are not later than the copy may be its own, from an interrupted import. */
   async #hasLaterRemains({ head, log }: StoredDocument): Promise<boolean> {
-    if (head.deleted) return false
     if (await hasLostGrants(this.#store, head.key)) return true
     const shelf = await new Slots({ store: this.#store, nowMs: Date.now }).read(head.key)
     const isLater = ({ version, atMs }: { readonly version: number; readonly atMs: number }) =>

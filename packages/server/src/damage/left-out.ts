@@ -7,6 +7,7 @@ import type { StoreItem } from '@joinery/storage/archive'
 import type { DamagedRecord } from '@joinery/sync'
 import { documentsAmong, LOST_GRANTS, MARKED, markOf } from './lost-grants.ts'
 import { type Withdrawn, withdrawOutdatedSettings } from './outdated-settings.ts'
+import { unnamedMarksOf } from './unnamed-documents.ts'
 
 /** The name of the value that holds a `LeftOut` as JSON. */
 export const leftOutValue = 'left-out-of-backup'
@@ -16,7 +17,7 @@ export interface Damage {
   readonly records: readonly DamagedRecord[]
   /** Describes damage to the store's own files, which may hide the loss of any record. */
   readonly store?: string | undefined
-  /** Despite that damage, it is proved that no older version of a record has come back. */
+  /** Despite that damage, it is proved that no older version of a record has come back. Absent if only writes are missing. */
   readonly isCurrent?: boolean
 }
 
@@ -94,8 +95,8 @@ export function replaceLostSettings(
   }
   for (const tenant of closed) values.set(RULES + tenant, '[]')
 
-  for (const name of [...documentsAmong(damage.records).map(markOf), ...under(LOST_GRANTS, lost)])
-    values.set(name, MARKED)
+  const marks = [...documentsAmong(damage.records).map(markOf), ...unnamedMarksOf(damage), ...under(LOST_GRANTS, lost)]
+  for (const name of marks) values.set(name, MARKED)
 
   const hasNoKeys = mayLack(KEY, 'keys-changed') && under(KEY, values.keys()).length === 0
   if (hasNoKeys) values.set(KEY + NO_KEY, revokedKey(nowMs))

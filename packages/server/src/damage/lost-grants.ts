@@ -30,9 +30,13 @@ export async function markLostGrants(store: Store, keys: Iterable<DocumentKey>):
     if ((await unlessDamaged(store.head(key))) === undefined) await store.setValue(markOf(key), MARKED)
 }
 
-export async function hasLostGrants(store: Pick<Store, 'value'>, key: DocumentKey): Promise<boolean> {
+export function hasLostGrants(store: Pick<Store, 'value'>, key: DocumentKey): Promise<boolean> {
+  return hasMark(store, markOf(key))
+}
+
+export async function hasMark(store: Pick<Store, 'value'>, mark: string): Promise<boolean> {
   try {
-    return (await store.value(markOf(key))) !== undefined
+    return (await store.value(mark)) !== undefined
   } catch (error) {
     if (!(error instanceof DamagedRecordError)) throw error
     return true

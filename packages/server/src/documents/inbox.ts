@@ -47,7 +47,8 @@ export interface InboxOptions {
   readonly previews: Previews
   readonly late: Repairs
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
-  readonly remainsOf?: (key: DocumentKey) => Promise<AdmitOptions['hasRemains']>
+  /** @param isCopy whether the missing document comes back, and is not begun. */
+  readonly remainsOf?: (key: DocumentKey, isCopy: boolean) => Promise<AdmitOptions['hasRemains']>
   /** Whether the server takes no more changes. */
   readonly isDraining: () => boolean
 }
@@ -226,6 +227,7 @@ export class Inbox {
     const { key, recovery } = this.#document
     let decisions: readonly Decision[] = []
     let isClosed = false
+    const hasSnapshot = batches.some(({ changes }) => changes.some(isSnapshot))
     const write: WriteTask<number> = (loaded) => {
       const admit = (excess: Excess | undefined, hasRemains?: AdmitOptions['hasRemains']): Outcome<number> => {
         const full = excess && sessionRefusalOf(excess)
@@ -244,13 +246,13 @@ export class Inbox {
       const merge = (excess: Excess | undefined) => late.admit(loaded, () => admit(excess))
       const more = { documents: loaded?.doc === undefined ? 1 : 0, bytes: bytesOf(batches) }
       const excess = this.#options.quotas?.excess(key.tenant, more)
-      const held = loaded === undefined ? this.#options.remainsOf?.(key) : undefined
+      const held = loaded === undefined ? this.#options.remainsOf?.(key, recovery.hasCopy || hasSnapshot) : undefined
       if (held !== undefined) return Promise.all([excess, held]).then((found) => admit(...found))
       return excess instanceof Promise ? excess.then(merge) : merge(excess)
     }
     try {
       const version = await commit(key, write)
-      if (batches.some(({ changes }) => changes.some(isSnapshot))) recovery.end()
+      if (hasSnapshot) recovery.end()
       if (isClosed) this.#warnOfClosing()
       return decisions.map((decision) => ({ ...decision, version }))
     } catch (error) {

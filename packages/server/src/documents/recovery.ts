@@ -18,6 +18,8 @@ const TURN_MS = 5_000
 export class RecoveryTurn {
   /** Authors whose changes a client had received, of a document that is missing here; undefined if no client has any. */
   lostAuthors: readonly ActorId[] | undefined
+  /** Whether a client has a copy of the missing document that a server had stored. */
+  hasCopy = false
   /** Senders that have a copy of the missing document, and did not own it. */
   readonly #guests = new Set<string>()
   /** The end of the current recovery turn; undefined if there is none. */
@@ -39,7 +41,10 @@ export class RecoveryTurn {
     const authors = entries.filter(([, counter]) => counter > 0).map(([author]) => author as ActorId)
     const lost = authors.filter((actor) => !isReservedActor(actor))
     // Earlier clients do not say what they owned. The only author of a document has created it.
-    const isOwner = owns ?? lost.every((actor) => replicaOf(actor) === principal.node)
+    const isOnlyAuthor = lost.every((actor) => replicaOf(actor) === principal.node)
+    const isOwner = owns ?? isOnlyAuthor
+    // They may also count their unsent changes.
+    this.hasCopy ||= lost.length > 0 && (owns !== undefined || !isOnlyAuthor)
     if (isOwner || authors.length === 0) this.#guests.delete(senderOf(principal))
     else this.#guests.add(senderOf(principal))
     // An older copy must not hide that a server had written.

@@ -1,0 +1,46 @@
+/**
+ * Marks for tenants of which a backup may have left out documents without knowing their names. Any missing document may
+ * be one of those, so it has lost its grants. A mark is an ordinary value, and lasts until an operator removes it.
+ */
+import { isLostName } from '@joinery/storage/internal'
+import type { DocumentKey, Store } from '@joinery/sync'
+import { isCompanionTenant } from '@joinery/sync/internal'
+import type { Damage } from './left-out.ts'
+import { hasLostGrants, hasMark, LOST_GRANTS, MARKED } from './lost-grants.ts'
+
+const ALL_TENANTS = `${LOST_GRANTS}unnamed/`
+const markOf = (tenant: string): string => ALL_TENANTS + tenant
+
+export const isUnnamedMark = (name: string): boolean => name.startsWith(ALL_TENANTS)
+
+/** The name in a damaged head may itself be damaged, and damage to the store's own files may hide any document. */
+export function unnamedMarksOf({ records, isCurrent }: Damage): string[] {
+  const marks = records.flatMap(({ type, tenant }) =>
+    type !== 'head' || isCompanionTenant(tenant) ? [] : [isLostName(tenant) ? ALL_TENANTS : markOf(tenant)],
+  )
+  return [...new Set(isCurrent === undefined ? marks : [ALL_TENANTS])]
+}
+
+/** @param tenant marks only that tenant, if any of the marks covers it. */
+export async function markUnnamed(store: Store, marks: readonly string[], tenant?: string): Promise<void> {
+  const own = tenant === undefined ? undefined : markOf(tenant)
+  for (const mark of marks) {
+    if (own === undefined || mark === own || mark === ALL_TENANTS) await store.setValue(own ?? mark, MARKED)
+  }
+}
+
+export async function lacksUnnamed(store: Pick<Store, 'value'>, tenant: string): Promise<boolean> {
+  return (await hasMark(store, markOf(tenant))) || hasMark(store, ALL_TENANTS)
+}
+
+/** Whether a missing document counts as left out. One that is begun, and is no copy, does so only if its id is marked. */
+export async function isLeftOut(store: Pick<Store, 'value'>, key: DocumentKey, isCopy: boolean): Promise<boolean> {
+  return (await hasLostGrants(store, key)) || (isCopy && lacksUnnamed(store, key.tenant))
+}
+
+/** Removes all marks, and returns whether there were any. */
+export async function forgetUnnamed(store: Store): Promise<boolean> {
+  const marks = await store.values(ALL_TENANTS)
+  for (const { name } of marks) await store.setValue(name, undefined)
+  return marks.length > 0
+}
