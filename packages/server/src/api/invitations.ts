@@ -98,7 +98,8 @@ export class InvitationEditor implements DocumentInvitations {
     await this.#options.gate.require(granting(caller, id, { type, who: EVERYBODY, role: 'none' }))
     return this.#change(caller, id, (existing) => {
       this.#requireOwner(caller, existing)
-      return this.#without(caller, existing, invitation)
+      // A token begins with its id. The rest of it must not reach the history or the audit log.
+      return this.#without(caller, existing, invitation.replace(/\..*/s, ''))
     })
   }
 

@@ -104,3 +104,11 @@ test('whoever gives themselves the first grant is told that they are the owner',
   const at = await withPlan()
   expect((await at.call('ann', 'PUT', `${DOCUMENT}/access/user:ann`, { role: 'reader' })).json.role).toBe('owner')
 })
+
+test('a leaked token is enough to take its invitation back', async () => {
+  const at = await withPlan()
+  const { token } = await invite(at)
+  await at.call('ann', 'DELETE', `${DOCUMENT}/invitations?id=${token}`)
+  expect(await accept(at, 'ben', token)).toMatchObject(refused)
+  expect(JSON.stringify((await at.call('ann', 'GET', `${DOCUMENT}/ops`)).json)).not.toContain(token)
+})
