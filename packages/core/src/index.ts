@@ -1,3 +1,19 @@
+// biome-ignore-all assist/source/organizeImports: bundlers keep this order, and gzip gains where similar code is close.
+export * as limits from './limits.ts'
+export { counterpart } from './document/address.ts'
+export { type JsonValue, normalizeJson, readJson, writeJson } from './codec/json.ts'
+export { compareUtf8, decodeUtf8, encodeUtf8 } from './codec/utf8.ts'
+export { isSameJson, textDifference } from './codec/difference.ts'
+export { type KnownChange, KnownChanges } from './document/known-changes.ts'
+export { editedPlace } from './document/edited-place.ts'
+export { type ShortBundle, ShortBundleReader, ShortBundleWriter } from './document/short-bundle.ts'
+export { GSet } from './types/g-set.ts'
+export { isMigrationActor, isReservedActor, isSeedActor } from './causality/reserved-actors.ts'
+export { isSnapshot, openSnapshot, type SnapshotHead } from './document/snapshot.ts'
+export { type CausalOrder, VersionVector } from './causality/version-vector.ts'
+export { CoreError, type CoreErrorCode } from './errors.ts'
+export { TwoPhaseSet } from './types/two-phase-set.ts'
+export { Container, type Place, type TypeTable } from './kernel/container.ts'
 export {
   type Actor,
   type ActorId,
@@ -9,20 +25,17 @@ export {
   replicaOf,
 } from './causality/actor.ts'
 export { CausalContext } from './causality/causal-context.ts'
-export type { Dot } from './causality/dot.ts'
-export { HybridClock, type HybridClockOptions } from './causality/hybrid-clock.ts'
-export { LamportClock } from './causality/lamport-clock.ts'
-export { isMigrationActor, isReservedActor, isSeedActor } from './causality/reserved-actors.ts'
-export { type CausalOrder, VersionVector } from './causality/version-vector.ts'
-export { isSameJson, textDifference } from './codec/difference.ts'
-export { type JsonValue, normalizeJson, readJson, writeJson } from './codec/json.ts'
-export { Reader } from './codec/reader.ts'
-export { compareUtf8, decodeUtf8, encodeUtf8 } from './codec/utf8.ts'
-export { Writer } from './codec/writer.ts'
-export type { AddressedEffect } from './document/address.ts'
-export { counterpart } from './document/address.ts'
 export { encodeBundle, readBundle } from './document/bundle.ts'
-export type { MissingRange } from './document/causal-buffer.ts'
+export { KIND_CHANGE } from './kernel/frame.ts'
+export { type TypeName, tags } from './types/tags.ts'
+export { Text } from './types/text.ts'
+export { Rga } from './types/rga.ts'
+export { OrSet } from './types/or-set.ts'
+export { MvRegister } from './types/mv-register.ts'
+export { EnableWinsFlag } from './types/enable-wins-flag.ts'
+export { LwwRegister } from './types/lww-register.ts'
+export { DisableWinsFlag } from './types/disable-wins-flag.ts'
+export { LamportClock } from './causality/lamport-clock.ts'
 export {
   type Change,
   type ChangeHeader,
@@ -31,28 +44,15 @@ export {
   openChange,
   readChange,
 } from './document/change.ts'
-export { changedFields, type FieldName } from './document/change-fields.ts'
-export { SchemaDoc } from './document/doc.ts'
-export type {
-  ApplyOptions,
-  ApplyResult,
-  ChangeOptions,
-  ChangeSeal,
-  DocEvent,
-  DocOptions,
-  NewDocOptions,
-  Observed,
-} from './document/doc-types.ts'
-export { editedPlace } from './document/edited-place.ts'
-export { Doc } from './document/full-doc.ts'
-export { type Edge, Graph, type GraphJson, type GraphOptions, type GraphTypes, graph } from './document/graph.ts'
-export { Json, json } from './document/json-values.ts'
-export { type KnownChange, KnownChanges } from './document/known-changes.ts'
-export { defineMigration, isMigration, type Migration, type MigrationStep } from './document/migration.ts'
-export type { NoPromise } from './document/no-promise.ts'
-export type { ChainEntry } from './document/past.ts'
+export { HybridClock, type HybridClockOptions } from './causality/hybrid-clock.ts'
+export { GCounter } from './types/g-counter.ts'
+export { BoundedCounter } from './types/bounded-counter.ts'
+export { PnCounter } from './types/pn-counter.ts'
+export { type NewNode, type NodeJson, type NodePlace, Tree } from './types/tree.ts'
+export { type KeyWrite, OrMap } from './types/or-map.ts'
+export { Reader } from './codec/reader.ts'
 export { allTypes, specOf } from './document/registry.ts'
-export { leaveOutChanges, type Restamp, restampChanges } from './document/restamp.ts'
+export { Struct } from './types/struct.ts'
 export {
   boundedCounter,
   defineSchema,
@@ -78,36 +78,38 @@ export {
   tree,
   twoPhaseSet,
 } from './document/schema.ts'
-export { defineSeed, isSeed, type Seed } from './document/seed.ts'
-export { type ShortBundle, ShortBundleReader, ShortBundleWriter } from './document/short-bundle.ts'
-export { isSnapshot, openSnapshot, type SnapshotHead } from './document/snapshot.ts'
+export { type Edge, Graph, type GraphJson, type GraphOptions, type GraphTypes, graph } from './document/graph.ts'
+export { Writer } from './codec/writer.ts'
+export { Json, json } from './document/json-values.ts'
+export { richText } from './rich/spec.ts'
 export { typedIn } from './document/typing.ts'
+export { type RichMark, type RichNode, toTree } from './rich/tree.ts'
+export { leaveOutChanges, type Restamp, restampChanges } from './document/restamp.ts'
+export { defineMigration, isMigration, type Migration, type MigrationStep } from './document/migration.ts'
+export { defineSeed, isSeed, type Seed } from './document/seed.ts'
+export { SchemaDoc } from './document/doc.ts'
+export { changedFields, type FieldName } from './document/change-fields.ts'
+export { type PlacedBlock, type RichDocument, RichText, type RichTextOptions } from './rich/rich-text.ts'
+export { Doc } from './document/full-doc.ts'
+
+export type { Dot } from './causality/dot.ts'
+export type { AddressedEffect } from './document/address.ts'
+export type { MissingRange } from './document/causal-buffer.ts'
+export type {
+  ApplyOptions,
+  ApplyResult,
+  ChangeOptions,
+  ChangeSeal,
+  DocEvent,
+  DocOptions,
+  NewDocOptions,
+  Observed,
+} from './document/doc-types.ts'
+export type { NoPromise } from './document/no-promise.ts'
+export type { ChainEntry } from './document/past.ts'
 export type { UndoManager, UndoManner, UndoOptions } from './document/undo-manager.ts'
-export { CoreError, type CoreErrorCode } from './errors.ts'
-export { Container, type Place, type TypeTable } from './kernel/container.ts'
-export { KIND_CHANGE } from './kernel/frame.ts'
 export type { Patch, Path } from './kernel/patch.ts'
 export type { HandleOf, Spec } from './kernel/spec.ts'
 export type { Stamp } from './kernel/writes.ts'
-export * as limits from './limits.ts'
 export type { Attributes, Block, Marks, NodeHead, Run, Wrapper } from './rich/blocks.ts'
-export { type PlacedBlock, type RichDocument, RichText, type RichTextOptions } from './rich/rich-text.ts'
-export { richText } from './rich/spec.ts'
-export { type RichMark, type RichNode, toTree } from './rich/tree.ts'
-export { BoundedCounter } from './types/bounded-counter.ts'
-export { DisableWinsFlag } from './types/disable-wins-flag.ts'
-export { EnableWinsFlag } from './types/enable-wins-flag.ts'
-export { GCounter } from './types/g-counter.ts'
-export { GSet } from './types/g-set.ts'
-export { LwwRegister } from './types/lww-register.ts'
-export { MvRegister } from './types/mv-register.ts'
-export { type KeyWrite, OrMap } from './types/or-map.ts'
-export { OrSet } from './types/or-set.ts'
-export { PnCounter } from './types/pn-counter.ts'
-export { Rga } from './types/rga.ts'
-export { Struct } from './types/struct.ts'
-export { type TypeName, tags } from './types/tags.ts'
-export { Text } from './types/text.ts'
-export { type NewNode, type NodeJson, type NodePlace, Tree } from './types/tree.ts'
-export { TwoPhaseSet } from './types/two-phase-set.ts'
 export type * from './vue.ts'

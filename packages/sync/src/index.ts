@@ -1,9 +1,13 @@
+// First, so that bundles have the modules of core in the order of its index, which compresses better.
+export { applyOperation, type OperationContext } from './ops/apply-operation.ts'
+
+// The others in alphabetical order.
+
 export { DamagedStoreError, MissingDriverError, StoreError, type StoreErrorCode } from './errors.ts'
 export { type ListQuery, type ListValues, type PlainValue, readListQuery } from './lists/list-query.ts'
 export { encodeListUpdate, type ListUpdate } from './lists/list-update.ts'
 export { plainValueOf } from './lists/plain-value.ts'
 export { RemoteList } from './lists/remote-list.ts'
-export { applyOperation, type OperationContext } from './ops/apply-operation.ts'
 export { applyToDocument, documentValue, putDocument, ROOT_FIELD, rootOf } from './ops/document-operations.ts'
 export { OperationError, type OperationErrorCode } from './ops/errors.ts'
 export { IdList, type IdSource } from './ops/id-list.ts'

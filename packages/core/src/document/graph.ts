@@ -83,15 +83,22 @@ const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made
  * @typeParam E the handle of an edge's content.
  */
 export class Graph<N, E> extends Handle {
-  readonly #parts: Parts
+  readonly #nodes: OrMap
+  readonly #edges: OrMap
+  readonly #nodeSpec: Spec
+  readonly #edgeSpec: Spec
+  readonly #options: GraphOptions
   readonly #index: EdgeIndex
   readonly #newId: () => string
 
   /** Schemas make it. @internal */
-  constructor(parts: Parts) {
+  constructor({ nodes, edges, node, edge, options }: Parts) {
     super()
-    const { nodes, edges, options } = parts
-    this.#parts = parts
+    this.#nodes = nodes
+    this.#edges = edges
+    this.#nodeSpec = node
+    this.#edgeSpec = edge
+    this.#options = options
     this.#index = EdgeIndex.of(nodes, edges, options.acyclic === true)
     this.#newId = takenIds(nodes)
   }
@@ -103,10 +110,9 @@ export class Graph<N, E> extends Handle {
    * a node that is there.
    */
   create(values?: InitialValues<N>, { id = this.#newId() }: { readonly id?: string } = {}): N {
-    const { nodes, node } = this.#parts
     if (!isGraphId(id)) refuse('CORE_VALUE_INVALID', 'the id of a node is text without "/"')
-    if (nodes.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is a node "${id}"`)
-    return this.#make(nodes, node, id, values as JsonValue | undefined) as N
+    if (this.#nodes.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is a node "${id}"`)
+    return this.#make(this.#nodes, this.#nodeSpec, id, values as JsonValue | undefined) as N
   }
 
   #make(map: OrMap, spec: Spec, id: string, values: JsonValue | undefined): unknown {
@@ -128,47 +134,44 @@ export class Graph<N, E> extends Handle {
    * of the graph forbid the edge: a second one between two nodes, or a circle.
    */
   connect(from: string, to: string, values?: InitialValues<E>): Edge<E> {
-    const { nodes, edges, edge, options } = this.#parts
-    for (const end of [from, to]) if (!nodes.has(end)) refuse('CORE_POSITION_INVALID', `no node "${end}"`)
-    const id = edgeId(from, to, options.simple === true ? undefined : this.#newId())
-    if (edges.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is an edge from "${from}" to "${to}"`)
-    if (options.acyclic === true && this.#index.leads(to, from)) {
+    for (const end of [from, to]) if (!this.#nodes.has(end)) refuse('CORE_POSITION_INVALID', `no node "${end}"`)
+    const id = edgeId(from, to, this.#options.simple === true ? undefined : this.#newId())
+    if (this.#edges.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is an edge from "${from}" to "${to}"`)
+    if (this.#options.acyclic === true && this.#index.leads(to, from)) {
       refuse('CORE_PRECONDITION_FAILED', `"${to}" leads to "${from}" already`)
     }
     checkKey(id)
-    const value = this.#make(edges, edge, id, values as JsonValue | undefined) as E
+    const value = this.#make(this.#edges, this.#edgeSpec, id, values as JsonValue | undefined) as E
     // Whoever deletes a node at the same time has not seen this, so the node stays.
-    if (options.edges !== 'follow') for (const end of [from, to]) pin(nodes, end)
+    if (this.#options.edges !== 'follow') for (const end of [from, to]) pin(this.#nodes, end)
     return { id, from, to, value }
   }
 
   /** Deletes a node with all edges that begin or end there. @returns whether it was there. */
   delete(id: string): boolean {
-    const { nodes } = this.#parts
-    if (!nodes.has(id)) return false
+    if (!this.#nodes.has(id)) return false
     for (const edge of [...this.#index.touching(id)]) this.disconnect(edge)
-    return nodes.remove(id)
+    return this.#nodes.remove(id)
   }
 
   /** Deletes all nodes and edges. What others add at the same time stays. */
   clear(): void {
-    this.#parts.edges.clear()
-    this.#parts.nodes.clear()
+    this.#edges.clear()
+    this.#nodes.clear()
   }
 
   /** Deletes an edge. @returns whether it was there. */
   disconnect(edge: string): boolean {
-    return this.#parts.edges.remove(edge)
+    return this.#edges.remove(edge)
   }
 
   has(id: string): boolean {
-    return this.#parts.nodes.has(id)
+    return this.#nodes.has(id)
   }
 
   /** The node with an id; undefined where there is none. */
   byId(id: string): N | undefined {
-    const { nodes, node } = this.#parts
-    return nodes.has(id) ? (nodes.open(id, node) as N) : undefined
+    return this.#nodes.has(id) ? (this.#nodes.open(id, this.#nodeSpec) as N) : undefined
   }
 
   /** The same as `byId`. */
@@ -182,8 +185,7 @@ export class Graph<N, E> extends Handle {
   }
 
   #edge(id: string): Edge<E> {
-    const { edges, edge } = this.#parts
-    return { id, ...(endsOf(id) as Ends), value: edges.open(id, edge) as E }
+    return { id, ...(endsOf(id) as Ends), value: this.#edges.open(id, this.#edgeSpec) as E }
   }
 
   /** The edges that begin at a node. O(their number). */
@@ -208,17 +210,16 @@ export class Graph<N, E> extends Handle {
 
   /** Number of nodes. */
   get size(): number {
-    return this.#parts.nodes.size
+    return this.#nodes.size
   }
 
   /** All nodes. */
   *[Symbol.iterator](): IterableIterator<N> {
-    for (const id of this.#parts.nodes.keys()) yield this.byId(id) as N
+    for (const id of this.#nodes.keys()) yield this.byId(id) as N
   }
 
   toJSON(): GraphJson<N, E> {
-    const { nodes, edges } = this.#parts
-    const shown = Object.entries(edges.toJSON()).filter(([id]) => this.#index.shows(id))
-    return { nodes: nodes.toJSON(), edges: Object.fromEntries(shown) } as unknown as GraphJson<N, E>
+    const shown = Object.entries(this.#edges.toJSON()).filter(([id]) => this.#index.shows(id))
+    return { nodes: this.#nodes.toJSON(), edges: Object.fromEntries(shown) } as unknown as GraphJson<N, E>
   }
 }
