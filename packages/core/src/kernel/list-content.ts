@@ -5,6 +5,7 @@ import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
+import { Aliased } from './aliases.ts'
 import { ChunkedBuffer } from './chunked-buffer.ts'
 import { type Container, type Decoder, type Encoder, emit, isTakenBack, type Parent } from './container.ts'
 import type { Apply } from './contract.ts'
@@ -12,7 +13,6 @@ import { ElementContainers } from './element-containers.ts'
 import { formatElementId } from './element-id.ts'
 import { type Item, Moved, Nested, readItems, writeItem } from './items.ts'
 import * as $ from './members.ts'
-import { Movable } from './movable.ts'
 import type { Path } from './patch.ts'
 import type { Source } from './pending-runs.ts'
 import { isPending } from './seen.ts'
@@ -33,7 +33,7 @@ type CopiedItem = readonly [value: JsonValue] | Readonly<ContainerCopy>
  * @typeParam E what the application gets of an element.
  * @typeParam J its plain data.
  */
-export abstract class ListContent<E, J extends JsonValue> extends Movable implements Parent {
+export abstract class ListContent<E, J extends JsonValue> extends Aliased implements Parent {
   readonly #items: ChunkedBuffer<Item, Item[]> = new ChunkedBuffer(CHUNK_ITEMS, blockOf)
   readonly #children: ElementContainers = new ElementContainers()
   /** The type of the elements where they are containers. @internal */
@@ -133,7 +133,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Movable implem
 
   /** @deprecated Not part of the public API. */
   override isBottom(): boolean {
-    return super.isBottom() && this.#children.isBottom()
+    return super.isBottom() && !this[$.hasMoves] && this.#children.isBottom()
   }
 
   /** @internal */

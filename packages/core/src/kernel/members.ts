@@ -7,6 +7,7 @@
 import { retired } from './retired.ts'
 
 // Symbols are registered, because a schema and a client may come from two copies of this package.
+export const addMove: unique symbol = Symbol.for('joinery.addMove')
 export const born: unique symbol = Symbol.for('joinery.born')
 export const clamped: unique symbol = Symbol.for('joinery.clamped')
 export const clear: unique symbol = Symbol.for('joinery.clear')
@@ -17,12 +18,15 @@ export const elems: unique symbol = Symbol.for('joinery.elems')
 export const findChild: unique symbol = Symbol.for('joinery.findChild')
 export const gone: unique symbol = Symbol.for('joinery.gone')
 export const jsonAt: unique symbol = Symbol.for('joinery.jsonAt')
+export const moves: unique symbol = Symbol.for('joinery.moves')
+export const named: unique symbol = Symbol.for('joinery.named')
 export const nodes: unique symbol = Symbol.for('joinery.nodes')
 export const noteOrder: unique symbol = Symbol.for('joinery.noteOrder')
 export const parts: unique symbol = Symbol.for('joinery.parts')
 export const partsAt: unique symbol = Symbol.for('joinery.partsAt')
 export const pasteKey: unique symbol = Symbol.for('joinery.pasteKey')
 export const place: unique symbol = Symbol.for('joinery.place')
+export const positions: unique symbol = Symbol.for('joinery.positions')
 export const removeKey: unique symbol = Symbol.for('joinery.removeKey')
 export const self: unique symbol = Symbol.for('joinery.self')
 export const tag: unique symbol = Symbol.for('joinery.tag')

@@ -7,6 +7,7 @@
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { firstWhere } from '../search.ts'
+import { Copies } from './copies.ts'
 import type { Site } from './site.ts'
 
 export interface Move {
@@ -23,7 +24,12 @@ const NO_MOVES: Map<number, Move> = new Map()
 const NO_SLOTS: Map<number, number> = new Map()
 const NO_ELEMENTS: Set<number> = new Set()
 
+/** One alias stands for at most this many ids, whatever number it states. */
+export const ALIAS_IDS_MAX = 4096
+
 export class Moves {
+  /** What replaces ids of another list, of which this one is a copy (see `aliases.ts`). */
+  aliases: Copies | undefined
   #bySlot: Map<number, Move> = NO_MOVES
   /** Per moved element its present slot; its own id while none of its moves has taken effect. */
   #slots: Map<number, number> = NO_SLOTS
@@ -75,6 +81,10 @@ export class Moves {
     this.#bySlot.set(move.slot, move)
     this.#sorted = undefined
     if (!this.#slots.has(move.element)) this.#slots.set(move.element, move.element)
+    const former = this.at(move.slot - 1)
+    if (former?.time !== 0) return
+    this.aliases ??= new Copies()
+    this.aliases.set(former.element, move.element, Math.min(move.time, ALIAS_IDS_MAX))
   }
 
   /** Makes the slot of a move the present one of its element. */

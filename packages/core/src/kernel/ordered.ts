@@ -294,6 +294,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
 
   #adopt(sequence: Sequence, content: C): void {
     this.#sequence = sequence
+    this[$.forgetRestored]()
     if (sequence.length > 0) this[$.loadContent](content, sequence.length)
   }
 

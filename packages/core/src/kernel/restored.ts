@@ -28,9 +28,9 @@ export class Restored {
   readonly #compare: Site['actors']['compare']
   readonly #drop: (ids: Ids) => void
   /** The copies that remain. */
-  readonly #copies = new Copies()
+  readonly copies: Copies = new Copies()
   /** Copies that were deleted, and the elements that lead to the remaining ones. */
-  readonly #dropped = new Copies()
+  readonly dropped: Copies = new Copies()
 
   /** Per actor the first copy and the length of each run, alternating and ascending. */
   readonly #stretches = new Map<number, number[]>()
@@ -43,7 +43,7 @@ export class Restored {
 
   /** The element or copy that replaces an element; undefined where there is none. */
   get(element: number): number | undefined {
-    return this.#dropped.get(element) ?? this.#copies.get(element)
+    return this.dropped.get(element) ?? this.copies.get(element)
   }
 
   /** Visits what stands for consecutive elements now, in runs: the elements themselves, or their last copies. */
@@ -56,8 +56,8 @@ export class Restored {
   }
 
   #next(first: number, count: number): ReturnType<typeof Copies.pieces> {
-    return Copies.pieces(this.#dropped, first, count).flatMap((piece) =>
-      piece.copy === undefined ? Copies.pieces(this.#copies, piece.first, piece.count) : [piece],
+    return Copies.pieces(this.dropped, first, count).flatMap((piece) =>
+      piece.copy === undefined ? Copies.pieces(this.copies, piece.first, piece.count) : [piece],
     )
   }
 
@@ -80,7 +80,7 @@ export class Restored {
     for (const piece of this.#next(first, count)) {
       const made = copy + piece.first - first
       const known = piece.copy
-      if (known === undefined) this.#copies.set(piece.first, made, piece.count)
+      if (known === undefined) this.copies.set(piece.first, made, piece.count)
       else if (known !== made) this.#choose(piece.first, known, made, piece.count)
     }
   }
@@ -93,10 +93,10 @@ export class Restored {
   }
 
   #choose(element: number, known: number, made: number, count: number): void {
-    if (this.#dropped.get(element) !== undefined) this.#lose(made, element, count)
+    if (this.dropped.get(element) !== undefined) this.#lose(made, element, count)
     else if (this.#isBefore(known, made)) this.#lose(made, known, count)
     else {
-      this.#copies.set(element, made, count)
+      this.copies.set(element, made, count)
       this.#lose(known, made, count)
     }
   }
@@ -113,9 +113,9 @@ export class Restored {
   }
 
   #lose(copy: number, instead: number, count: number): void {
-    this.#dropped.set(copy, instead, count)
+    this.dropped.set(copy, instead, count)
     this.#drop({ actor: dotActor(copy), counter: dotCounter(copy), count })
-    for (const next of Copies.pieces(this.#copies, copy, count)) {
+    for (const next of Copies.pieces(this.copies, copy, count)) {
       if (next.copy !== undefined) this.#lose(next.copy, next.first, next.count)
     }
   }

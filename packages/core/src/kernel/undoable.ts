@@ -25,9 +25,11 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   /** The copies that undo has made in this sequence, on any replica. @internal */
   protected get [$.restored](): Restored {
+    // First, as reading a loaded sequence forgets the copies.
+    const sequence = this[$.sequence]
     if (this.#restored === undefined) {
       this.#restored = new Restored(this[$.place].site, (ids) => this.#drop(ids))
-      for (const mark of marksIn(this[$.sequence])) this.#restored.learn(this[$.sequence], mark)
+      for (const mark of marksIn(sequence)) this.#restored.learn(sequence, mark)
     }
     return this.#restored
   }
@@ -174,12 +176,6 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     let at = element
     for (let copy = this.#copyOf(at); copy !== undefined; copy = this.#copyOf(at)) at = copy
     return at
-  }
-
-  /** The index of the element with an id, or of the copy that replaces it. @internal */
-  protected [$.namedAt](id: string): number | undefined {
-    const element = findElementId(this[$.place].site, id)
-    return element === undefined ? undefined : this[$.shownNow](element)
   }
 
   #insertDeleted([id, size, at, copied, moved = id]: Deleted): void {

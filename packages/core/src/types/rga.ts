@@ -232,7 +232,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
    */
   indexOf(id: string): number | undefined {
     const element = lookUpElementId(this[$.place].site, id)
-    return element === undefined ? undefined : this[$.shownNow](element)
+    return element === undefined ? undefined : this[$.shownAt](this[$.named](element))
   }
 
   /**

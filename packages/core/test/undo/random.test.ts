@@ -4,12 +4,15 @@ import { expect, test } from 'vitest'
 import { Doc, defineSchema, type JsonValue, list, type OrMap, orMap, type UndoManager } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { bounded, type Editor, holders, type Kind, leaves } from './kinds.ts'
+import { type IdPath, idPathsIn, placeOf } from './places.ts'
 
 /** Tokens are characters from here on: even ones are Ann's, odd ones Bob's. */
 const FIRST_TOKEN = 0x4e00
 const FIRST_OF = { ann: 0, bob: 1, cem: 4000 }
 type Name = keyof typeof FIRST_OF
 const isBobs = (token: string): boolean => token.charCodeAt(0) % 2 === 1
+
+type Places = readonly (readonly [IdPath, string])[]
 
 class User {
   readonly #kind: Kind
@@ -70,6 +73,18 @@ class User {
     return new Set(this.read().match(/[\u4e00-\u9fff]/g))
   }
 
+  places(): Places {
+    const root = this.doc.find([])
+    return idPathsIn(root).map((path) => [path, placeOf(root, path)])
+  }
+
+  mustResolve(places: Places): void {
+    for (const [path, place] of places) {
+      const found = placeOf(this.doc.find([]), path)
+      must(found === place, `${this.#name} finds ${path} at ${found}, not at ${place}`)
+    }
+  }
+
   stepCount(): number {
     return (this.undo.steps() as { done: JsonValue[] }).done.length
   }
@@ -85,6 +100,8 @@ const alone: Play = (kind, seeds, log) => {
   const ann = new User(kind, 'ann')
   const witness = new User(kind, 'bob')
   const states = [ann.read()]
+  /** For each state, all ids that it has had. */
+  const places: Places[] = []
   let at = 0
   for (const seed of seeds) {
     const action = seed % 20
@@ -94,6 +111,7 @@ const alone: Play = (kind, seeds, log) => {
       if (ann.edit(seed) && ann.stepCount() > at) {
         at += 1
         states.splice(at, states.length, ann.read())
+        places.splice(at)
       }
     } else if (action < 16 && at > 0) {
       ann.undo.undo()
@@ -103,11 +121,13 @@ const alone: Play = (kind, seeds, log) => {
       at += 1
     }
     witness.doc.apply(ann.doc.changesSince(version) as Uint8Array)
-    if (action === 19) ann.restart()
+    if (action === 19) for (const user of [ann, witness]) user.restart()
     log.push(`${nameOf(action)} ${ann.read()}`)
     must(ann.read() === states[at], `expected ${states[at]}`)
     // A step that changed nothing visible may leave nothing to redo, after which the stacks are not comparable.
     if (ann.stepCount() !== at || ann.undo.canRedo !== at < states.length - 1 || states[at] === states[at - 1]) break
+    places[at] = [...(places[at] ?? []), ...ann.places()]
+    for (const user of [ann, witness]) user.mustResolve(places[at] ?? [])
   }
   must(witness.read() === ann.read(), `another replica has ${witness.read()}`)
 }
@@ -121,7 +141,7 @@ const backToStart: Play = (kind, [seed = 0, ...seeds], log) => {
     author.edit(each)
     send(author, ann, log, 'added')
   }
-  const start = ann.read()
+  const [start, places] = [ann.read(), ann.places()]
   for (const each of seeds.slice(8)) {
     const action = each % 20
     if (action < 11) ann.edit(each)
@@ -132,6 +152,8 @@ const backToStart: Play = (kind, [seed = 0, ...seeds], log) => {
   }
   while (ann.undo.canUndo) ann.undo.undo()
   must(ann.read() === start, `expected ${start}, got ${ann.read()}`)
+  send(ann, bob, log, 'undone')
+  for (const user of [ann, bob]) user.mustResolve(places)
 }
 
 const nameOf = (action: number): string =>
@@ -291,7 +313,7 @@ const groups = {
 
 test.each(
   Object.entries(groups).flatMap(([name, kinds]) => [
-    { name, kinds, play: alone, rule: 'undo and redo give back exactly the earlier and the later value' },
+    { name, kinds, play: alone, rule: 'undo and redo give back exactly the earlier and the later value, with its ids' },
     { name, kinds, play: backToStart, rule: 'undoing everything gives back what others had written' },
     { name, kinds, play: withBob, rule: 'undo neither removes nor revives what belongs to another user' },
     { name, kinds, play: apart, rule: 'replicas agree when edits arrive after an undo' },

@@ -25,6 +25,7 @@ const schema = defineSchema({
   tasks: graph({ node: struct({ title: lww<string>() }) }),
   loose: graph({ node: struct({}) }, { edges: 'follow' }),
   cards: list(struct({ title: lww<string>(), outline: tree(page), body: richText() })),
+  boards: list(struct({ shapes: list(struct({ name: lww<string>() })), points: list<number>() })),
 })
 const open = (name: string) => new Doc({ schema, incarnation: 'first', actor: testActor(name) })
 type Edit = (root: ReturnType<typeof open>['root']) => unknown
@@ -208,5 +209,53 @@ describe('a restored record', () => {
       sync()
       expect(bob.toJSON()).toEqual(state)
     }
+  })
+})
+
+describe('lists in a restored element', () => {
+  const board: Edit = ({ boards }) =>
+    boards.create({ shapes: [{ name: 'box' }, { name: 'arrow' }], points: [...Array(5000).keys()] })
+
+  test('other replicas read and edit by former ids, also after a restart', () => {
+    const { ann, bob, sync, byAnn, byBob, undo } = pair(board)
+    const [box, arrow] = ann.root.boards.get(0)!.shapes.ids() as [string, string]
+    const point = ann.root.boards.get(0)!.points.idAt(4999)
+    byAnn(({ boards }) => boards.delete(0))
+    for (const step of [undo.undo, undo.redo, undo.undo]) step.call(undo)
+    sync()
+    const loaded = Doc.load(bob.snapshot(), { schema, actor: testActor('cem') })
+    for (const { root } of [bob, loaded]) {
+      expect(root.boards.get(0)?.shapes.byId(box)?.name.value).toBe('box')
+      expect(root.boards.get(0)?.points.indexOf(point)).toBe(4999)
+    }
+    byBob(({ boards }) => {
+      const { shapes } = boards.get(0)!
+      shapes.insertAfter(box, { name: 'line' })
+      shapes.moveBefore(arrow, box)
+      shapes.deleteById(box)
+    })
+    expect(ann.root.boards.get(0)?.shapes.toJSON()).toEqual([{ name: 'arrow' }, { name: 'line' }])
+  })
+
+  test('former ids lead to the copy that remains if two users restore the element', () => {
+    const { ann, bob, sync, undo } = pair(board)
+    const box = ann.root.boards.get(0)!.shapes.idAt(0)
+    const undos = [undo, bob.undoManager({ groupMs: 0 })]
+    for (const doc of [ann, bob]) doc.change(({ boards }) => boards.delete(0))
+    for (const each of undos) each.undo()
+    sync()
+    for (const { root } of [ann, bob]) expect(root.boards.map(({ shapes }) => shapes.indexOf(box))).toEqual([0])
+  })
+
+  test('a replica that has searched the empty list learns the copies in a snapshot', () => {
+    const { ann, byAnn, undo } = pair(board)
+    const id = ann.root.boards.idAt(0)
+    const cem = open('cem')
+    cem.change(({ values }) => values.setLww('seen', true))
+    cem.root.boards.indexOf(`1@${testActor('cem').id}`)
+    byAnn(({ boards }) => boards.delete(0))
+    undo.undo()
+    cem.apply(ann.snapshot())
+    expect(cem.root.boards.indexOf(id)).toBe(0)
   })
 })
