@@ -4,6 +4,7 @@ import { dotActor, dotCounter, packDot } from './causality/dot.ts'
 import { isReservedActor } from './causality/reserved-actors.ts'
 import * as $ from './kernel/members.ts'
 import { marksIn } from './kernel/restored.ts'
+import type { Span } from './rich/positions.ts'
 import type { RichText } from './rich/rich-text.ts'
 import { firstWhere } from './search.ts'
 import type { Sequence } from './sequence/sequence.ts'
@@ -27,23 +28,60 @@ export interface WrittenStretch {
  */
 export function authors(text: Text | RichText, from = 0, to: number = text.length): readonly WrittenStretch[] {
   const stored = 'parts' in text ? text.parts.text : text
+  const copies = copiesIn(stored.units.sequence)
+  const spans = 'parts' in text ? text[$.positions].blocks() : undefined
+  if (spans === undefined) return writtenIn(stored, copies, from, to)
+  ;(text as RichText)[$.positions].check(from, to)
+  return joined(spans.flatMap((span) => writtenInBlock(stored, copies, span, from, to)))
+}
+
+/** The part of a block, and of the border before it, that is between two positions. */
+function writtenInBlock(
+  stored: Text,
+  copies: readonly Copied[],
+  span: Span,
+  from: number,
+  to: number,
+): WrittenStretch[] {
+  const by = span.at - span.from
+  const [start, end] = [Math.max(span.from, from - by), Math.min(span.to, to - by)]
+  const content = writtenIn(stored, copies, start, end).map((each) => ({
+    ...each,
+    from: each.from + by,
+    to: each.to + by,
+  }))
+  if (from >= span.at || to < span.at) return content
+  // A border that is not stored belongs to a unit beside it.
+  const unit = Math.max(0, span.from - 1)
+  const border = writtenIn(stored, copies, unit, unit + 1)[0] as WrittenStretch
+  return [{ ...border, from: span.at - 1, to: span.at, text: '\n' }, ...content]
+}
+
+/** Joins neighbours whose ids follow each other. */
+function joined(stretches: readonly WrittenStretch[]): WrittenStretch[] {
+  const all: WrittenStretch[] = []
+  for (const next of stretches) {
+    const last = all.at(-1)
+    const isOne = last?.actor === next.actor && last.first + last.to - last.from === next.first
+    if (isOne) all[all.length - 1] = { ...last, to: next.to, text: last.text + next.text }
+    else all.push(next)
+  }
+  return all
+}
+
+function writtenIn(stored: Text, copies: readonly Copied[], from: number, to: number): WrittenStretch[] {
   const place = stored[$.place]
-  const units = stored.units
-  const { sequence } = units
-  const copies = copiesIn(sequence)
-  const stretches: Omit<WrittenStretch, 'text'>[] = []
+  const { sequence } = stored.units
+  const stretches: WrittenStretch[] = []
   for (let at = from; at < to; ) {
     const { actor, counter } = sequence.idAt(at)
     const original = originalOf(copies, packDot(actor, counter), Math.min(to - at, sequence.stretchAt(at)))
     const id = place.site.actors.id(dotActor(original.unit))
     const next = { from: at, to: at + original.count, actor: id, first: dotCounter(original.unit) }
-    const last = stretches.at(-1)
-    const isOne = last?.actor === id && last.first + last.to - last.from === next.first
-    if (isOne) stretches[stretches.length - 1] = { ...last, to: next.to }
-    else stretches.push({ ...next, node: isReservedActor(id) ? undefined : replicaOf(id) })
+    stretches.push({ ...next, node: isReservedActor(id) ? undefined : replicaOf(id), text: stored.slice(at, next.to) })
     at = next.to
   }
-  return stretches.map((stretch) => ({ ...stretch, text: stored.slice(stretch.from, stretch.to) }))
+  return joined(stretches)
 }
 
 interface Copied {

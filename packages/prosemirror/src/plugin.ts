@@ -68,7 +68,10 @@ const COMPOSED_MS = 50
 /** What the plugins of one editor share. */
 interface Attachment {
   readonly binding: Binding
+  /** With the indices of the stored text as positions, which need no conversion at each keystroke. */
   readonly text: RichText
+  /** With the positions that applications use. */
+  readonly shown: RichText
   readonly isReady: boolean
   composed(): void
 }
@@ -115,6 +118,10 @@ class Attached<R> implements Attachment {
   }
 
   get text(): RichText {
+    return this.shown.parts.storedView()
+  }
+
+  get shown(): RichText {
     return this.#select(this.#doc.root)
   }
 
@@ -202,7 +209,7 @@ class Attached<R> implements Attachment {
     this.#isWriting = true
     try {
       this.#doc.change((root) => {
-        suggested = write(this.#select(root))
+        suggested = write(this.#select(root).parts.storedView())
       })
       this.binding.settle(state, this.text, suggested)
       // The view is in the middle of an update.

@@ -6,10 +6,10 @@ import { attached } from './plugin.ts'
 export function selectedText(view: EditorView): { readonly from: number; readonly to: number } | undefined {
   const editor = attached.get(view)
   if (!editor?.isReady) return undefined
-  const { text, binding } = editor
+  const { shown, binding } = editor
   const { from, to } = view.state.selection
   // Between blocks, as where everything is selected, there are no units.
-  return { from: binding.unitAt(text, from) ?? 0, to: binding.unitAt(text, to) ?? text.length }
+  return { from: binding.unitAt(shown, from) ?? 0, to: binding.unitAt(shown, to) ?? shown.length }
 }
 
 /**
@@ -18,5 +18,5 @@ export function selectedText(view: EditorView): { readonly from: number; readonl
  */
 export function editorPosition(view: EditorView, position: number): number | undefined {
   const editor = attached.get(view)
-  return editor?.isReady ? editor.binding.positionOf(editor.text, position) : undefined
+  return editor?.isReady ? editor.binding.positionOf(editor.shown, position) : undefined
 }

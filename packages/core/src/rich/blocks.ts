@@ -57,6 +57,10 @@ export function readHead(value: JsonValue | undefined): Required<NodeHead> | und
   return Object.freeze({ type, attrs: isObject ? (attrs as Attributes) : Object.freeze({}) })
 }
 
+/** Only the type, and the attributes if there are any. */
+export const headOf = ({ type, attrs = {} }: NodeHead): NodeHead =>
+  Object.keys(attrs).length === 0 ? { type } : { type, attrs }
+
 /** The stored text of a block. */
 export const unitsOf = ({ runs }: Pick<Block, 'runs'>): string => runs.map(({ text }) => toUnits(text)).join('')
 

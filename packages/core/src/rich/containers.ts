@@ -1,7 +1,7 @@
 /** Lists, quotes and other containers by their ids: type and attributes under the id, and under `id/in` the container around it. */
 import type { JsonValue } from '../codec/json.ts'
 import type { OrMap } from '../types/or-map.ts'
-import { isSameHead, type NodeHead, readHead, type Wrapper } from './blocks.ts'
+import { headOf, isSameHead, type NodeHead, readHead, type Wrapper } from './blocks.ts'
 
 const AROUND = '/in'
 const NONE: readonly Container[] = Object.freeze([])
@@ -13,7 +13,7 @@ export interface Container extends Wrapper {
 
 export class Containers {
   readonly #map: OrMap
-  readonly #newId: () => string
+  readonly newId: () => string
   /** What was read, by the innermost container. */
   readonly #known = new Map<string, readonly Container[]>()
   readonly #read = new Set<string>()
@@ -22,7 +22,7 @@ export class Containers {
 
   constructor(map: OrMap, newId: () => string) {
     this.#map = map
-    this.#newId = newId
+    this.newId = newId
     const cleared = (): void => {
       this.#known.clear()
       this.#read.clear()
@@ -40,7 +40,7 @@ export class Containers {
   around(innermost: string | undefined): readonly Container[] {
     if (innermost === undefined) return NONE
     let around = this.#known.get(innermost)
-    if (around === undefined) {
+    if (!around) {
       around = this.#readAround(innermost)
       this.#known.set(innermost, around)
     }
@@ -52,7 +52,7 @@ export class Containers {
     for (let id: string | undefined = innermost; id !== undefined && !found.has(id); id = this.#around(id)) {
       this.#read.add(id)
       const head = readHead(this.#map.getLww(id))
-      if (head !== undefined) found.set(id, Object.freeze({ ref: id, ...head }))
+      if (head) found.set(id, Object.freeze({ ref: id, ...head }))
     }
     return Object.freeze([...found.values()].reverse())
   }
@@ -70,22 +70,11 @@ export class Containers {
     return typeof around === 'string' ? around : undefined
   }
 
-  create(head: NodeHead, around: string | undefined): string {
-    const id = this.#newId()
-    this.#write(id, head)
-    if (around !== undefined) this.#map.setLww(id + AROUND, around)
-    return id
-  }
-
   /** Writes what differs. */
   update(id: string, head: NodeHead, around: string | undefined): void {
     const present = readHead(this.#map.getLww(id))
-    if (present === undefined || !isSameHead(present, head)) this.#write(id, head)
+    if (!present || !isSameHead(present, head)) this.#map.setLww(id, headOf(head) as unknown as JsonValue)
     if (this.#around(id) !== around) this.#map.setLww(id + AROUND, around ?? null)
-  }
-
-  #write(id: string, { type, attrs = {} }: NodeHead): void {
-    this.#map.setLww(id, { type, ...(Object.keys(attrs).length > 0 && { attrs }) } as JsonValue)
   }
 }
 
@@ -115,15 +104,11 @@ export class ContainerMatch {
   /** Makes the containers around one block what they shall be. Answers the innermost. Call it when those around all blocks are matched. */
   apply(wanted: readonly Wrapper[]): string | undefined {
     let around: string | undefined
-    for (const { ref, type, attrs = {} } of wanted) {
-      const id = this.#ids.get(ref)
-      if (id === undefined) {
-        around = this.#containers.create({ type, attrs }, around)
-        this.#take(ref, around)
-      } else {
-        this.#containers.update(id, { type, attrs }, around)
-        around = id
-      }
+    for (const wrapper of wanted) {
+      const id = this.#ids.get(wrapper.ref) ?? this.#containers.newId()
+      this.#containers.update(id, wrapper, around)
+      this.#take(wrapper.ref, id)
+      around = id
     }
     return around
   }

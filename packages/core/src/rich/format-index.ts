@@ -7,7 +7,6 @@ import { Anchors, type Format, place, readFormat } from './formats.ts'
 import { Lines } from './lines.ts'
 import { INSIDE, isSuggestion, PLACE, REMOVED } from './names.ts'
 
-const NONE: readonly Format[] = []
 /** Names of formats that say where blocks show. */
 const LAYOUT: ReadonlySet<string> = new Set([INSIDE, PLACE, REMOVED])
 /** After more edits of the text than this, everything is read again. */
@@ -86,7 +85,7 @@ export class FormatIndex {
 
   #those(keys: ReadonlySet<string>): readonly Format[] {
     this.#refresh()
-    return keys.size === 0 ? NONE : Array.from(keys, (key) => this.#formats.get(key) as Format)
+    return Array.from(keys, (key) => this.#formats.get(key) as Format)
   }
 
   get lines(): Lines {
@@ -123,7 +122,7 @@ export class FormatIndex {
 
   #add(key: string): Format | undefined {
     const format = readFormat(this.#map, key, this.anchors)
-    if (format === undefined) return undefined
+    if (!format) return undefined
     place(format, this.text)
     this.#formats.set(format)
     if (format.name === PLACE || format.name === REMOVED) this.#rare.add(key)
@@ -157,11 +156,11 @@ export class FormatIndex {
 
   #read(key: string): void {
     const before = this.#formats.get(key)
-    if (before !== undefined) this.#touch(before.name, before)
+    if (before) this.#touch(before.name, before)
     this.#formats.delete(key)
     this.#rare.delete(key)
     this.#suggested.delete(key)
     const format = this.#add(key)
-    if (format !== undefined) this.#touch(format.name, format)
+    if (format) this.#touch(format.name, format)
   }
 }

@@ -12,8 +12,8 @@ export interface Edit {
 export class FormatTable {
   readonly #rows = new Map<string, number>()
   #formats: Format[] = []
-  #from = new Float64Array(64)
-  #to = new Float64Array(64)
+  readonly #from: number[] = []
+  readonly #to: number[] = []
 
   get(key: string): Format | undefined {
     const row = this.#rows.get(key)
@@ -33,32 +33,19 @@ export class FormatTable {
     const row = this.#rows.get(format.key) ?? this.#formats.length
     this.#rows.set(format.key, row)
     this.#formats[row] = format
-    if (row === this.#from.length) this.#grow()
     this.#from[row] = format.from
     this.#to[row] = format.to
-  }
-
-  #grow(): void {
-    const [from, to] = [this.#from, this.#to]
-    this.#from = new Float64Array(2 * from.length)
-    this.#to = new Float64Array(2 * to.length)
-    this.#from.set(from)
-    this.#to.set(to)
   }
 
   delete(key: string): void {
     const row = this.#rows.get(key)
     if (row === undefined) return
-    const last = this.#formats.length - 1
+    // The last format takes its row.
+    const moved = this.#at(this.#formats.length - 1)
+    this.#rows.set(moved.key, row)
+    this.set(moved)
     this.#rows.delete(key)
-    if (row < last) {
-      const moved = this.#formats[last] as Format
-      this.#rows.set(moved.key, row)
-      this.#formats[row] = moved
-      this.#from[row] = this.#from[last] as number
-      this.#to[row] = this.#to[last] as number
-    }
-    this.#formats.length = last
+    this.#formats.pop()
   }
 
   clear(): void {
@@ -87,8 +74,8 @@ export class FormatTable {
     for (let row = 0; row < this.#formats.length; row += 1) {
       const [begin, end] = [from[row] as number, to[row] as number]
       if (count > 0 && (begin === at || end === at)) beside.push(this.#formats[row] as Format)
-      if (begin > at) from[row] = count > 0 ? begin + count : Math.max(at, begin + count)
-      if (end > at) to[row] = count > 0 ? end + count : Math.max(at, end + count)
+      if (begin > at) from[row] = Math.max(at, begin + count)
+      if (end > at) to[row] = Math.max(at, end + count)
     }
     return beside
   }

@@ -80,6 +80,10 @@ export class FormatWriter {
     if (isNeeded) this.add(wanted, this.#newId(), timeMicros > 0 ? { timeMicros } : undefined)
   }
 
+  remove({ key }: Format): void {
+    this.#formats.remove(key)
+  }
+
   /** Adds a value to those that are there, or replaces the one under a key. */
   add(wanted: Wanted, key: string = this.#newId(), stamp?: Stamp): void {
     const author = key.split('.')[1] as string
@@ -93,7 +97,7 @@ export class FormatWriter {
     for (const each of wanted) {
       const before = last.get(each.name)
       const isNext = before !== undefined && isSameJson(before.value, each.value) && this.#isBeside(before, each)
-      if (before !== undefined && !isNext) done.push(before)
+      if (before && !isNext) done.push(before)
       last.set(each.name, isNext ? { ...before, to: each.to } : each)
     }
     return [...done, ...last.values()]

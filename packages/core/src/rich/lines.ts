@@ -23,13 +23,15 @@ export class Lines {
   #lines: Line[] = []
   /** Whether a caller of `share` still holds the array, so that it must be copied before a change. */
   #isShared = false
-  /** The line that was found last: edits mostly stay where they are. */
-  #last: Placed = { index: 0, start: 0 }
+  /** The line that was found last, and its start: edits mostly stay where they are. */
+  #index = 0
+  #start = 0
 
   load(text: string): void {
     this.#lines = text.split('\n').map(({ length }) => new Line(length))
     this.#isShared = false
-    this.#last = { index: 0, start: 0 }
+    this.#index = 0
+    this.#start = 0
   }
 
   get all(): readonly Line[] {
@@ -51,32 +53,23 @@ export class Lines {
 
   /** Where the first unit of a line is. */
   startOf(line: number): number {
-    let { index, start } = this.#last
-    while (index > line) {
-      index -= 1
-      start -= this.#at(index).length + 1
-    }
-    while (index < line) {
-      start += this.#at(index).length + 1
-      index += 1
-    }
-    this.#last = { index, start }
-    return start
+    while (this.#index > line) this.#step(-1)
+    while (this.#index < line) this.#step(1)
+    return this.#start
   }
 
   /** The line with a position, which may be its end. */
   at(position: number): Placed {
-    let { index, start } = this.#last
-    while (position < start) {
-      index -= 1
-      start -= this.#at(index).length + 1
+    while (position < this.#start) this.#step(-1)
+    while (position > this.#start + this.#at(this.#index).length && this.#index + 1 < this.#lines.length) {
+      this.#step(1)
     }
-    while (position > start + this.#at(index).length && index + 1 < this.#lines.length) {
-      start += this.#at(index).length + 1
-      index += 1
-    }
-    this.#last = { index, start }
-    return this.#last
+    return { index: this.#index, start: this.#start }
+  }
+
+  #step(by: 1 | -1): void {
+    this.#start += by * (this.#at(this.#index + Math.min(by, 0)).length + 1)
+    this.#index += by
   }
 
   /** The lines whose markers are in a range, by their numbers. The marker of the first line is at -1. */
@@ -128,8 +121,7 @@ export class Lines {
   #put(index: number, count: number, lengths: readonly number[]): void {
     const lines = lengths.map((length) => new Line(length))
     const own = this.#own()
-    if (lines.length === 1 && count === 1) own[index] = lines[0] as Line
-    else if (lines.length < 1_000) own.splice(index, count, ...lines)
+    if (lines.length < 1_000) own.splice(index, count, ...lines)
     else this.#lines = [...own.slice(0, index), ...lines, ...own.slice(index + count)]
   }
 }

@@ -1,11 +1,8 @@
 /** The order in which the lines of a rich text show. */
 import type { FormatIndex } from './format-index.ts'
-import { PLACE } from './names.ts'
-import { movedOrder, type Slot, slotsOf } from './places.ts'
+import { movedOrder, slotsOf } from './places.ts'
 import { areConcurrent, unitAt } from './units.ts'
 import { keepWhole, type Row } from './whole.ts'
-
-const NOT_MOVED: ReadonlyMap<number, Slot> = new Map()
 
 /**
  * The lines by their numbers; undefined where they show as the text has them.
@@ -13,13 +10,13 @@ const NOT_MOVED: ReadonlyMap<number, Slot> = new Map()
  */
 export function shownOrder(index: FormatIndex, around: Row['around'] | undefined): readonly number[] | undefined {
   const { text, lines } = index
-  const slots = index.rare.some(({ name }) => name === PLACE) ? slotsOf(index) : NOT_MOVED
+  const slots = slotsOf(index)
   const moved = slots.size === 0 ? undefined : movedOrder(index, slots)
-  if (around === undefined) return moved
+  if (!around) return moved
   const unitOf = (line: number): number | undefined => {
     return slots.get(line)?.unit ?? (line === 0 ? undefined : unitAt(text, lines.startOf(line) - 1))
   }
-  const whole = keepWhole(moved ?? Array.from(lines.all.keys()), {
+  const whole = keepWhole(moved ?? [...lines.all.keys()], {
     around,
     areConcurrent: (a, b) => {
       const [one, other] = [unitOf(a), unitOf(b)]

@@ -19,7 +19,7 @@ export function slotsOf(index: FormatIndex): ReadonlyMap<number, Slot> {
   for (const place of placesIn(index)) {
     const slot = readSlot(index, place)
     for (const line of index.lines.within(place.from, place.to)) {
-      if (slot === undefined) slots.delete(line)
+      if (!slot) slots.delete(line)
       else slots.set(line, slot)
     }
   }
@@ -51,7 +51,7 @@ function placesIn(index: FormatIndex): Format[] {
 /** Undefined where a place says nothing, or its slot has not arrived. */
 function readSlot({ anchors, text }: FormatIndex, { value, key }: Format): Slot | undefined {
   const slot = anchors.read(value, key)
-  return slot === undefined || sideOf(text, slot.unit, false) === undefined ? undefined : slot
+  return !slot || sideOf(text, slot.unit, false) === undefined ? undefined : slot
 }
 
 interface Neighbour {
@@ -64,7 +64,7 @@ export function addSlot(index: FormatIndex, before: Neighbour | undefined): stri
   const marker = (before?.from ?? 0) - 1
   const place = before && placesIn(index).findLast(({ from, to }) => from <= marker && to > marker)
   const beside = place && readSlot(index, place)
-  const isEnd = beside?.isEnd ?? before === undefined
+  const isEnd = beside?.isEnd ?? !before
   return index.anchors.name(addHidden(index, beside?.unit, before?.to ?? 0), isEnd)
 }
 

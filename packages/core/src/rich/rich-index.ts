@@ -62,6 +62,11 @@ export class RichIndex extends FormatIndex {
     return this.#hasLoose() ? this.versions().length : (this.#shown() ?? this.lines.all).length
   }
 
+  /** Whether the blocks are the lines of the text, in their order. */
+  get isAsStored(): boolean {
+    return !this.#hasLoose() && !this.#shown()
+  }
+
   /** Whether somebody has written in a deleted block, so that some line has several. */
   #hasLoose(): boolean {
     return this.rare.some(({ name, from, to }) => name === REMOVED && from >= 0 && from < to)
@@ -98,13 +103,13 @@ export class RichIndex extends FormatIndex {
       this.#order = { layout, containers: containers.version, lines }
     }
     const { lines } = this.#order
-    return this.#hidesFirst() ? (lines ?? Array.from(this.lines.all.keys())).filter((line) => line !== 0) : lines
+    return this.#hidesFirst() ? (lines ?? [...this.lines.all.keys()]).filter((line) => line !== 0) : lines
   }
 
   /** The first block has no marker that could be deleted, so it is hidden when it was deleted, as long as it is empty. */
   #hidesFirst(): boolean {
     const [first, second] = this.lines.all
-    if (first?.length !== 0 || second === undefined) return false
+    if (first?.length !== 0 || !second) return false
     return this.rare.some(({ name, from }) => name === REMOVED && from < 0)
   }
 
@@ -129,25 +134,9 @@ export class RichIndex extends FormatIndex {
     return hasLoose ? blocks.slice(first, end) : blocks
   }
 
-  /** Blocks that show before others only to keep containers whole, each with the one that shows before it. */
-  strays(): { readonly block: StoredBlock; readonly before: StoredBlock | undefined }[] {
-    if (this.#shown() === undefined) return []
-    const ranks = new Map(this.whileTorn(() => this.blocks()).map(({ from }, at) => [from, at]))
-    let next = Number.POSITIVE_INFINITY
-    return this.blocks()
-      .map((block, at, blocks) => ({ block, before: blocks[at - 1] }))
-      .reverse()
-      .filter(({ block }) => {
-        const rank = ranks.get(block.from) as number
-        next = Math.min(next, rank)
-        return rank > next && !block.isLoose
-      })
-      .reverse()
-  }
-
   /** Reads what is not known of some lines. */
   #readMissing(rows: readonly Row[]): void {
-    const missing = rows.filter(({ line }) => line.content === undefined)
+    const missing = rows.filter(({ line }) => !line.content)
     if (missing.length === 0) return
     missing.sort((a, b) => a.start - b.start)
     const ranges = missing.map(({ line, start }) => ({ start, end: start + line.length }))

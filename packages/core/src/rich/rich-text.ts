@@ -2,8 +2,7 @@
  * Rich text: blocks of formatted text, in lists, quotes and other containers. It is stored as a text, a map of formats and a map of containers, so every tool
  * that reads these types keeps it.
  *
- * For users: positions count the units of the stored text, and one for the border between two blocks. A moved block keeps its positions, so take them from
- * `blocks()`.
+ * For users: positions are the indices of `toString()`, except that they also count embeds and suggested text.
  *
  * Conflicts: what several people type is all kept. Of two formats over the same text the later one shows, where they overlap; text that somebody types inside
  * a format has it. Blocks that somebody splits keep their type on both sides. If somebody writes in a block that others delete, that text stays. Space: some
@@ -13,12 +12,15 @@ import { isSameJson } from '../codec/difference.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import { Handle } from '../kernel/handle.ts'
+import * as $ from '../kernel/members.ts'
+import type { Text } from '../types/text.ts'
 import { BlockWriter, type WriteOptions } from './block-writer.ts'
 import { type Block, EMBED, type Marks, type NodeHead, type Wrapper } from './blocks.ts'
 import { FormatWriter } from './format-writer.ts'
 import { EMBEDDED, INSERTED, isMark, REMOVED } from './names.ts'
+import { Positions } from './positions.ts'
 import { RichIndex, type RichParts } from './rich-index.ts'
-import type { StoredBlock } from './stored-blocks.ts'
+import type { Range } from './runs.ts'
 import { leaveOut, suggestedRanges } from './suggested.ts'
 import { fromTree, type RichNode, toTree } from './tree.ts'
 import { typeAt } from './type-at.ts'
@@ -42,54 +44,62 @@ export interface PlacedBlock extends Block {
   readonly to: number
 }
 
+interface StoredParts extends RichParts {
+  /** The same rich text, with the indices of the stored text as its positions. A move of a block does not change those. */
+  storedView(): RichText
+}
+
 export type RichDocument = { readonly type: 'doc'; readonly content: readonly RichNode[] }
 
 const MARKS: Readonly<Record<string, MarkKind>> = { link: 'ends', code: 'ends', comment: 'overlaps' }
 const INLINE: readonly string[] = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']
 
 export class RichText extends Handle {
-  readonly #parts: RichParts
+  readonly #parts: StoredParts
+  readonly #text: Text
   readonly #index: RichIndex
   readonly #formats: FormatWriter
   readonly #blocks: BlockWriter
-  readonly #kinds: Readonly<Record<string, MarkKind>>
-  readonly #inline: ReadonlySet<string>
+  readonly #positions: Positions
+  readonly #options: RichTextOptions
 
   /** Schemas make it. @internal */
-  constructor(parts: RichParts, options: RichTextOptions = {}) {
+  constructor(parts: RichParts, options: RichTextOptions = {}, isStored = false) {
     super()
     const { text, formats, newId } = parts
-    this.#parts = parts
-    this.#kinds = { ...MARKS, ...options.marks }
-    this.#inline = new Set([...INLINE, ...(options.inline ?? [])])
+    this.#text = text
+    this.#parts = { ...parts, storedView: () => new RichText(parts, options, true) }
+    this.#options = options
     this.#index = RichIndex.of(parts)
     // What others write at the end of a deleted block belongs to it.
     const grows = (name: string): boolean => name === REMOVED || (isMark(name) && this.#kindOf(name) === 'grows')
     this.#formats = new FormatWriter(this.#index, formats, newId, grows)
-    this.#blocks = new BlockWriter({
-      text,
-      index: this.#index,
-      formats: this.#formats,
-    })
+    this.#blocks = new BlockWriter(this.#index, this.#formats)
+    this.#positions = new Positions(this.#index, isStored ? undefined : this.#blocks)
+  }
+
+  /** @internal */
+  get [$.positions](): Positions {
+    return this.#positions
   }
 
   /** What it is stored as. @deprecated Not part of the public API. */
-  get parts(): RichParts {
+  get parts(): StoredParts {
     return this.#parts
   }
 
   #kindOf(name: string): MarkKind {
-    return this.#kinds[name.split('/')[0] as string] ?? 'grows'
+    const [type = ''] = name.split('/')
+    return this.#options.marks?.[type] ?? MARKS[type] ?? 'grows'
   }
 
-  /** Number of units, and borders between blocks. Once blocks were moved, the last one may end elsewhere: see `blocks()`. */
+  /** Number of units, and borders between blocks. */
   get length(): number {
-    return this.#parts.text.length
+    return this.#positions.length
   }
 
   /**
-   * The plain text, a line for each block. Suggestions are left out until they are accepted. Its indices are not positions if the text has moved blocks, embeds
-   * or suggestions: see `blocks()`.
+   * The plain text, a line for each block. Embeds are left out, and so are suggestions until they are accepted, although both have positions.
    */
   override toString(): string {
     return this.#settled()
@@ -98,15 +108,11 @@ export class RichText extends Handle {
   }
 
   /**
-   * The blocks in the order in which they show, each with its formatted text and its positions. A moved block keeps its positions, so these need not ascend.
+   * The blocks in the order in which they show, each with its formatted text and its positions.
    * Text that somebody suggests to insert is there, too.
    */
   blocks(): PlacedBlock[] {
-    return this.#index.blocks().map((block) => this.#placed(block))
-  }
-
-  #placed({ inside, from, to, type, attrs, runs }: StoredBlock): PlacedBlock {
-    return { from, to, type, attrs, runs, inside: this.#index.containers.around(inside) }
+    return this.slice(0, this.#index.size)
   }
 
   /** A tree of nodes, as ProseMirror and its relatives have them. Suggestions are left out until they are accepted. */
@@ -116,36 +122,58 @@ export class RichText extends Handle {
 
   /** The blocks without what is only suggested. */
   #settled(): readonly Block[] {
-    return leaveOut(this.#parts.text, this.blocks(), suggestedRanges(this.#index.suggested, INSERTED))
+    return leaveOut(this.#text, this.#parts.storedView().blocks(), suggestedRanges(this.#index.suggested, INSERTED))
   }
 
   /**
    * Inserts text; each line break in it begins a block. It has the formatting of the text around it, or the given one. Throws `CORE_POSITION_INVALID`.
    */
   insert(position: number, text: string, marks?: Marks): void {
-    this.#check(position, position)
+    this.#positions.check(position, position)
     if (text === '') return
-    typeAt(this.#index, this.#formats, position, text)
-    if (marks !== undefined) this.#setMarks(position, position + text.length, marks)
+    this.#positions.edit(position, position, text, (at) => {
+      typeAt(this.#index, this.#formats, at, text)
+      if (marks) this.#setMarks(at, at + text.length, marks)
+    })
   }
 
   /** Inserts an object, such as an image. */
   embed(position: number, { type, attrs }: NodeHead): void {
     const value = normalizeJson({ type, ...(attrs && { attrs }) } as JsonValue)
     this.insert(position, EMBED)
-    this.#formats.write({ name: EMBEDDED, value, from: position, to: position + 1 })
+    this.#format(position, position + 1, EMBEDDED, value)
   }
 
   /** Deletes text. A border between two blocks joins them. Throws `CORE_POSITION_INVALID`. */
   delete(position: number, count: number): void {
-    this.#parts.text.delete(position, count)
+    const [positions, to] = [this.#positions, position + count]
+    positions.check(position, to)
+    let ranges: Range[] = []
+    positions.edit(position, to, '', () => {
+      ranges = positions.ranges(position, to).reverse()
+      for (const { start, end } of ranges) this.#text.delete(start, end - start)
+    })
+    if (ranges.length > 1) this.#join(this.blockAt(position), ranges.length)
+  }
+
+  /** Joins blocks that are stored apart, which takes writing the text of all but one again. */
+  #join(first: number, count: number): void {
+    const blocks = this.slice(first, first + count)
+    const joined = { ...(blocks[0] as Block), runs: blocks.flatMap(({ runs }) => runs) }
+    this.#blocks.keepOrder(() => this.#blocks.write(first, first + count, [joined]))
   }
 
   /** Formats the text from a unit to before another; null takes the mark away. Throws `CORE_POSITION_INVALID`. */
   mark(from: number, to: number, name: string, value: JsonValue = true): void {
-    this.#check(from, to)
+    this.#positions.check(from, to)
     if (!isMark(name)) refuse('CORE_VALUE_INVALID', 'the name of a mark begins with a letter')
-    if (from < to) this.#formats.write({ name, value, from, to })
+    this.#format(from, to, name, value)
+  }
+
+  #format(first: number, last: number, name: string, value: JsonValue): void {
+    for (const { start: from, end: to } of this.#positions.ranges(first, last)) {
+      if (from < to) this.#formats.write({ name, value, from, to })
+    }
   }
 
   #setMarks(from: number, to: number, marks: Marks): void {
@@ -155,13 +183,6 @@ export class RichText extends Handle {
       ...shown.flatMap(({ runs }) => runs.flatMap((run) => Object.keys(run.marks))),
     ])
     this.#formats.writeAll([...names].map((name) => ({ name, value: marks[name] ?? null, from, to })))
-  }
-
-  #check(from: number, to: number): void {
-    const isWhole = Number.isInteger(from) && Number.isInteger(to)
-    if (!isWhole || from < 0 || to < from || to > this.length) {
-      refuse('CORE_POSITION_INVALID', `${from} to ${to} is outside a length of ${this.length}`)
-    }
   }
 
   /** Makes the blocks that a range touches of another type. */
@@ -190,8 +211,8 @@ export class RichText extends Handle {
   }
 
   #change(from: number, to: number, change: (blocks: readonly PlacedBlock[]) => readonly Block[]): void {
-    this.#check(from, to)
-    const [first, last] = [this.#index.blockAt(from), this.#index.blockAt(to)].sort((a, b) => a - b) as [number, number]
+    this.#positions.check(from, to)
+    const [first, last] = [this.blockAt(from), this.blockAt(to)].sort((a, b) => a - b) as [number, number]
     this.#blocks.write(first, last + 1, change(this.slice(first, last + 1)))
   }
 
@@ -204,11 +225,11 @@ export class RichText extends Handle {
     if (suggested.length > 0 && isSameJson(this.toJSON().content as JsonValue, content as JsonValue)) return
     for (const { start, end } of suggested.reverse()) {
       const from = Math.max(0, start)
-      this.delete(from, Math.min(end, this.length) - from)
+      this.#text.delete(from, Math.min(end, this.#text.length) - from)
     }
     const blocks = fromTree(
       content,
-      (type) => this.#inline.has(type),
+      (type) => INLINE.includes(type) || this.#options.inline?.includes(type) === true,
       (type) => this.isOverlapping(type),
     )
     this.#blocks.write(0, this.#index.size, blocks)
@@ -221,7 +242,10 @@ export class RichText extends Handle {
 
   /** The same for some of the blocks, for editors. */
   replace(first: number, end: number, blocks: readonly Block[], options?: WriteOptions): void {
-    this.#blocks.write(first, end, blocks, options)
+    this.#blocks.write(first, end, blocks, {
+      ...options,
+      at: options?.at && this.#positions.stored(options.at),
+    })
   }
 
   /** Which marks may overlap, and stand in blocks as `type/id`. */
@@ -241,34 +265,41 @@ export class RichText extends Handle {
 
   /** The number of the block that has a position. */
   blockAt(position: number): number {
-    return this.#index.blockAt(position)
+    return this.#positions.blockAt(position)
   }
 
   /** Some of the blocks. */
   slice(first: number, end: number): PlacedBlock[] {
-    return this.#index.blocks(first, end).map((block) => this.#placed(block))
+    const spans = this.#positions.blocks()?.slice(first, end)
+    return this.#index.blocks(first, end).map(({ inside, from, to, type, attrs, runs }, i) => {
+      const at = spans?.[i]?.at ?? from
+      return { from: at, to: at + to - from, type, attrs, runs, inside: this.#index.containers.around(inside) }
+    })
   }
 
-  /** The ids of units from one to before another: they stay the same while others write. */
+  /** The ids of units from one to before another: they stay the same while others write. The border before the block that is stored first has `''`. */
   idsAt(from: number, to: number): string[] {
-    return Array.from({ length: to - from }, (_, i) => this.#parts.text.idAt(from + i))
+    return Array.from({ length: to - from }, (_, i) => {
+      const end = this.#positions.stored(from + i + 1)
+      return end === 0 ? '' : this.#text.idAt(end - 1)
+    })
   }
 
   /**
    * Replaces units by their ids with text behind another one, or at the start: for what was typed while others wrote, too.
    */
   replaceIds(before: string | undefined, ids: readonly string[], text: string): void {
-    if (text !== '') this.#parts.text.insertAfter(before, text)
-    for (const id of ids) this.#parts.text.deleteById(id)
+    if (text !== '') this.#text.insertAfter((before ?? this.idsAt(-1, 0)[0]) || undefined, text)
+    for (const id of ids) if (id !== '') this.#text.deleteById(id)
   }
 
   /** A position that stays beside its neighbour while the text is edited, as text. See `Text.cursorAt`. */
   cursorAt(position: number, stick?: 'following' | 'former'): string {
-    return this.#parts.text.cursorAt(position, stick)
+    return this.#text.cursorAt(this.#positions.stored(position), stick)
   }
 
   /** The present position of a cursor. */
   resolveCursor(cursor: string): number {
-    return this.#parts.text.resolveCursor(cursor)
+    return this.#positions.shown(this.#text.resolveCursor(cursor))
   }
 }

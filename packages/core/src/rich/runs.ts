@@ -1,6 +1,7 @@
 /** Which formats cover which text. */
-import { isSecondHalf } from '../codec/difference.ts'
+import { isSameJson, isSecondHalf } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { firstWhere } from '../search.ts'
 import type { Text } from '../types/text.ts'
 import { EMBED, fromUnits, type Marks, type NodeHead, type Run, readHead } from './blocks.ts'
 import { byAge, type Format } from './formats.ts'
@@ -15,24 +16,14 @@ export interface Range {
 export function coveredBy(formats: readonly Format[], ranges: readonly Range[]): Format[][] {
   const covering = ranges.map((): Format[] => [])
   for (const format of formats) {
-    for (let i = firstEnding(ranges, format.from); i < ranges.length; i += 1) {
+    const first = firstWhere(ranges.length, (i) => (ranges[i] as Range).end >= format.from)
+    for (let i = first; i < ranges.length; i += 1) {
       if ((ranges[i] as Range).start - 1 >= format.to) break
       covering[i]?.push(format)
     }
   }
   for (const found of covering) found.sort(byAge)
   return covering
-}
-
-/** The first range that ends at a position or behind it. */
-function firstEnding(ranges: readonly Range[], position: number): number {
-  let [low, high] = [0, ranges.length]
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((ranges[middle] as Range).end < position) low = middle + 1
-    else high = middle
-  }
-  return low
 }
 
 /**
@@ -82,22 +73,14 @@ function shownAt(formats: readonly Format[], unit: number): Shown {
 
 /** Text, and the embeds in it. */
 function runsWith(units: string, { marks, embed }: Shown): Run[] {
-  if (embed === undefined) return units === '' ? [] : [{ text: fromUnits(units), marks }]
-  const parts = units.split(/(\uFFFC)/u).filter((part) => part !== '')
-  return parts.map((text) => (text === EMBED ? { text, marks, embed } : { text: fromUnits(text), marks }))
+  const parts = (embed ? units.split(/(\uFFFC)/u) : [units]).filter((part) => part !== '')
+  return parts.map((text) => (embed && text === EMBED ? { text, marks, embed } : { text: fromUnits(text), marks }))
 }
 
 /** Adds text, to the last run if that has the same formatting. */
 export function addRun(runs: Run[], run: Run): void {
   const last = runs.at(-1)
-  if (last !== undefined && last.embed === undefined && run.embed === undefined && isSame(last.marks, run.marks)) {
+  if (last && !last.embed && !run.embed && isSameJson(last.marks, run.marks)) {
     runs[runs.length - 1] = { text: last.text + run.text, marks: last.marks }
   } else runs.push(run)
-}
-
-function isSame(a: Marks, b: Marks): boolean {
-  const names = Object.keys(a)
-  return (
-    names.length === Object.keys(b).length && names.every((name) => JSON.stringify(a[name]) === JSON.stringify(b[name]))
-  )
 }

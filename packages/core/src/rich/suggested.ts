@@ -28,7 +28,7 @@ export function joinRanges(ranges: readonly Range[]): Range[] {
   const joined: Range[] = []
   for (const { start, end } of [...ranges].sort((a, b) => a.start - b.start)) {
     const last = joined.at(-1)
-    if (last === undefined || last.end < start) joined.push({ start, end })
+    if (!last || last.end < start) joined.push({ start, end })
     else joined[joined.length - 1] = { start: last.start, end: Math.max(last.end, end) }
   }
   return joined
@@ -51,7 +51,7 @@ export function leaveOut(text: Text, blocks: readonly Placed[], ranges: readonly
   for (const block of [...blocks].sort((a, b) => a.from - b.from)) {
     const near = ranges.filter(({ start, end }) => start <= block.to && end >= block.from)
     const isOut = (unit: number): boolean => near.some(({ start, end }) => start <= unit && end > unit)
-    if (into === undefined || isLoose(block) || !isOut(block.from - 1)) into = block
+    if (!into || isLoose(block) || !isOut(block.from - 1)) into = block
     const runs: Run[] = [...(left.get(into)?.runs ?? [])]
     let at = block.from
     for (const run of block.runs) {
@@ -63,6 +63,6 @@ export function leaveOut(text: Text, blocks: readonly Placed[], ranges: readonly
   }
   return blocks.flatMap((block) => {
     const made = left.get(block)
-    return made === undefined || (made.runs.length === 0 && isLoose(block)) ? [] : [made]
+    return !made || (made.runs.length === 0 && isLoose(block)) ? [] : [made]
   })
 }

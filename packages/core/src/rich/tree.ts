@@ -1,15 +1,6 @@
 /** Rich text as a tree of nodes: the JSON of ProseMirror, which many editors and renderers read. */
 import type { JsonValue } from '../codec/json.ts'
-import {
-  type Attributes,
-  type Block,
-  EMBED,
-  type Marks,
-  type NodeHead,
-  PARAGRAPH,
-  type Run,
-  type Wrapper,
-} from './blocks.ts'
+import { type Attributes, type Block, EMBED, headOf, type Marks, PARAGRAPH, type Run, type Wrapper } from './blocks.ts'
 
 export type RichNode = {
   readonly type: string
@@ -24,9 +15,6 @@ interface Open extends RichNode {
   readonly content: RichNode[]
 }
 
-const head = ({ type, attrs = {} }: NodeHead): NodeHead =>
-  Object.keys(attrs).length === 0 ? { type } : { type, attrs }
-
 /** Neighbours in the same container stand in one node. */
 export function toTree(blocks: readonly Block[]): RichNode[] {
   const top: RichNode[] = []
@@ -37,14 +25,14 @@ export function toTree(blocks: readonly Block[]): RichNode[] {
     while (depth < open.length && open[depth]?.ref === block.inside[depth]?.ref) depth += 1
     open = open.slice(0, depth)
     for (const wrapper of block.inside.slice(depth)) {
-      const node: Open = { ...head(wrapper), content: [] }
+      const node: Open = { ...headOf(wrapper), content: [] }
       add(node)
       open.push({ ref: wrapper.ref, node })
     }
     const content = block.runs.map(inlineNode)
     // Concurrent edits can leave text in a rule, which cannot have content. It shows as a paragraph, as in editors.
-    const shown = /^horizontal_?rule$/i.test(block.type) ? { type: PARAGRAPH } : head(block)
-    add(content.length > 0 ? { ...shown, content } : head(block))
+    const shown = /^horizontal_?rule$/i.test(block.type) ? { type: PARAGRAPH } : headOf(block)
+    add(content.length > 0 ? { ...shown, content } : headOf(block))
   }
   return top
 }
@@ -53,7 +41,7 @@ function inlineNode({ text, marks, embed }: Run): RichNode {
   const list = Object.keys(marks)
     .sort()
     .map((type): RichMark => markOf(type, marks[type] as JsonValue))
-  return { ...(embed === undefined ? { type: 'text', text } : head(embed)), ...(list.length > 0 && { marks: list }) }
+  return { ...(embed === undefined ? { type: 'text', text } : headOf(embed)), ...(list.length > 0 && { marks: list }) }
 }
 
 function markOf(name: string, value: JsonValue): RichMark {

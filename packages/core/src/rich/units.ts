@@ -49,7 +49,7 @@ export function areConcurrent(text: Text, a: number, b: number): boolean {
     const [actor, counter] = [dotActor(way.step.unit), dotCounter(way.step.unit)]
     const first = actor < 0 ? counter : sequence.firstOf(actor, counter)
     const met = other.passed.get(packDot(actor, first))
-    if (met !== undefined) return isBeside(way.step, met)
+    if (met) return isBeside(way.step, met)
     way.passed.set(packDot(actor, first), way.step)
     if (actor < 0) continue
     const { parentActor, parentCounter, side } = sequence.placementOf(actor, first)

@@ -2,6 +2,7 @@
  * Blocks that several people insert at one place at the same time. The text has them in the order of their authors' ids, which can tear a list, or a row of a
  * table. They show in an order that keeps containers whole: first those that go on with the containers before them, last those that begin the ones behind.
  */
+import { firstWhere } from '../search.ts'
 import type { Wrapper } from './blocks.ts'
 
 /** What is known of the blocks in the order of the text. */
@@ -28,7 +29,7 @@ export function keepWhole(blocks: readonly number[], row: Row): readonly number[
     const depth = sharedBy(before, around)
     for (const { ref } of before.slice(depth)) ends.set(ref, at - 1)
     const torn = around.slice(depth).find(({ ref }) => ends.has(ref))
-    if (torn !== undefined) count += 1
+    if (torn) count += 1
     const place = torn && count <= TORN_MAX && placeOf(order ?? blocks, ends.get(torn.ref) as number, at, row)
     if (place) {
       order ??= [...blocks]
@@ -63,14 +64,9 @@ function placeOf(order: readonly number[], ended: number, again: number, row: Ro
 
 /** How far something holds that holds up to some distance. */
 function reach(holds: (distance: number) => boolean): number {
-  let [near, far] = [0, 1]
-  while (holds(far)) [near, far] = [far, 2 * far]
-  while (far - near > 1) {
-    const middle = (near + far) >>> 1
-    if (holds(middle)) near = middle
-    else far = middle
-  }
-  return near
+  let far = 1
+  while (holds(far)) far *= 2
+  return firstWhere(far - 1, (i) => !holds(i + 1))
 }
 
 /** Each author has kept containers whole, so what one of them inserted stays in its order. */

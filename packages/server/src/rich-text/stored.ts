@@ -30,8 +30,9 @@ export function isStoredForm(value: JsonValue): boolean {
   return [value.formats, value.containers].some((part) => isObject(part) && Object.keys(part).length > 0)
 }
 
+/** Its positions are the indices of the stored text. */
 export function richTextOf(container: Struct): RichText {
-  return richText().handle(container)
+  return richText().handle(container).parts.storedView()
 }
 
 const INLINE = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']

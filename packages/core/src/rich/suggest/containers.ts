@@ -53,9 +53,9 @@ export function presentPath(containers: Containers, path: readonly NamedWrapper[
 /** Makes those that are not there. Answers the innermost. */
 export function makePath(containers: Containers, path: readonly NamedWrapper[]): string | undefined {
   let around: string | undefined
-  for (const { ref, type, attrs = {} } of path) {
-    if (!containers.has(ref)) containers.update(ref, { type, attrs }, around)
-    around = ref
+  for (const wrapper of path) {
+    if (!containers.has(wrapper.ref)) containers.update(wrapper.ref, wrapper, around)
+    around = wrapper.ref
   }
   return around
 }
@@ -66,7 +66,7 @@ export function readPath(value: JsonValue | undefined): readonly NamedWrapper[] 
   const path = value.flatMap((each: JsonValue): NamedWrapper[] => {
     const head = readHead(each)
     const { ref } = (each ?? {}) as { readonly ref?: unknown }
-    return head === undefined || typeof ref !== 'string' ? [] : [{ ref, ...head }]
+    return !head || typeof ref !== 'string' ? [] : [{ ref, ...head }]
   })
   return path.length === value.length ? path : undefined
 }

@@ -29,8 +29,6 @@ interface NamedBlock extends Block {
   readonly inside: readonly NamedWrapper[]
 }
 
-const refused = (reason: string): Replaced => ({ caret: undefined, refused: reason })
-
 /** A unit with its formatting; undefined for the border between two blocks. */
 type Unit = { readonly marks: Marks; readonly embed: NodeHead | undefined } | undefined
 
@@ -48,7 +46,8 @@ export function suggestBlocks(
   if (first === end || wanted.length === 0) return besideOther(text, by, [first, end], wanted, options)
   const present = text.slice(first, end)
   const isInOrder = present.every((block, i) => i === 0 || block.from === (present[i - 1] as PlacedBlock).to + 1)
-  if (!isInOrder) return refused('Changes of blocks that were moved cannot be suggested together.')
+  if (!isInOrder)
+    return { caret: undefined, refused: 'Changes of blocks that were moved cannot be suggested together.' }
   const change = compare(present, wanted, options)
   const paths = nameContainers(
     wanted.map((shall) => {
@@ -59,11 +58,12 @@ export function suggestBlocks(
   )
   const named = wanted.map((block, i) => ({ ...block, inside: paths[i] as NamedWrapper[] }))
   for (const { from, to, name, value } of change.marks) {
-    const isDirect = text.isOverlapping(name.split('/')[0] as string)
-    if (isDirect) text.mark(from, to, name, value)
+    if (text.isOverlapping(name)) text.mark(from, to, name, value)
     else by.mark(from, to, name, value)
   }
-  const { shift, ...replaced } = change.isText ? suggestText(text, by, change, named, options) : NO_TEXT
+  const { shift, ...replaced } = change.isText
+    ? suggestText(text, by, change, named, options)
+    : { caret: undefined, shift: 0 }
   const moved: SurroundedBlock[] = []
   for (const { block, shall, isBehind } of change.pairs) {
     const at = block.from + (isBehind ? shift : 0)
@@ -74,8 +74,6 @@ export function suggestBlocks(
   by.putInto(moved)
   return replaced
 }
-
-const NO_TEXT = { caret: undefined, shift: 0 }
 
 /** What differs between some blocks and those that an editor shows. */
 interface Change {

@@ -42,13 +42,14 @@ export interface StoredPart {
 
 /** The formats of a rich text that are suggestions. */
 export class StoredSuggestions {
+  /** Its positions are the indices of the stored text, as all in this class. */
   readonly text: RichText
   readonly index: RichIndex
   readonly writer: FormatWriter
 
   constructor(text: RichText) {
     const { formats, newId } = text.parts
-    this.text = text
+    this.text = text.parts.storedView()
     this.index = RichIndex.of(text.parts)
     this.writer = new FormatWriter(this.index, formats, newId, (name) => name === REMOVED)
   }
@@ -59,10 +60,8 @@ export class StoredSuggestions {
     for (const format of this.index.suggested) pushTo(byName, format.name, format)
     const parts = [...byName].flatMap(([name, formats]): StoredPart[] => {
       const ranges = rangesOf(formats)
-      const value = formats.map((format) => readValue(format.value)).find((read) => read !== undefined)
-      return ranges.length === 0 || value === undefined
-        ? []
-        : [{ name, id: name.slice(1).split('/')[0] as string, value, ranges }]
+      const value = formats.map((format) => readValue(format.value)).find(Boolean)
+      return ranges.length === 0 || !value ? [] : [{ name, id: name.slice(1).split('/')[0] as string, value, ranges }]
     })
     return parts.sort(byPlace)
   }

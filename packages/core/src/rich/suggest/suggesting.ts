@@ -2,8 +2,10 @@
 import { isSameJson, isSecondHalf } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { refuse } from '../../errors.ts'
+import * as $ from '../../kernel/members.ts'
 import { type Block, isSameHead, type Marks, type NodeHead, type Wrapper } from '../blocks.ts'
 import { FORMATTED, INSERTED, STRUCK } from '../names.ts'
+import type { Positions } from '../positions.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { joinRanges } from '../suggested.ts'
@@ -29,11 +31,19 @@ export interface SurroundedBlock {
 export class Suggesting {
   readonly #stored: StoredSuggestions
   readonly #author: SuggestionValue
+  /** Of the public methods. The private ones take indices of the stored text. */
+  readonly #positions: Positions
 
   /** Use `suggest(text, author)`. @internal */
   constructor(text: RichText, { by, atMs }: Suggester) {
     this.#stored = new StoredSuggestions(text)
     this.#author = { by, atMs }
+    this.#positions = text[$.positions]
+  }
+
+  /** The same for indices of the stored text. */
+  get #inStored(): Suggesting {
+    return new Suggesting(this.#text, this.#author)
   }
 
   get #text(): RichText {
@@ -43,7 +53,10 @@ export class Suggesting {
   /** Suggests text; each line break in it begins a block. Within, or beside, an own suggestion it becomes a part of that. Throws `CORE_POSITION_INVALID`. */
   insert(position: number, text: string, marks?: Marks): void {
     this.#check(position, position)
-    if (text === '') return
+    if (text !== '') this.#positions.edit(position, position, text, (at) => this.#insert(at, text, marks))
+  }
+
+  #insert(position: number, text: string, marks?: Marks): void {
     const { index, writer } = this.#stored
     const { id, value } = this.#suggestionAt(position, position, INSERTED)
     const name = INSERTED + id
@@ -62,23 +75,32 @@ export class Suggesting {
    */
   delete(position: number, count: number): number {
     this.#check(position, position + count)
-    const all = { start: position, end: position + count }
+    return this.#positions
+      .ranges(position, position + count)
+      .reduceRight((left, range) => left - this.#delete(range), count)
+  }
+
+  /** Answers how many units it has deleted at once. */
+  #delete(all: Range): number {
     const own = cut(this.#inserted(), all)
     const struck = this.#stored.parts().flatMap(({ name, ranges }) => (name[0] === STRUCK ? ranges : []))
     const rest = without(all, joinRanges([...own, ...struck]))
     const [first, last] = [rest[0], rest.at(-1)]
-    if (first !== undefined && last !== undefined) {
+    if (first && last) {
       const { id, value } = this.#suggestionAt(all.start, all.end, STRUCK)
       this.#stored.write(STRUCK + id, value, first.start, last.end)
     }
     this.#stored.delete(own)
-    return count - own.reduce((sum, { start, end }) => sum + end - start, 0)
+    return own.reduce((sum, { start, end }) => sum + end - start, 0)
   }
 
   /** Suggests formatting; null takes a mark away. Text that the same person suggested is formatted at once. Throws `CORE_POSITION_INVALID`. */
   mark(from: number, to: number, name: string, value: JsonValue = true): void {
     this.#check(from, to)
-    const all = { start: from, end: to }
+    for (const range of this.#positions.ranges(from, to)) this.#mark(range, name, value)
+  }
+
+  #mark(all: Range, name: string, value: JsonValue): void {
     const own = cut(this.#inserted(), all)
     for (const { start, end } of own) this.#text.mark(start, end, name, value)
     for (const range of without(all, own)) {
@@ -109,41 +131,48 @@ export class Suggesting {
     const blocks = this.#blocksAt(from, to)
     const surrounded = blocks.map(({ inside }) => ({ present: inside, wanted: change(inside) }))
     const paths = nameContainers(surrounded, this.#text.parts.newId)
-    this.putInto(blocks.map((block, i) => ({ block, inside: paths[i] as NamedWrapper[] })))
+    this.#inStored.putInto(blocks.map((block, i) => ({ block, inside: paths[i] as NamedWrapper[] })))
   }
 
   /** Suggests containers for blocks. They are accepted or rejected together. */
   putInto(blocks: readonly SurroundedBlock[]): void {
     const id = this.#text.parts.newId()
     for (const [i, { block, inside }] of blocks.entries()) {
-      const range = { start: block.from - 1, end: block.to }
+      const start = this.#positions.stored(block.from) - 1
+      const range = { start, end: start + 1 + block.to - block.from }
       if (this.hasInserted(block)) this.#stored.putInto(range, inside)
       else {
-        this.#takeBack({ start: block.from - 1, end: block.from }, (value) => value.inside !== undefined)
+        this.#takeBack({ start, end: start + 1 }, (value) => value.inside !== undefined)
         if (isSamePath(block.inside, inside)) continue
         this.#stored.write(`${FORMATTED}${id}/${i}`, { ...this.#author, inside }, range.start, range.end)
       }
     }
   }
 
+  /** The blocks between two positions, with their indices in the stored text. */
   #blocksAt(from: number, to: number): PlacedBlock[] {
-    const ends = [this.#text.blockAt(from), this.#text.blockAt(to)]
+    const ends = [from, to].map((position) => this.#positions.blockAt(position))
     return this.#text.slice(Math.min(...ends), Math.max(...ends) + 1)
   }
 
   /** Suggests what makes some blocks what is wanted, for editors. See `RichText.replace`. */
   replace(first: number, end: number, wanted: readonly Block[], options: ReplaceOptions): Replaced {
-    return suggestBlocks(this.#text, this, [first, end], wanted, options)
+    const positions = this.#positions
+    const [at, caret] = [options.at, options.caret].map((each) => (each === undefined ? each : positions.stored(each)))
+    const done = suggestBlocks(this.#text, this.#inStored, [first, end], wanted, { ...options, at, caret })
+    if (!done.hidden) return done
+    const [shown, from, to] = [done.caret, done.hidden.from, done.hidden.to].map((index = 0) => positions.shown(index))
+    return { caret: shown, hidden: { from, to } } as Replaced
   }
 
   /** Suggests to replace units by their ids with text behind another one, or at the start. See `RichText.replaceIds`. */
   replaceIds(before: string | undefined, ids: readonly string[], text: string): void {
     const { text: units } = this.#text.parts
-    const last = ids.findLast((id) => units.positionOf(id) !== undefined) ?? before
-    this.insert(last === undefined ? 0 : units.resolveCursor(`<${last}`), text)
+    const last = ids.findLast((id) => id && units.positionOf(id) !== undefined) ?? before
+    this.insert(last === undefined ? 0 : this.#positions.shown(last ? units.resolveCursor(`<${last}`) : 0), text)
     for (const id of ids) {
-      const position = units.positionOf(id)
-      if (position !== undefined) this.delete(position, 1)
+      const position = id ? units.positionOf(id) : undefined
+      if (position !== undefined) this.#inStored.delete(position, 1)
     }
   }
 
@@ -160,12 +189,10 @@ export class Suggesting {
 
   #check(from: number, to: number): void {
     const { text } = this.#text.parts
-    const isWhole = Number.isInteger(from) && Number.isInteger(to)
-    if (!isWhole || from < 0 || to < from || to > text.length) {
-      refuse('CORE_POSITION_INVALID', `${from} to ${to} is outside a length of ${text.length}`)
-    }
+    this.#positions.check(from, to)
     for (const border of [from, to]) {
-      const isInside = border > 0 && isSecondHalf(text.slice(border - 1, border + 1), 1)
+      const at = this.#positions.stored(border)
+      const isInside = at > 0 && isSecondHalf(text.slice(at - 1, at + 1), 1)
       if (isInside) refuse('CORE_POSITION_INVALID', `${border} is inside a surrogate pair`)
     }
   }
@@ -182,14 +209,15 @@ export class Suggesting {
 
   /** Whether the same person suggested to insert the border before a block. */
   hasInserted(block: Pick<PlacedBlock, 'from'>): boolean {
-    return isWithin({ start: block.from - 1, end: block.from }, this.#inserted())
+    const end = this.#positions.stored(block.from)
+    return isWithin({ start: end - 1, end }, this.#inserted())
   }
 
   /** The own suggestion that touches a range, or a new one: what one person changes at one place is accepted or rejected together. */
   #suggestionAt(from: number, to: number, kind: string): { readonly id: string; readonly value: SuggestionValue } {
     const isBeside = ({ start, end }: Range): boolean => start <= to && end >= from
     const found = this.#mine().find(({ name, ranges }) => name[0] !== FORMATTED && ranges.some(isBeside))
-    if (found !== undefined && !this.#isSettled(kind + found.id, from, to)) return found
+    if (found && !this.#isSettled(kind + found.id, from, to)) return found
     return { id: this.#text.parts.newId(), value: this.#author }
   }
 
@@ -210,7 +238,7 @@ export class Suggesting {
   }
 
   #hasMark({ start, end }: Range, name: string, value: JsonValue): boolean {
-    return this.#blocksAt(start, end).every(({ from, runs }) => {
+    return this.#inStored.#blocksAt(start, end).every(({ from, runs }) => {
       let at = from
       return runs.every(({ text, marks }) => {
         const isOutside = at >= end || at + text.length <= start

@@ -1,9 +1,12 @@
 /** The suggestions in a rich text, to be read, accepted and rejected. */
 import type { JsonValue } from '../../codec/json.ts'
+import * as $ from '../../kernel/members.ts'
 import { pushTo } from '../../lists.ts'
-import type { NodeHead, Run } from '../blocks.ts'
+import type { Text } from '../../types/text.ts'
+import { MARKER, type NodeHead, type Run } from '../blocks.ts'
 import { FORMATTED, INSERTED, STRUCK } from '../names.ts'
 import { shownOrder } from '../order.ts'
+import type { Positions, Span } from '../positions.ts'
 import type { PlacedBlock, RichDocument, RichText } from '../rich-text.ts'
 import { addRun, type Range } from '../runs.ts'
 import { joinRanges, leaveOut } from '../suggested.ts'
@@ -39,30 +42,31 @@ const KINDS = { [INSERTED]: 'insertion', [STRUCK]: 'deletion', [FORMATTED]: 'for
 
 export class Suggestions {
   readonly #stored: StoredSuggestions
+  readonly #positions: Positions
 
   /** Use `suggestions(text)`. @internal */
   constructor(text: RichText) {
     this.#stored = new StoredSuggestions(text)
+    this.#positions = text[$.positions]
   }
 
   /** Those that are neither accepted nor rejected, in the order of the text. */
   get all(): readonly Suggestion[] {
     const found = new Map<string, Suggestion>()
+    const spans = this.#positions.spans()
     for (const part of this.#stored.parts()) {
       const { by, atMs } = part.value
       const { parts } = found.get(part.id) ?? { parts: [] }
-      found.set(part.id, { id: part.id, by, atMs, parts: [...parts, ...this.#partsOf(part)] })
+      found.set(part.id, { id: part.id, by, atMs, parts: [...parts, ...this.#partsOf(part, spans)] })
     }
-    return [...found.values()]
+    return [...found.values()].sort((a, b) => (a.parts[0]?.from ?? 0) - (b.parts[0]?.from ?? 0))
   }
 
-  #partsOf({ name, value, ranges }: StoredPart): SuggestedPart[] {
+  #partsOf({ name, value, ranges }: StoredPart, spans: readonly Span[]): SuggestedPart[] {
     const { by: _by, atMs: _atMs, ...formatting } = value
-    const { text } = this.#stored.text.parts
-    return ranges.map(({ start, end }) => {
-      const from = Math.max(0, start)
-      return { kind: KINDS[name[0] as keyof typeof KINDS], from, to: end, text: text.slice(from, end), ...formatting }
-    })
+    const { text } = this.#stored.index
+    const kind = KINDS[name[0] as keyof typeof KINDS]
+    return ranges.flatMap((range) => piecesOf(text, spans, range).map((piece) => ({ kind, ...piece, ...formatting })))
   }
 
   /** Does what one suggestion says, or all of them. Of a deletion, only the text that is here now is deleted. */
@@ -91,10 +95,10 @@ export class Suggestions {
   #format(name: string, { mark, value = null, block, inside }: StoredPart['value']): void {
     const { text } = this.#stored
     for (const { start, end } of this.#rangesOf(name).reverse()) {
-      if (inside !== undefined) this.#stored.putInto({ start, end }, inside)
+      if (inside) this.#stored.putInto({ start, end }, inside)
       if (mark !== undefined) text.mark(start, end, mark, value)
       // A range with a block begins with the border before it.
-      if (block !== undefined) text.setBlocks(Math.min(start + 1, end), end, block)
+      if (block) text.setBlocks(Math.min(start + 1, end), end, block)
     }
     // A block that was deleted, and that somebody has written in, has got its border back: that moves what is behind.
     this.#stored.clear(name, this.#rangesOf(name))
@@ -122,7 +126,7 @@ export class Suggestions {
     const byLine = new Map<number, PlacedBlock[]>()
     for (const block of blocks) pushTo(byLine, index.lines.at(block.from).index, block)
     const order = shownOrder(index, (line) => byLine.get(line)?.[0]?.inside ?? [])
-    return (order ?? Array.from(index.lines.all.keys())).flatMap((line) => byLine.get(line) ?? [])
+    return (order ?? [...index.lines.all.keys()]).flatMap((line) => byLine.get(line) ?? [])
   }
 
   /** A block as it would be with some formatting. */
@@ -133,14 +137,30 @@ export class Suggestions {
     let changed = block
     for (const { start, end } of ranges) {
       const hasBorder = start < block.from && end >= block.from
-      if (head !== undefined && hasBorder) changed = { ...changed, attrs: {}, ...head }
-      if (inside !== undefined && hasBorder) changed = { ...changed, inside: this.#stored.pathOf(inside) }
+      if (head && hasBorder) changed = { ...changed, attrs: {}, ...head }
+      if (inside && hasBorder) changed = { ...changed, inside: this.#stored.pathOf(inside) }
       if (mark !== undefined && start < block.to && end > block.from) {
         changed = { ...changed, runs: markRuns(changed, { start, end }, mark, value) }
       }
     }
     return changed
   }
+}
+
+type Piece = Pick<SuggestedPart, 'from' | 'to' | 'text'>
+
+/** Where a range of the stored text shows: in several places if blocks in it were moved apart. */
+function piecesOf(text: Text, spans: readonly Span[], range: Range): Piece[] {
+  const pieces: Piece[] = []
+  for (const { from, to, at } of spans) {
+    const [start, end] = [Math.max(range.start, from - Math.min(at, 1)), Math.min(range.end, to)]
+    // What is suggested for the first block may cover only the border that it does not have.
+    if (start > end || (start === end && range.start !== from - 1)) continue
+    const last = pieces.at(-1)?.to === start - from + at ? pieces.pop() : undefined
+    const units = (start < from ? MARKER : '') + text.slice(Math.max(start, from), end)
+    pieces.push({ from: last?.from ?? start - from + at, to: end - from + at, text: (last?.text ?? '') + units })
+  }
+  return pieces
 }
 
 function markRuns(

@@ -1,0 +1,78 @@
+/** Compares the formatting of blocks that have the same text. */
+import { isSameJson } from '../codec/difference.ts'
+import type { JsonValue } from '../codec/json.ts'
+import { type Block, PARAGRAPH, type Run } from './blocks.ts'
+import type { Wanted } from './format-writer.ts'
+import { BLOCK, EMBEDDED, TYPE } from './names.ts'
+import type { StoredBlock } from './stored-blocks.ts'
+
+export type Knows = (type: string) => boolean
+
+/** The formats that give blocks the wanted types, marks and embeds, as far as `knows` says that the writer knows them. */
+export function formatChanges(present: readonly StoredBlock[], wanted: readonly Block[], knows: Knows): Wanted[] {
+  return present.flatMap((block, i) => {
+    const shall = wanted[i] as Block
+    const marks = runChanges(block, shall.runs).filter((each) => isKnown(each, block, knows))
+    return knows(block.type) ? [...headChanges(block, shall), ...marks] : marks
+  })
+}
+
+/** Type and attributes are written over the whole block, so that both parts have them if others split it. */
+function headChanges(present: StoredBlock, wanted: Block): Wanted[] {
+  const [before, after] = [present, wanted].map(({ type, attrs = {} }) => {
+    const attributes = Object.entries(attrs).map(([name, value]) => [BLOCK + name, value])
+    return { [TYPE]: type === PARAGRAPH ? null : type, ...Object.fromEntries(attributes) } as Record<string, JsonValue>
+  }) as [Record<string, JsonValue>, Record<string, JsonValue>]
+  return valueChanges(before, after, { from: present.from - 1, to: present.to })
+}
+
+function valueChanges(
+  before: Readonly<Record<string, JsonValue>>,
+  after: Readonly<Record<string, JsonValue>>,
+  range: Pick<Wanted, 'from' | 'to'>,
+): Wanted[] {
+  const names = new Set([...Object.keys(before), ...Object.keys(after)])
+  return [...names]
+    .filter((name) => !isSameJson(before[name] ?? null, after[name] ?? null))
+    .map((name) => ({ name, value: after[name] ?? null, ...range }))
+}
+
+/** Compares the formatting of a text, which is the same on both sides. */
+function runChanges({ from, runs: present }: StoredBlock, wanted: readonly Run[]): Wanted[] {
+  const changes: Wanted[] = []
+  const [a, b] = [lengthsOf(present), lengthsOf(wanted)]
+  let at = from
+  for (let i = 0, k = 0; i < a.length && k < b.length; ) {
+    const [old, shall] = [a[i] as Measured, b[k] as Measured]
+    const to = Math.min(from + old.end, from + shall.end)
+    if (to > at) changes.push(...valueChanges(valuesOf(old.run), valuesOf(shall.run), { from: at, to }))
+    if (from + old.end === to) i += 1
+    if (from + shall.end === to) k += 1
+    at = to
+  }
+  return changes
+}
+
+/** Whether a change of a mark or embed is meant by somebody who knows some types only. */
+function isKnown({ name, from }: Wanted, { from: start, runs }: StoredBlock, knows: Knows): boolean {
+  if (name !== EMBEDDED) return knows(name.split('/')[0] as string)
+  const present = lengthsOf(runs).find(({ end }) => end > from - start)?.run.embed
+  return !present || knows(present.type)
+}
+
+interface Measured {
+  readonly run: Run
+  readonly end: number
+}
+
+function lengthsOf(runs: readonly Run[]): Measured[] {
+  let end = 0
+  return runs.map((run) => {
+    end += run.text.length
+    return { run, end }
+  })
+}
+
+/** An object without attributes is the same as one with none set. */
+const valuesOf = ({ marks, embed }: Run): Record<string, JsonValue> =>
+  embed === undefined ? marks : { ...marks, [EMBEDDED]: { attrs: {}, ...embed } as JsonValue }
