@@ -109,6 +109,7 @@ test.each([
   [DELETE_HEAD, 'restore'],
   [DELETE_HEAD, 'import'],
   [`UPDATE documents SET id = CAST('plam' AS BLOB)`, 'restore'],
+  [`INSERT INTO tenants (tenant, name) VALUES (9, CAST('acmf' AS BLOB)); UPDATE documents SET tenant = 9`, 'restore'],
 ])('an earlier backup brings a document of unknown name back closed: %s, %s', async (harm, command) => {
   const { run, storeOf } = await leaveOutUnnamed(harm)
   await run(command, 'damaged', 'restored')

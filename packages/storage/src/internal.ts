@@ -7,7 +7,7 @@ import type { StoreUrl } from './url.ts'
 
 export { requireImportable } from './archive/import-archive.ts'
 export { readDocument } from './archive/read-document.ts'
-export { isLostName, structureOf } from './common/structure.ts'
+export { structureOf } from './common/structure.ts'
 
 type EmbeddedUrl = Extract<StoreUrl, { readonly path: string }>
 

@@ -2,9 +2,7 @@
  * Marks for tenants of which a backup may have left out documents without knowing their names. Any missing document may
  * be one of those, so it has lost its grants. A mark is an ordinary value, and lasts until an operator removes it.
  */
-import { isLostName } from '@joinery/storage/internal'
 import type { DocumentKey, Store } from '@joinery/sync'
-import { isCompanionTenant } from '@joinery/sync/internal'
 import type { Damage } from './left-out.ts'
 import { hasLostGrants, hasMark, LOST_GRANTS, MARKED } from './lost-grants.ts'
 
@@ -13,12 +11,9 @@ const markOf = (tenant: string): string => ALL_TENANTS + tenant
 
 export const isUnnamedMark = (name: string): boolean => name.startsWith(ALL_TENANTS)
 
-/** The name in a damaged head may itself be damaged, and damage to the store's own files may hide any document. */
+/** The id and the tenant of a damaged head may be what is damaged, and damage to the store's own files may hide any document. */
 export function unnamedMarksOf({ records, isCurrent }: Damage): string[] {
-  const marks = records.flatMap(({ type, tenant }) =>
-    type !== 'head' || isCompanionTenant(tenant) ? [] : [isLostName(tenant) ? ALL_TENANTS : markOf(tenant)],
-  )
-  return [...new Set(isCurrent === undefined ? marks : [ALL_TENANTS])]
+  return isCurrent !== undefined || records.some(({ type }) => type === 'head') ? [ALL_TENANTS] : []
 }
 
 /** @param tenant marks only that tenant, if any of the marks covers it. */

@@ -45,5 +45,3 @@ export function saveCounters(store: Store): Promise<void> {
 
 /** Stands for the name of a document or tenant of which only the number in a SQL table is left. */
 export const lostName = (number: number | string): string => `(name lost, number ${number})`
-
-export const isLostName = (name: string): boolean => /^\(name lost, number \w+\)$/.test(name)
