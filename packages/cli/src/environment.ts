@@ -15,14 +15,17 @@ export interface Environment {
   readonly nowMs: () => number
   /** Calls the handler on every SIGTERM and SIGINT. */
   readonly onSignal: (handle: (signal: NodeJS.Signals) => void) => void
+  /** From now on, the command fails if the reader of its output leaves. */
+  readonly requireReader?: () => void
   readonly exit: (code: number) => void
   readonly version: string
 }
 
 export function systemEnvironment(): Environment {
+  let needsReader = false
   return {
     variables: process.env,
-    stdout: outputOver(process.stdout, endOnFailure),
+    stdout: outputOver(process.stdout, (error) => endOnFailure(error, needsReader)),
     stderr: outputOver(process.stderr),
     random: (bytes) => randomBytes(bytes),
     nowMs: Date.now,
@@ -30,14 +33,17 @@ export function systemEnvironment(): Environment {
       process.on('SIGTERM', handle)
       process.on('SIGINT', handle)
     },
+    requireReader() {
+      needsReader = true
+    },
     exit: (code) => process.exit(code),
     version: packageVersion(),
   }
 }
 
-/** A reader such as `head` closes the pipe when it has enough, which is no error. Everything else is. */
-function endOnFailure(error: NodeJS.ErrnoException): void {
-  if (error.code === 'EPIPE') process.exit(0)
+/** A reader such as `head` closes the pipe when it has enough, which is no error if the output is all that the command does. */
+function endOnFailure(error: NodeJS.ErrnoException, needsReader: boolean): void {
+  if (error.code === 'EPIPE' && !needsReader) process.exit(0)
   process.stderr.write(`joinery: the output could not be written: ${error.message}\n`)
   process.exit(1)
 }

@@ -146,3 +146,10 @@ test('an archive in a pipe is refused before a store is created', async () => {
   }
   expect(existsSync(expand('B').slice('sqlite:'.length))).toBe(false)
 })
+
+test('verify takes a lost place for damage, and checks the documents all the same', async () => {
+  const { expand, run, serve } = workspace()
+  await serve('A', '@A', ({ add }) => add('plan', file))
+  rmSync(expand('@A').slice('folder:'.length), { recursive: true })
+  expect(await run('verify --store A')).toMatchObject({ code: 3, stdout: expect.stringContaining('place for files') })
+})

@@ -49,7 +49,7 @@ async function write(
 ): Promise<void> {
   const url = lastingStore(options.store)
   requireNew(file)
-  const signal = interruption(environment)
+  const signal = interruption(environment, selection.content === 'documents' && file === STDOUT)
   const shown = progress(environment)
   // An archive on the standard output must not be mixed with messages.
   const said = report(file === STDOUT ? environment.stderr : environment.stdout, options)

@@ -116,7 +116,7 @@ export async function requireFilesOf(
   const [place, usual] = [formatFilesUrl(url), known ?? formatFilesUrl(filesBeside(store))]
   const standing = await standingOf(files, owner ?? { storeId: '', hasWritten: false, hasGap: false })
   if (standing === 'missing') {
-    throw new UsageError(
+    throw new MissingFilesError(
       `the files that this store has written are missing from ${place}`,
       `Check that the place is right and mounted. If they are lost, run joinery claim-files. ${advice}`,
     )
@@ -131,3 +131,6 @@ export async function requireFilesOf(
   const isAbsent = url.kind === 'folder' && !existsSync(url.path)
   stderr.write(`No files are included: there is ${isAbsent ? `no folder ${url.path}` : `none in ${place}`}.\n`)
 }
+
+/** The place is empty, although its store has written to it. */
+export class MissingFilesError extends UsageError {}

@@ -16,6 +16,7 @@ import { type DocumentKey, requireFinished, type Store } from '@joinery/sync'
 import type { Environment } from '../environment.ts'
 import { isMissing, openIfPresent } from '../existing-store.ts'
 import { printLine } from '../output.ts'
+import { printable } from '../printable.ts'
 import { warnIfIncomplete } from '../running.ts'
 import { fileBytes } from './archive-file.ts'
 import { DamagedDataError } from './damage.ts'
@@ -102,6 +103,18 @@ function requireWhole(leftOut: LeftOut | undefined, { stderr }: Environment): vo
   throw new DamagedDataError('the backup was made of a damaged store, and is incomplete', leftOutAdvice(leftOut))
 }
 
+const RULES = 'rules/'
+
+/** An import brings no rules, and without them every document that grants no roles is open. */
+async function warnOfMissingRules(store: Store, tenants: readonly string[], { stderr }: Environment): Promise<void> {
+  const present = new Set<string>()
+  for (const { name } of await store.values(RULES, ({ record }) => void present.add(record.id))) present.add(name)
+  for (const tenant of tenants.filter((each) => !present.has(RULES + each))) {
+    const text = `Warning: the rules of tenant ${JSON.stringify(tenant)} are not imported. Until you set them, its documents without grants are open to everybody in it.`
+    stderr.write(`${printable(text)}\n`)
+  }
+}
+
 export interface ImportOptions extends RestoreOptions {
   readonly scope: Scope
   readonly existing: 'refuse' | 'skip'
@@ -129,6 +142,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
     if (isNew) environment.stderr.write(`Created the store ${formatStoreUrl(url)}.\n`)
     let leftOut: LeftOut | undefined
     const unnamed: string[] = []
+    const ruled: string[] = []
     const guard = new ImportGuard(to!)
     const isInScope = ({ tenant, id }: DocumentKey) => tenant === (scope.tenant ?? tenant) && id === (scope.id ?? id)
     const importing = importArchive({
@@ -140,6 +154,7 @@ export async function importDocuments(options: ImportOptions, environment: Envir
       signal,
       onValue(name, value) {
         if (isUnnamedMark(name)) unnamed.push(name)
+        if (name.startsWith(RULES)) ruled.push(name.slice(RULES.length))
         if (name !== leftOutValue) return
         environment.stderr.write('Warning: the backup was made of a damaged store.\n')
         leftOut = JSON.parse(value) as LeftOut
@@ -161,6 +176,11 @@ export async function importDocuments(options: ImportOptions, environment: Envir
       .finally(shown.end)
       .finally(() => printGuarded(environment.stderr, guard))
     await files.list(scope)
+    await warnOfMissingRules(
+      to!,
+      ruled.filter((tenant) => tenant === (scope.tenant ?? tenant)),
+      environment,
+    )
     const text = `${imported} documents imported, ${skipped} skipped${files.count > 0 ? `, ${files.count} files` : ''}`
     printLine(environment.stdout, json ? { imported, skipped, ...(files.count > 0 && { files: files.count }) } : text)
     files.reportLeftOut(options.file)

@@ -14,7 +14,7 @@ import { requireNew } from './archive-file.ts'
 import { adviseToStop, DamagedDataError, describeRecord, openDespiteDamage } from './damage.ts'
 import { MISSING_ADVICE } from './damaged-files.ts'
 import { DocumentFiles, type FilesFlag } from './document-files.ts'
-import { filesKnownTo, type KnownFiles } from './files-source.ts'
+import { filesKnownTo, type KnownFiles, MissingFilesError } from './files-source.ts'
 import { interrupted, interruption } from './interruption.ts'
 import { progress } from './progress.ts'
 import { lastingStore } from './stores.ts'
@@ -49,6 +49,10 @@ const KINDS = {
   refilled: [
     'a copy that a device brought back earlier makes up for the damage, possibly for all of it',
     'A document whose content may be complete is repaired when an owner opens it on a device that has it. Or check its value with --extract FILE, then accept it with --repair.',
+  ],
+  place: [
+    'the files that the store has written are not there',
+    'Check that the place for files is right and mounted, or give it with --files. If the files are lost, run joinery claim-files.',
   ],
   version: [
     'its content is lost',
@@ -215,7 +219,12 @@ async function verifyOpened(
   }
   try {
     const known = await filesUnlessDamaged(opened, environment)
-    if (known !== undefined) await files.openFrom(url, { ...flags, ...known }, scope)
+    const onMissing = (error: unknown): void => {
+      if (!(error instanceof MissingFilesError)) throw error
+      findings.add('place', 'place for files', { damaged: 'place', message: error.message })
+      environment.stderr.write(`Warning: ${error.message}.\n`)
+    }
+    if (known !== undefined) await files.openFrom(url, { ...flags, ...known }, scope).catch(onMissing)
     if (extract !== undefined) extracted = await open(extract, 'ax', 0o600)
     const onProgress = (documents: number) => shown.update('verifying', documents)
     const options = { scope, extracts: extract !== undefined, onFinding, onProgress, signal }

@@ -1,4 +1,4 @@
-import { DamagedStoreError, StoreError, type StoreIdentity } from '@joinery/sync'
+import { StoreError, type StoreIdentity } from '@joinery/sync'
 import { missingStepsValue } from '@joinery/sync/internal'
 import type { Client } from 'pg'
 import { notedSteps } from '../common/identity.ts'
@@ -79,7 +79,8 @@ function refusalOf(cause: unknown, schema: string): unknown {
   if (state === '42501') return new StoreError('STORE_IO', `the user may not work in schema ${schema}`, { cause })
   if (!INCOMPLETE.includes(state)) return cause
   const message = `schema ${schema} is incomplete, as after loading a part of a dump: ${(cause as Error).message}`
-  return new DamagedStoreError('STORE_FORMAT', message, { cause })
+  const advice = 'Drop the schema and load a complete dump, or restore a backup into a new store.'
+  return Object.assign(new StoreError('STORE_FORMAT', message, { cause }), { advice })
 }
 
 async function firstFreeSlot(client: Client, { schema, seatsMax }: OwnerSlotOptions): Promise<number> {
