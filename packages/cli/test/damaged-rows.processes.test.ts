@@ -6,6 +6,7 @@ import { withMissingSettings } from '@joinery/server/internal'
 import type { Store } from '@joinery/sync'
 import { startPostgres } from '@joinery/test-servers'
 import { afterAll, describe, expect, test } from 'vitest'
+import { startPeople } from '../../server/test/live/people.ts'
 import { openDatabase } from '../../storage/src/leveldb/database.ts'
 import { headKey, markKey, valueKey } from '../../storage/src/leveldb/keys.ts'
 import { defaultLevelLimits } from '../../storage/src/leveldb/limits.ts'
@@ -144,4 +145,14 @@ test('a refused restore, import or migration creates no store', async () => {
     expect((await joineryHere(command)).code, command.join(' ')).not.toBe(0)
     expect(readdirSync(empty), command.join(' ')).toEqual([])
   }
+})
+
+test('a head without a checksum that passes over changes is not served as an empty document', async () => {
+  const { url } = kinds.postgres()
+  const first = await startPeople({ store: url })
+  for (const value of [['a'], ['a', 'b']]) await first.call('ann', 'PUT', 'docs/plan', { type: 'orset', value })
+  await first.sync.close()
+  await sql(postgres.url, `UPDATE ${new URL(url).searchParams.get('schema')}.documents SET compacted_version = version`)
+  const { status, json } = await (await startPeople({ store: url })).call('ann', 'GET', 'docs/plan')
+  expect([503, 'a,b']).toContain(status === 200 ? String(json.value) : status)
 })

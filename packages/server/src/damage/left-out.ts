@@ -5,6 +5,7 @@
 import { compareUtf8 } from '@joinery/core'
 import type { StoreItem } from '@joinery/storage/archive'
 import type { DamagedRecord } from '@joinery/sync'
+import { isCompanionTenant } from '@joinery/sync/internal'
 import { documentsAmong, LOST_GRANTS, MARKED, markOf } from './lost-grants.ts'
 import { type Withdrawn, withdrawOutdatedSettings } from './outdated-settings.ts'
 import { unnamedMarksOf } from './unnamed-documents.ts'
@@ -91,7 +92,7 @@ export function replaceLostSettings(
 
   const closed = new Set(under(RULES, lost).map((name) => name.slice(RULES.length)))
   if (isUncertain && mayLack(RULES, 'rules-changed')) {
-    for (const tenant of tenants) if (!values.has(RULES + tenant)) closed.add(tenant)
+    for (const tenant of tenants) if (!values.has(RULES + tenant) && !isCompanionTenant(tenant)) closed.add(tenant)
   }
   for (const tenant of closed) values.set(RULES + tenant, '[]')
 

@@ -86,6 +86,9 @@ export class DocumentLoader {
     const content = await readContent(this.#store, head)
     if (content === undefined) return undefined
     const { snapshot, log } = content
+    // Without a snapshot, only a deletion cuts the log. The store reports damage if there was none.
+    if (!snapshot && head.compactedVersion > 0 && head.compactedVersion > documentAttributes(head).base)
+      await this.#store.tombstone(head.key)
     const arrivals = snapshot === undefined ? new Arrivals() : readSnapshotAttributes(snapshot.attributes).arrivals
     for (const server of this.#servers) arrivals.bind(server, SERVER)
     for (const entry of log) noteArrival(arrivals, entry)
