@@ -176,6 +176,8 @@ export class Committer {
       const answer = outcome.answer(next.head)
       if (outcome.entries.length === 0) {
         await this.#requireCurrent(key, loaded)
+        // A repetition might change something by the time it comes.
+        if (request !== undefined) await store.importReceipts([request.receipt(answer)])
         return answer
       }
       if (next.kind === 'end' && loaded !== undefined) await unlist(store, loaded.head, next.head)

@@ -112,3 +112,14 @@ test('a leaked token is enough to take its invitation back', async () => {
   expect(await accept(at, 'ben', token)).toMatchObject(refused)
   expect(JSON.stringify((await at.call('ann', 'GET', `${DOCUMENT}/ops`)).json)).not.toContain(token)
 })
+
+test('a grant that changed nothing is not executed again under its key', async () => {
+  const at = await withPlan()
+  const path = `${DOCUMENT}/access/user:ben`
+  const grant = (headers = {}) => at.call('ann', 'PUT', path, { role: 'writer' }, headers)
+  await grant()
+  const { json } = await grant({ 'Idempotency-Key': 'k' })
+  await at.call('ann', 'DELETE', path)
+  expect((await grant({ 'Idempotency-Key': 'k' })).json).toEqual(json)
+  expect((await at.call('ben', 'GET', DOCUMENT)).status).toBe(403)
+})
