@@ -76,7 +76,10 @@ export async function sendPart(
   })
 }
 
-/** @param to is not included. Throws a `ClientError`. */
+/**
+ * Returns the rest of the file if the response ignores the range. Throws a `ClientError`.
+ * @param to is not included.
+ */
 export async function readPart(
   file: FileAddress,
   { from, to }: { readonly from: number; readonly to: number },
@@ -92,7 +95,7 @@ export async function readPart(
     const body = await answer.blob()
     // A proxy may leave out the range, and a captive portal answers with a page of its own.
     const isFile = answer.status === 200 && (body.size === file.size || SERVED_TYPES.test(body.type))
-    if (isFile) return body.slice(from, to)
+    if (isFile) return body.slice(from)
     accept(answer, await body.text(), answerBytesMax)
     throw unreachable(undefined, false)
   }).catch(refuseIfDamaged)

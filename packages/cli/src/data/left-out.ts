@@ -36,7 +36,7 @@ export function leftOutAdvice(leftOut: LeftOut): string {
   const lines = [
     'All other data is restored. Devices bring back the documents they have, or import them from an earlier backup.',
     documentsAmong(records).length > 0 &&
-      'A document that was left out comes back closed to everybody: name its owner with joinery access reopen.',
+      'A document that was left out comes back closed to everybody, even if it had been deleted: delete it again, or name its owner with joinery access reopen.',
     unnamedMarksOf(leftOut).length > 0 &&
       'Names of documents may be lost, so every missing document that may be one of them comes back closed, until you run joinery forget-left-out.',
     tenants !== '' &&

@@ -7,7 +7,7 @@ import type { ClientOptions } from '../../src/index.ts'
 
 async function start(size: number) {
   const place = memoryFiles()
-  const { client, call } = await startPeople({ files: place, fileLimits: { filePieceBytesMax: 100_000 } })
+  const { client, call, url } = await startPeople({ files: place, fileLimits: { filePieceBytesMax: 100_000 } })
   const device = (who: string, options?: Partial<ClientOptions>) =>
     openFiles(client(who, options), { limits: { retryMsMin: 1, retryMsMax: 10 } })
   const content = new Uint8Array(size).fill(7)
@@ -17,7 +17,7 @@ async function start(size: number) {
   await call('ann', 'PUT', 'docs/plan', { type: 'lww', value: file })
   const pieces: string[] = []
   for await (const { name } of place.list('')) if (/\/\d+-\d+$/.test(name)) pieces.push(name)
-  return { place, device, content, file, lastPiece: pieces.sort().at(-1)! }
+  return { place, url, device, content, file, lastPiece: pieces.sort().at(-1)! }
 }
 
 test.each([
@@ -40,6 +40,22 @@ test.each([
   expect((await bobs.read('plan', file)).size).toBe(size)
 })
 
+test('a download that damage broke off cannot be resumed until the file is repaired', async () => {
+  const { place, url, file, lastPiece } = await start(250_000)
+  const printed = vi.spyOn(console, 'error').mockReturnValue()
+  onTestFinished(() => printed.mockRestore())
+  const download = (headers = {}) =>
+    fetch(`${url}/v1/docs/plan/files/${file.hash}`, {
+      headers: { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'bob', 'X-API-Key': 'bob', ...headers },
+    })
+  const intact = (await place.read(lastPiece))!
+  await place.write(lastPiece, new Uint8Array(intact.length))
+  await expect(download().then((response) => response.blob())).rejects.toThrow()
+  expect(await (await download({ Range: 'bytes=200000-' })).json()).toMatchObject({ code: 'FILE_DAMAGED' })
+  await place.write(lastPiece, intact)
+  expect((await download({ Range: 'bytes=200000-' })).status).toBe(206)
+})
+
 test.each([200, 403])('a read outlasts the page of a captive portal with status %i', async (status) => {
   const { device, file } = await start(5000)
   const pages = [new Response('<html>Sign in</html>', { status, headers: { 'Content-Type': 'text/html' } })]
@@ -48,13 +64,16 @@ test.each([200, 403])('a read outlasts the page of a captive portal with status 
   expect(pages).toEqual([])
 })
 
-test('behind a proxy that leaves out ranges, a read succeeds, and rejects if its size is wrong', async () => {
-  const { device, file } = await start(300_000)
-  const bobs = device('bob', {
-    fetch: (url, { headers: { Range: _, ...headers }, ...init }) => fetch(url, { ...init, headers } as RequestInit),
-  })
+test('behind a proxy that leaves out ranges, a read takes one request, and rejects if its size is wrong', async () => {
+  const { device, file } = await start(900_000)
+  const withoutRange = vi.fn<NonNullable<ClientOptions['fetch']>>(
+    (url, { headers: { Range: _, ...headers }, ...init }) => fetch(url, { ...init, headers } as RequestInit),
+  )
+  const bobs = device('bob', { fetch: withoutRange })
   await expect(bobs.read('plan', { ...file, size: 5 })).rejects.toMatchObject({ code: 'CLIENT_BAD_ANSWER' })
-  expect((await bobs.read('plan', file)).size).toBe(300_000)
+  withoutRange.mockClear()
+  expect((await bobs.read('plan', file)).size).toBe(900_000)
+  expect(withoutRange).toHaveBeenCalledOnce()
 })
 
 test('a read with a wrong size does not fail a simultaneous one', async () => {

@@ -50,10 +50,12 @@ export class GrantEditor implements DocumentAccess {
     if (!isWho(who) && !(who === RULES && role === 'none')) {
       throw new ServerError('BODY_INVALID', `${JSON.stringify(who)} is not user:ID, group:NAME, node:NAME, key:ID or *`)
     }
-    const { type } = await this.list(caller, id)
-    await this.#options.gate.require(granting(caller, id, { type, who, role }))
+    const authorize = async (): Promise<void> => {
+      const { type } = await this.list(caller, id)
+      await this.#options.gate.require(granting(caller, id, { type, who, role }))
+    }
     const again = async (before: ShortAnswer): Promise<GrantAnswer> => ({ ...before, who, role })
-    return this.#options.committer.commitRequest({ caller, id, idempotency, again }, async (loaded) => {
+    return this.#options.committer.commitRequest({ caller, id, idempotency, again, authorize }, async (loaded) => {
       this.#requireAllowed(caller, id, request, loaded)
       const { head, doc } = requireExisting(loaded, id, this.#storeId)
       const answer = (next: typeof head): GrantAnswer => ({

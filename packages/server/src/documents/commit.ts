@@ -51,6 +51,8 @@ export interface WriteRequest<A> {
   readonly id: string
   readonly idempotency: Idempotency | undefined
   readonly again: Again<A>
+  /** Runs before the document is locked. A repetition skips it, because the first request may have ended the role that it needs. */
+  readonly authorize?: () => Promise<void>
 }
 
 /** A request with an idempotency key. */
@@ -87,10 +89,14 @@ export class Committer {
       return task(loaded)
     }
     const repeatable = this.#repeatable(request)
-    if (repeatable === undefined) return this.commit(key, write)
+    const execute = async (): Promise<A> => {
+      if (request.authorize !== undefined) await request.authorize()
+      return registry.locked(key, () => this.#commit(key, write, repeatable))
+    }
+    if (repeatable === undefined) return execute()
     return mutex.run(repeatable.lock, async () => {
       const before = await repeatable.before()
-      if (before === undefined) return registry.locked(key, () => this.#commit(key, write, repeatable))
+      if (before === undefined) return execute()
       return 'answer' in before ? before.answer : registry.locked(key, () => this.#again(key, before.short, repeatable))
     })
   }

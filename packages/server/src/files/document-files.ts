@@ -19,6 +19,7 @@ import { type OriginParts, requireOrigin } from './origin.ts'
 import { folderOfFile } from './pieces.ts'
 import { senderOf } from './recipient.ts'
 import { DAMAGED, readRecord } from './record.ts'
+import { Suspects } from './suspects.ts'
 import { Transfers, whileMoving } from './transfers.ts'
 import { Upload, type UploadContext } from './uploads.ts'
 
@@ -31,6 +32,7 @@ export interface AccessParts extends OriginParts, Pick<ServiceContext, 'store' |
 export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
   readonly #options: AccessParts & UploadContext
   readonly #transfers: Transfers
+  readonly #suspects = new Suspects()
 
   constructor(options: AccessParts & UploadContext) {
     this.#options = options
@@ -81,9 +83,13 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
       !(await isAwaited(store, { record, hash }, head))
     if (!isServed) throw new FileError('FILE_UNKNOWN', `the document "${id}" has no complete file ${hash}`)
     const takeSlot = () => this.#transfers.take(caller.tenant)
-    const onFailure = (error: unknown): void =>
+    const onFailure = (error: unknown): void => {
+      this.#suspects.noteFailure(folder, error)
       onWarning?.(`a download of the file ${hash} of ${labelOf(key)} was cut off`, error)
-    return openFile({ files, folder, hash, record, takeSlot, onFailure })
+    }
+    const file = openFile({ files, folder, hash, record, takeSlot, onFailure })
+    await this.#suspects.requireRepaired(folder, file)
+    return file
   }
 
   /** Who may change any field may add files that it refers to. Returns the head whose grants allow it. */

@@ -123,3 +123,25 @@ test('a grant that changed nothing is not executed again under its key', async (
   expect((await grant({ 'Idempotency-Key': 'k' })).json).toEqual(json)
   expect((await at.call('ben', 'GET', DOCUMENT)).status).toBe(403)
 })
+
+test('a removal that changed nothing is not executed again under its key', async () => {
+  const at = await withPlan()
+  const path = `${DOCUMENT}/access/user:ben`
+  const remove = () => at.call('ann', 'DELETE', path, undefined, { 'Idempotency-Key': 'k' })
+  const { json } = await remove()
+  await at.call('ann', 'PUT', path, { role: 'writer' })
+  expect((await remove()).json).toEqual(json)
+  expect((await at.call('ben', 'GET', DOCUMENT)).status).toBe(200)
+})
+
+test('somebody who has left a document gets the first response again, and nobody else does', async () => {
+  const at = await withPlan()
+  const path = `${DOCUMENT}/access/user:ben`
+  await at.call('ann', 'PUT', path, { role: 'writer' })
+  const leave = (who: string) => at.call(who, 'DELETE', path, undefined, { 'Idempotency-Key': 'k' })
+  const [first, second] = await Promise.all([leave('ben'), leave('ben')])
+  expect(first.status).toBe(200)
+  expect(second.json).toEqual(first.json)
+  expect((await leave('ben')).json).toEqual(first.json)
+  expect((await leave('cat')).status).toBe(403)
+})

@@ -114,8 +114,11 @@ function requireNotGone(path: string): void {
   const isThere = existsSync(path)
   const file = isThere ? realpathSync(path) : path
   if (isThere && statSync(file).size > 0) return
-  const left = ['.fence', '-wal'].map((end) => file + end).find(existsSync)
-  if (left === undefined) return
+  const left = ['.fence', '-wal']
+    .map((end) => file + end)
+    .filter(existsSync)
+    .join(' and ')
+  if (left === '') return
   const log = `${file}-wal`
   const caution = existsSync(log)
     ? `; if the file was moved, move ${log} with it, because that has its last writes`
