@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** The built package in a project that links it and its dependencies, as some package managers do. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** Rows that are gone, and counters that are behind: damage that no checksum shows. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+// Release test: starts many processes.
 /** Servers continue if their log cannot be written, and count the lost lines. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'

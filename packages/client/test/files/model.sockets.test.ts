@@ -1,3 +1,4 @@
+// Release test: many random histories.
 /**
  * Random histories of two devices and a real server. After each step:
  *

@@ -1,3 +1,4 @@
+// Release test: imports the server anew, because it mocks a module.
 /** Several people use one origin, whose clients all keep their files in one database. */
 import { defineSchema, list } from '@joinery/core'
 import { memoryMedium, memoryStore } from '@joinery/storage/memory'

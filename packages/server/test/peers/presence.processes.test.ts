@@ -1,3 +1,4 @@
+// Release test: starts PostgreSQL for one scenario.
 /** Who is present, and who may read, holds across connected servers. */
 import { type HostedDocument, PresenceBoard } from '@joinery/sync'
 import { type PostgresServer, startPostgres } from '@joinery/test-servers'

@@ -1,3 +1,4 @@
+// Release test: starts PostgreSQL for one scenario.
 /** Two servers on one PostgreSQL: one of them sends, and the other one goes on when that has stopped. */
 import { postgresStore } from '@joinery/storage/postgres'
 import { type PostgresServer, startPostgres } from '@joinery/test-servers'
