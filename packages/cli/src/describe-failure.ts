@@ -40,7 +40,10 @@ const dataAdvice: Readonly<Record<DataError['code'], readonly [string, number]>>
   DATA_DIFFERS: ['Stop every program that writes to one of the stores, then run the same command again.', 3],
   DATA_DAMAGED: ['Nothing after that line was read. Use another copy of the file.', 3],
   DATA_TRUNCATED: ['The file is incomplete: copying or writing it was interrupted. Use another copy.', 3],
-  DATA_FORMAT: ['Use a version of joinery at least as new as the one that wrote the file.', 3],
+  DATA_FORMAT: [
+    'Check that the file is an archive and not empty. Use a version of joinery at least as new as the one that wrote it.',
+    3,
+  ],
   DATA_TARGET_NOT_EMPTY: ['Give an empty store; nothing was written to this one.', 4],
   DATA_EXISTS: [
     'Use --existing skip to keep the documents of the store. That also completes an interrupted import.',

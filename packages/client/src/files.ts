@@ -79,6 +79,7 @@ class ClientFiles implements Files {
   readonly #downloads: Downloads
   readonly #endStatus: () => void
   readonly #endGivingWay: () => void
+  readonly #adding = new Set<Promise<FileValue>>()
   readonly #urls = new Map<string, string>()
   /** When files were last used, as the storage knows. */
   readonly #used = new Map<string, number>()
@@ -91,7 +92,12 @@ class ClientFiles implements Files {
     this.#transfer = new Transfer(client, this.#parts, this.#limits)
     this.#ledger = new FileLedger(chosen, (failures) => this.#transfer.rest(failures))
     this.#owner = new FileOwner(context, this.#ledger, storage === undefined)
-    this.#downloads = new Downloads(this.#transfer)
+    this.#downloads = new Downloads(this.#transfer, async (key) =>
+      this.#kept({ ...key, scope: await this.#owner.scope() }),
+    )
+    chosen.tabs?.listen((note) => {
+      if (note.kind === 'changed' && note.written !== undefined) void this.#downloads.noteStored(note.written)
+    })
     this.#uploads = new UploadQueue({
       parts: this.#parts,
       ledger: this.#ledger,
@@ -120,6 +126,12 @@ class ClientFiles implements Files {
   }
 
   async add(document: DocumentOfFile, content: FileContent, details: FileDetails = {}): Promise<FileValue> {
+    const adding = this.#add(document, content, details)
+    this.#adding.add(adding)
+    return adding.finally(() => this.#adding.delete(adding))
+  }
+
+  async #add(document: DocumentOfFile, content: FileContent, details: FileDetails): Promise<FileValue> {
     this.#requireOpen()
     const blob = blobOf(content)
     const { fileBytesMax } = this.#limits
@@ -157,6 +169,7 @@ class ClientFiles implements Files {
     } catch (error) {
       throw storageError(error)
     }
+    await this.#downloads.noteStored(nameOfKey(key))
     await this.#uploads.changed()
     // The caller would store the reference in the next person's copy.
     if (turn.isOver) throw turnOverError()
@@ -188,6 +201,8 @@ class ClientFiles implements Files {
 
   async saved(): Promise<void> {
     const { turn } = this.#parts.context
+    // biome-ignore lint/plugin: the caller of `add` gets its failure
+    await Promise.allSettled(this.#adding)
     await this.#refresh()
     if (this.#owner.isUndecided) this.#requireOpen()
     return this.#uploads.saved(turn)

@@ -12,13 +12,16 @@ import type { Environment, Output } from '../environment.ts'
 import { UsageError } from '../failure.ts'
 import { STDOUT } from '../options.ts'
 
+const SAVE_IT = 'An archive is checked before it is used: save it to a file.'
+
 /** Opens an existing file for reading, as often as needed. */
 export async function fileBytes(path: string): Promise<OpenBytes> {
   const stats = await stat(path).catch((error: Error) => {
+    if (path === STDOUT) throw new UsageError('the standard input can be read only once', SAVE_IT)
     throw new UsageError(`cannot read ${path}: ${error.message}`, 'Give the path of an archive.')
   })
   if (stats.isFIFO() || stats.isSocket() || stats.isCharacterDevice()) {
-    throw new UsageError(`${path} can be read only once`, 'An archive is checked before it is used: save it to a file.')
+    throw new UsageError(`${path} can be read only once`, SAVE_IT)
   }
   return () => createReadStream(path)
 }

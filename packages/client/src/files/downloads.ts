@@ -6,6 +6,9 @@ import { refusalOf, type Transfer } from './transfer.ts'
 import type { FileValue, ReadOptions } from './types.ts'
 
 interface Download {
+  readonly key: FileKey
+  /** Ends it with content that came from elsewhere. */
+  readonly finish: (content: Blob) => void
   readonly content: Promise<Blob>
   readonly listeners: Set<(received: number) => void>
   /** Those who wait. Without any, the download ends. */
@@ -17,10 +20,22 @@ const ON_THE_WAY: ReadonlySet<string | undefined> = new Set(['FILE_UNKNOWN', 'NO
 
 export class Downloads {
   readonly #transfer: Transfer
+  readonly #kept: (key: FileKey) => Promise<Blob | undefined>
   readonly #running = new Map<string, Download>()
 
-  constructor(transfer: Transfer) {
+  /** @param kept reads the present person's copy on this device, and does not reject. */
+  constructor(transfer: Transfer, kept: (key: FileKey) => Promise<Blob | undefined>) {
     this.#transfer = transfer
+    this.#kept = kept
+  }
+
+  /** A file was stored on this device, so its readers no longer need the server. @param name of its key. */
+  async noteStored(name: string): Promise<void> {
+    for (const { key, finish } of [...this.#running.values()]) {
+      // The scope of a read changes when the first person signs in.
+      const content = name.includes(key.hash) ? await this.#kept(key) : undefined
+      if (content !== undefined) finish(content)
+    }
   }
 
   async read(key: FileKey, file: FileValue, { onProgress, signal }: ReadOptions): Promise<Blob> {
@@ -44,13 +59,15 @@ export class Downloads {
     const tell = (received: number): void => {
       for (const listener of listeners) listener(received)
     }
-    const content = Promise.resolve()
-      .then(() => this.#fetch(key.document, file, { isWanted, tell }))
-      .finally(() => this.#running.delete(name))
+    let finish!: Download['finish']
+    const content = new Promise<Blob>((resolve, reject) => {
+      finish = resolve
+      queueMicrotask(() => this.#fetch(key.document, file, { isWanted, tell }).then(resolve, reject))
+    }).finally(() => this.#running.delete(name))
     content.catch(() => {
       // Those who still wait get the error. All of them may have aborted.
     })
-    const download: Download = { content, listeners, waiting: 0 }
+    const download: Download = { key, finish, content, listeners, waiting: 0 }
     this.#running.set(name, download)
     return download
   }

@@ -5,6 +5,8 @@ import { memoryFiles } from '../../../storage/src/files/memory.ts'
 import { openFiles } from '../../src/files.ts'
 import type { ClientOptions } from '../../src/index.ts'
 
+const BOB = { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'bob', 'X-API-Key': 'bob' }
+
 async function start(size: number) {
   const place = memoryFiles()
   const { client, call, url } = await startPeople({ files: place, fileLimits: { filePieceBytesMax: 100_000 } })
@@ -46,7 +48,7 @@ test('a download that damage broke off cannot be resumed until the file is repai
   onTestFinished(() => printed.mockRestore())
   const download = (headers = {}) =>
     fetch(`${url}/v1/docs/plan/files/${file.hash}`, {
-      headers: { 'X-Tenant-ID': 'acme', 'X-Node-ID': 'bob', 'X-API-Key': 'bob', ...headers },
+      headers: { ...BOB, ...headers },
     })
   const intact = (await place.read(lastPiece))!
   await place.write(lastPiece, new Uint8Array(intact.length))
@@ -83,4 +85,24 @@ test('a read with a wrong size does not fail a simultaneous one', async () => {
     { reason: { code: 'CLIENT_BAD_ANSWER' } },
     { value: { size: 999 } },
   ])
+})
+
+test('a waiting read gets a file that is added on this device', async () => {
+  const { device, content, file } = await start(999)
+  const unreachable = vi.fn(() => Promise.reject(new TypeError('fetch failed')))
+  const bobs = device('bob', { fetch: unreachable })
+  const read = bobs.read('plan', file)
+  await expect.poll(() => unreachable).toHaveBeenCalled()
+  await bobs.add('plan', content)
+  expect((await read).size).toBe(999)
+})
+
+test('saved waits for a file that is still being added', async () => {
+  const { device, url } = await start(999)
+  const bobs = device('bob')
+  const adding = bobs.add('plan', new Uint8Array(500_000))
+  await bobs.saved()
+  const { hash } = await adding
+  expect(bobs.uploads.list).toEqual([])
+  expect((await fetch(`${url}/v1/docs/plan/files/${hash}`, { headers: BOB })).status).toBe(200)
 })

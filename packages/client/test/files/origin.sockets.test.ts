@@ -104,3 +104,26 @@ test('of many actors, an upload names the latest runs of servers, and some of th
   expect(own.some((actor) => named.includes(actor))).toBe(true)
   expect(named.length).toBeLessThan(40)
 })
+
+test.each([
+  ['sent', []],
+  ['unsent', ['GONE']],
+])('a file that is %s does not wait for a lost document whose id was deleted since', async (state, codes) => {
+  const world = await startWorld()
+  const ann = await world.device('ann')
+  const backup = await world.backup()
+  await ann.attach('x', 'first')
+  await ann.saved('x')
+  if (state === 'unsent') {
+    await ann.disconnect()
+    await ann.attach('x', 'second')
+  }
+  await ann.restart(async () => {
+    await world.restore(backup)
+    await world.call('backend', 'PUT', 'docs/x', { type: 'doc', value: {} })
+    await world.call('backend', 'DELETE', 'docs/x')
+  })
+  await ann.connect()
+  if (state === 'sent') await ann.files.saved()
+  await expect.poll(() => codesOf(ann)).toEqual(codes)
+})

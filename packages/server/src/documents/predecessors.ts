@@ -21,7 +21,7 @@ export function predecessorsAfter(deleted: DocumentHead): readonly string[] | un
 }
 
 /** Whether it is certain that this store has deleted an incarnation. */
-export function wasDeleted(incarnation: string, head: DocumentHead): boolean {
+function wasDeleted(incarnation: string, head: DocumentHead): boolean {
   return incarnation === head.incarnation ? head.deleted : predecessorsOf(head)?.includes(incarnation) === true
 }
 

@@ -6,7 +6,6 @@
 import type { ActorId } from '@joinery/core'
 import type { DocumentHead } from '@joinery/sync'
 import type { DocumentLoader, LoadedDocument } from '../documents/loaded-document.ts'
-import { wasDeleted } from '../documents/predecessors.ts'
 import type { DocumentRegistry } from '../documents/registry.ts'
 import { ServerError } from '../errors.ts'
 import type { FileUpload } from '../files.ts'
@@ -17,12 +16,12 @@ export interface OriginParts {
   readonly loader: DocumentLoader
 }
 
-/** An incarnation that a restore has lost may come back, unless another one has taken its place. */
+/** An incarnation that a restore has lost may come back, unless another one has taken its place, even a deleted one. */
 export function requireIncarnation(incarnation: string | undefined, head: DocumentHead | undefined): void {
   if (incarnation === undefined || head === undefined) return
   const message = `the file was added to a document "${head.key.id}" that`
-  if (head.deleted && wasDeleted(incarnation, head)) throw new ServerError('GONE', `${message} has been deleted`)
-  if (head.deleted || head.incarnation === incarnation) return
+  if (head.deleted) throw new ServerError('GONE', `${message} has been deleted`)
+  if (head.incarnation === incarnation) return
   throw new ServerError('INCARNATION_MISMATCH', `${message} has been replaced by another one`)
 }
 
