@@ -50,7 +50,12 @@ const opened = new WeakMap<Client, ClientFiles>()
 export function openFiles(client: Client, options: FilesOptions = {}): Files {
   const own = unproxied(client)
   const before = opened.get(own)
-  if (before !== undefined && !before.isClosed) return before.facade
+  if (before !== undefined && !before.isClosed) {
+    if (options.storage !== undefined && options.storage !== before.storage) {
+      console.warn('Joinery: the files of this client are open already, so this `storage` is ignored')
+    }
+    return before.facade
+  }
   const files = new ClientFiles(own, options)
   opened.set(own, files)
   const { close, forget } = own
@@ -70,6 +75,7 @@ class ClientFiles implements Files {
   /** What the application gets. */
   readonly facade: Files
   readonly uploads: Uploads
+  readonly storage: FileStorage
   readonly #uploads: UploadQueue
   readonly #parts: ClientParts
   readonly #limits: FileLimits
@@ -89,6 +95,7 @@ class ClientFiles implements Files {
     const { context } = this.#parts
     this.#limits = { ...defaultFileLimits, ...limits }
     const chosen = storage ?? ('indexedDB' in globalThis ? browserFileStorage('joinery-files') : memoryFileStorage())
+    this.storage = chosen
     this.#transfer = new Transfer(client, this.#parts, this.#limits)
     this.#ledger = new FileLedger(chosen, (failures) => this.#transfer.rest(failures))
     this.#owner = new FileOwner(context, this.#ledger, storage === undefined)

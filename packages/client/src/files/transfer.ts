@@ -7,28 +7,30 @@ import type { Client } from '../client-types.ts'
 import { loadLater } from '../load-later.ts'
 import type { ClientParts } from '../parts.ts'
 import type { FileLimits } from './limits.ts'
-
-/** A part that takes longer is followed by a smaller one, and a fast one by a larger one. */
-const PART_MS = 1_000
+import { PartSize } from './part-size.ts'
 
 export class Transfer {
   readonly #client: Client
   readonly #parts: ClientParts
   readonly #limits: FileLimits
+  readonly #partSize: PartSize
   readonly #ends = new Set<() => void>()
   readonly #endStatus: () => void
   /** The greeting of the present session, and the subject of the token that it began with. */
   #session: { readonly welcome: unknown; readonly subject: unknown } | undefined
-  partBytes: number
   isClosed = false
 
   constructor(client: Client, parts: ClientParts, limits: FileLimits) {
     this.#client = client
     this.#parts = parts
     this.#limits = limits
-    this.partBytes = limits.partBytesFirst
+    this.#partSize = new PartSize(limits)
     this.#endStatus = client.onStatus(() => this.#sessionSubject())
     this.#sessionSubject()
+  }
+
+  get partBytes(): number {
+    return this.#partSize.bytes
   }
 
   /** Whom the server has named for the present session. */
@@ -68,11 +70,8 @@ export class Transfer {
     this.requireOnline()
     const requests = await loadLater(() => import('@joinery/http-client/file-requests'))
     const { host } = this.#parts.context
-    const { partTimeoutMs, partBytesMin, partBytesMax } = this.#limits
+    const { partTimeoutMs } = this.#limits
     const startedMs = host.nowMs()
-    const resize = (factor: number): void => {
-      this.partBytes = Math.min(partBytesMax, Math.max(partBytesMin, Math.round(this.partBytes * factor)))
-    }
     try {
       const answer = await this.#parts.request((options) => {
         // `auth` may return the token of the next person before the session of this one has ended.
@@ -81,13 +80,11 @@ export class Transfer {
         }
         return send(requests, { ...options, requestTimeoutMs: partTimeoutMs })
       })
-      const tookMs = host.nowMs() - startedMs
-      if (tookMs < PART_MS / 2 && bytes >= this.partBytes) resize(2)
-      else if (tookMs > 2 * PART_MS) resize(0.5)
+      this.#partSize.succeeded(bytes, host.nowMs() - startedMs)
       return answer
     } catch (error) {
       // Only a part that did not get through says something about the line.
-      if (bytes > 0 && refusalOf(error) === undefined) resize(0.5)
+      if (bytes > 0 && refusalOf(error) === undefined) this.#partSize.failed()
       throw error
     }
   }

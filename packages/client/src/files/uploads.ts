@@ -286,6 +286,8 @@ export class UploadQueue implements Uploads {
   async #try(next: Pending): Promise<boolean> {
     const { ledger, transfer, keptBytesMax } = this.#options
     const { releases } = this.#holds
+    const sentBytes = (): number => this.#sent.get(nameOfKey(next)) ?? 0
+    const sentBefore = sentBytes()
     try {
       const wait = await this.#attempt(next)
       if (wait === undefined) this.#holds.delete(next)
@@ -299,6 +301,8 @@ export class UploadQueue implements Uploads {
       const failure = storageError(error)
       const { isOnline } = transfer
       this.#errors.set(nameOfKey(next), failure)
+      // The pause grows only while attempts make no progress.
+      if (sentBytes() > sentBefore) this.#holds.delete(next)
       if (isOnline) this.#holds.set(next, undefined, releases)
       this.#passTurn()
       // Another person has files of their own.
