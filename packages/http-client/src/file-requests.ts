@@ -39,6 +39,7 @@ type FetchBytes = (
     readonly body?: Blob
     readonly signal: AbortSignal
     readonly redirect?: 'manual'
+    readonly cache?: 'no-store'
   },
 ) => Promise<Response>
 
@@ -90,6 +91,8 @@ export async function readPart(
       method: 'GET',
       headers: { ...callerHeaders(options), ...(to > from && { Range: `bytes=${from}-${to - 1}` }) },
       signal,
+      // The ETag is the expected hash, so a browser would keep a damaged part for good.
+      cache: 'no-store',
     })
     if (answer.status === 206) return answer.blob()
     const body = await answer.blob()

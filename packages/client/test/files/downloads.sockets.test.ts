@@ -106,3 +106,10 @@ test('saved waits for a file that is still being added', async () => {
   expect(bobs.uploads.list).toEqual([])
   expect((await fetch(`${url}/v1/docs/plan/files/${hash}`, { headers: BOB })).status).toBe(200)
 })
+
+test('a read bypasses the HTTP cache, which would keep a damaged part', async () => {
+  const { device, file } = await start(999)
+  const spy = vi.fn((url: string, init: unknown) => fetch(url, init as RequestInit))
+  await device('bob', { fetch: spy }).read('plan', file)
+  expect(spy).toHaveBeenCalledWith(expect.stringContaining(file.hash), expect.objectContaining({ cache: 'no-store' }))
+})
