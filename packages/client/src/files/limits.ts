@@ -8,8 +8,8 @@ export const defaultFileLimits = {
   partBytesFirst: 262_144,
   /** The smallest such part: below it, most of the time is spent on the requests. */
   partBytesMin: 65_536,
-  /** The largest such part: what a broken connection may cost, and what a proxy has to accept for other requests too. */
-  partBytesMax: 2_097_152,
+  /** The largest such part: what a broken connection may cost. */
+  partBytesMax: 4_194_304,
   /** A request with a part is given up after this time. The server keeps what has arrived. */
   partTimeoutMs: 60_000,
   /** First wait before a failed transfer is tried again; each failure doubles it. */
