@@ -10,11 +10,11 @@ import { formatChanges, type Knows } from './format-changes.ts'
 import type { FormatWriter, Wanted } from './format-writer.ts'
 import { type Gap, gapsBetween, type Plan, withMoves } from './gaps.ts'
 import { INSIDE, PLACE, REMOVED } from './names.ts'
+import { originsOf, ranksOf } from './order.ts'
 import { addSlot } from './places.ts'
 import type { RichIndex } from './rich-index.ts'
 import type { StoredBlock } from './stored-blocks.ts'
 import { typeAt } from './type-at.ts'
-import { unitAt } from './units.ts'
 
 export interface WriteOptions {
   /** Where the text was changed first, if that is known: of two equal characters side by side, either may be the new one. */
@@ -94,38 +94,49 @@ export class BlockWriter {
     const blocks = this.#index.blocks(first, end)
     for (const format of this.#index.rare) {
       const { name, from, to } = format
-      const isHere = blocks.some((block) => from >= block.from - 1 && from < block.to)
-      if (name === REMOVED && from < to && isHere) this.#formats.remove(format)
+      if (name !== REMOVED || from >= to) continue
+      if (blocks.some((block) => from >= block.from - 1 && from < block.to)) this.#formats.remove(format)
     }
   }
 
   /** Runs an edit of the text. The lines that remain keep their order, and new ones follow the one that they were split from. */
   keepOrder(edit: () => void): void {
-    const lines = (): StoredBlock[] => this.#index.blocks().filter(({ isLoose }) => !isLoose)
-    const markerOf = ({ from }: StoredBlock): number => from && unitAt(this.#text, from - 1)
-    const ranks = new Map(lines().map((line, rank) => [markerOf(line), rank]))
+    const index = this.#index
+    const [{ order }, markers] = [index, index.markers()]
     edit()
-    const places: Wanted[] = []
-    let [rank, value]: [number, JsonValue] = [0, null]
-    const wanted = lines()
-      .sort((a, b) => a.from - b.from)
-      .map((line) => {
-        const { from, to, place = null } = line
-        const known = ranks.get(markerOf(line))
-        if (known !== undefined) [rank, value] = [known, place]
-        else if (place !== value) places.push({ name: PLACE, value, from: from - 1, to })
-        return { line, rank }
-      })
-      .sort((a, b) => a.rank - b.rank)
-    this.#formats.writeAll(places)
+    const [ranks, origins] = [ranksOf(order), originsOf(markers, index.markers())]
+    this.#placeSplits(origins)
+    const rankOf = (line: number): number => ranks[origins[line] as number] ?? 0
     // A split or join can also separate a line from the slots in it.
-    let shown = lines().map(({ from }) => from)
-    for (const [i, { line }] of wanted.entries()) {
-      const before = wanted[i - 1]?.line
-      if (!before || shown.indexOf(before.from) < shown.indexOf(line.from)) continue
-      this.#move([line], before)
-      shown = lines().map(({ from }) => from)
+    this.#arrange([...index.order].sort((a, b) => rankOf(a) - rankOf(b) || a - b))
+  }
+
+  /** Gives new lines the place of the line that they were split from. */
+  #placeSplits(origins: readonly number[]): void {
+    const places: Wanted[] = []
+    for (let line = 1, source = 0; line < origins.length; line += 1) {
+      if (origins[line] !== origins[source]) source = line
+      if (source === line) continue
+      const [{ from, to, place = null }, { place: value = null }] = [this.#head(line), this.#head(source)]
+      if (place !== value) places.push({ name: PLACE, value, from: from - 1, to })
     }
+    this.#formats.writeAll(places)
+  }
+
+  /** Moves each line that shows before the one that it shall follow. */
+  #arrange(wanted: readonly number[]): void {
+    let ranks = ranksOf(this.#index.order)
+    for (let i = 1; i < wanted.length; i += 1) {
+      const [before, line] = [wanted[i - 1] as number, wanted[i] as number]
+      if ((ranks[before] as number) < (ranks[line] as number)) continue
+      this.#move([this.#head(line)], this.#head(before))
+      ranks = ranksOf(this.#index.order)
+    }
+  }
+
+  /** The first block of a line. */
+  #head(line: number): StoredBlock {
+    return this.#index.blocksOf([line])[0] as StoredBlock
   }
 
   /** Whether blocks and containers stay as they are. */
@@ -272,15 +283,15 @@ type Stray = readonly [block: StoredBlock, before: StoredBlock | undefined]
 /** Blocks that show before others only to keep containers whole, each with the one that shows before it. */
 function straysIn(index: RichIndex): Stray[] {
   const strays: Stray[] = []
-  if (index.isAsStored) return strays
-  const ranks = new Map(index.whileTorn(() => index.blocks()).map(({ from }, at) => [from, at]))
-  const blocks = index.blocks()
-  let next = blocks.length
+  if (index.isAsStored || index.containers.isEmpty) return strays
+  const { order } = index
+  const ranks = ranksOf(index.whileTorn(() => index.order))
+  let next = order.length
   for (let at = next - 1; at >= 0; at -= 1) {
-    const block = blocks[at] as StoredBlock
-    const rank = ranks.get(block.from) as number
-    next = Math.min(next, rank)
-    if (rank > next && !block.isLoose) strays.unshift([block, blocks[at - 1]])
+    const line = order[at] as number
+    next = Math.min(next, ranks[line] as number)
+    if (ranks[line] === next) continue
+    strays.unshift([index.blocksOf([line])[0] as StoredBlock, index.blocksOf(order.slice(at - 1, at)).at(-1)])
   }
   return strays
 }

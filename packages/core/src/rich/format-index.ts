@@ -22,6 +22,8 @@ export class FormatIndex {
   readonly #formats = new FormatTable()
   /** The keys of formats that say which blocks show, and where. */
   readonly #rare = new Set<string>()
+  /** Those formats, until the next change. */
+  #rareFormats: readonly Format[] | undefined
   readonly #suggested = new Set<string>()
   /** Which pairs of units were inserted at one place at the same time. That never changes, and may take long to find out. */
   readonly concurrent: Map<string, boolean> = new Map()
@@ -75,7 +77,9 @@ export class FormatIndex {
 
   /** Those that say which blocks show, and where. */
   get rare(): readonly Format[] {
-    return this.#those(this.#rare)
+    this.#refresh()
+    this.#rareFormats ??= this.#those(this.#rare)
+    return this.#rareFormats
   }
 
   /** Those that are suggestions. */
@@ -99,9 +103,12 @@ export class FormatIndex {
   }
 
   #refresh(): void {
+    const hasMoved = this.#edits.length > 0 || this.#hasCopies
+    if (!this.#isOld && !hasMoved && this.#changed.size === 0) return
+    this.#rareFormats = undefined
     if (this.#isOld || this.#changed.size > CHANGES_MAX) this.#load()
     else {
-      if (this.#edits.length > 0 || this.#hasCopies) this.#move()
+      if (hasMoved) this.#move()
       for (const key of this.#changed) this.#read(key)
     }
     this.#edits = []

@@ -1,5 +1,6 @@
 /** The lines of a text by their lengths, kept up to date with its edits. A line that is the same object as before has the same content. */
 
+import { firstWhere } from '../search.ts'
 import type { Content } from './stored-blocks.ts'
 
 export class Line {
@@ -7,6 +8,8 @@ export class Line {
   readonly length: number
   /** Its blocks, once they were read. */
   content: Content | undefined = undefined
+  /** The unit before it, once that was looked up. */
+  marker: number | undefined = undefined
 
   constructor(length: number) {
     this.length = length
@@ -23,15 +26,14 @@ export class Lines {
   #lines: Line[] = []
   /** Whether a caller of `share` still holds the array, so that it must be copied before a change. */
   #isShared = false
-  /** The line that was found last, and its start: edits mostly stay where they are. */
-  #index = 0
-  #start = 0
+  /** Where lines begin, valid up to the line `#known`. An edit invalidates only those behind it. */
+  readonly #starts = [0]
+  #known = 0
 
   load(text: string): void {
     this.#lines = text.split('\n').map(({ length }) => new Line(length))
     this.#isShared = false
-    this.#index = 0
-    this.#start = 0
+    this.#known = 0
   }
 
   get all(): readonly Line[] {
@@ -53,23 +55,17 @@ export class Lines {
 
   /** Where the first unit of a line is. */
   startOf(line: number): number {
-    while (this.#index > line) this.#step(-1)
-    while (this.#index < line) this.#step(1)
-    return this.#start
+    const starts = this.#starts
+    for (let i = this.#known; i < line; i += 1) starts[i + 1] = (starts[i] as number) + this.#at(i).length + 1
+    this.#known = Math.max(this.#known, line)
+    return starts[line] as number
   }
 
   /** The line with a position, which may be its end. */
   at(position: number): Placed {
-    while (position < this.#start) this.#step(-1)
-    while (position > this.#start + this.#at(this.#index).length && this.#index + 1 < this.#lines.length) {
-      this.#step(1)
-    }
-    return { index: this.#index, start: this.#start }
-  }
-
-  #step(by: 1 | -1): void {
-    this.#start += by * (this.#at(this.#index + Math.min(by, 0)).length + 1)
-    this.#index += by
+    let index = firstWhere(this.#known, (i) => this.startOf(i + 1) > position)
+    while (index + 1 < this.#lines.length && this.startOf(index + 1) <= position) index += 1
+    return { index, start: this.startOf(index) }
   }
 
   /** The lines whose markers are in a range, by their numbers. The marker of the first line is at -1. */
@@ -121,6 +117,7 @@ export class Lines {
   #put(index: number, count: number, lengths: readonly number[]): void {
     const lines = lengths.map((length) => new Line(length))
     const own = this.#own()
+    this.#known = index
     if (lines.length < 1_000) own.splice(index, count, ...lines)
     else this.#lines = [...own.slice(0, index), ...lines, ...own.slice(index + count)]
   }

@@ -1,4 +1,5 @@
 /** The order in which the lines of a rich text show. */
+import { difference } from '../codec/difference.ts'
 import type { FormatIndex } from './format-index.ts'
 import { movedOrder, slotsOf } from './places.ts'
 import { areConcurrent, unitAt } from './units.ts'
@@ -28,4 +29,24 @@ export function shownOrder(index: FormatIndex, around: Row['around'] | undefined
     },
   })
   return whole ?? moved
+}
+
+/** The index of each line in an order. A hidden first line has 0. */
+export function ranksOf(order: readonly number[]): Uint32Array {
+  const ranks = new Uint32Array(order.length + 1)
+  for (let rank = 0; rank < order.length; rank += 1) ranks[order[rank] as number] = rank
+  return ranks
+}
+
+/** From the markers before and after an edit: the former number of each line, or of the one that it was split from. */
+export function originsOf(before: readonly number[], after: readonly number[]): number[] {
+  const { start, end } = difference(before, after, (a, b) => a === b)
+  const between = new Map(before.slice(start, before.length - end).map((marker, i) => [marker, start + i]))
+  let origin = start - 1
+  return after.map((marker, line) => {
+    if (line < start) return line
+    if (line >= after.length - end) return line + before.length - after.length
+    origin = between.get(marker) ?? origin
+    return origin
+  })
 }

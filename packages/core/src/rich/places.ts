@@ -37,9 +37,9 @@ export function movedOrder({ text, lines }: FormatIndex, slots: ReadonlyMap<numb
   }
   const order: number[] = []
   for (let line = 0; line < lines.all.length; line += 1) {
-    order.push(...(before.get(line) ?? []))
+    if (before.has(line)) order.push(...(before.get(line) as number[]))
     if (!slots.has(line)) order.push(line)
-    order.push(...(behind.get(line) ?? []))
+    if (behind.has(line)) order.push(...(behind.get(line) as number[]))
   }
   return order
 }

@@ -7,6 +7,7 @@ import type { BlockWriter } from './block-writer.ts'
 import { MARKER } from './blocks.ts'
 import type { RichIndex } from './rich-index.ts'
 import type { Range } from './runs.ts'
+import type { StoredBlock } from './stored-blocks.ts'
 import { joinRanges } from './suggested.ts'
 
 /** Stored units, and the position of the first. */
@@ -20,26 +21,39 @@ export class Positions {
   readonly #index: RichIndex
   /** Undefined for the engine, whose positions are the indices of the stored text. */
   readonly #writer: BlockWriter | undefined
-  #known: readonly [lines: object, containers: object, spans: readonly Span[]] | undefined
+  #known: readonly [lines: object, containers: object, spans: readonly Span[] | undefined] | undefined
 
   constructor(index: RichIndex, writer: BlockWriter | undefined) {
     this.#index = index
     this.#writer = writer
   }
 
+  get #isAsStored(): boolean {
+    return !this.#writer || this.#index.isAsStored
+  }
+
   /** A span for each block; undefined where positions are the indices of the stored text. O(blocks) after a change. */
   blocks(): readonly Span[] | undefined {
-    if (!this.#writer || this.#index.isAsStored) return undefined
+    if (this.#isAsStored) return undefined
     const [lines, containers] = [this.#index.lines.share(), this.#index.containers.version]
-    if (this.#known?.[0] === lines && this.#known[1] === containers) return this.#known[2]
-    let next = 0
-    const spans = this.#index.blocks().map(({ from, to }) => {
-      const at = next
-      next += to - from + 1
-      return { from, to, at }
-    })
-    this.#known = [lines, containers, spans]
-    return spans
+    if (this.#known?.[0] !== lines || this.#known[1] !== containers) this.#known = [lines, containers, this.slice(0)]
+    return this.#known[2]
+  }
+
+  /** The same for some blocks, without reading the others. */
+  slice(first: number, end?: number): Span[] | undefined {
+    if (this.#isAsStored) return undefined
+    const [, block, position] = this.#index.seek((_, each) => each <= first)
+    return spansOf(this.#index.blocks(block, end), position).slice(first - block)
+  }
+
+  /** The number and the span of the block that has a position, or is nearest to it. */
+  #find(position: number): [number, Span] {
+    const { order } = this.#index
+    const [rank, first, start] = this.#index.seek((each, _, at) => at <= position && each < order.length)
+    const spans = spansOf(this.#index.blocksOf([order[rank] as number]), start)
+    const found = spans.findLastIndex(({ at }, i) => at <= position || i === 0)
+    return [first + found, spans[found] as Span]
   }
 
   /** All that shows, in order, with a border between every two spans. */
@@ -48,8 +62,8 @@ export class Positions {
   }
 
   get length(): number {
-    const { from, to, at } = this.spans().at(-1) as Span
-    return at + to - from
+    const index = this.#index
+    return index.text.length + (this.#writer ? index.size - index.lines.all.length : 0)
   }
 
   check(from: number, to: number): void {
@@ -60,24 +74,28 @@ export class Positions {
 
   /** The number of the block that has a position. */
   blockAt(position: number): number {
-    return this.blocks()?.findLastIndex(({ at }, i) => at <= position || i === 0) ?? this.#index.blockAt(position)
+    return this.#isAsStored ? this.#index.blockAt(position) : this.#find(position)[0]
   }
 
   /** The index in the stored text of a position. */
   stored(position: number): number {
-    const span = this.spans().findLast(({ at }) => at <= position)
-    return span ? position - span.at + span.from : position
+    if (this.#isAsStored || position < 0) return position
+    const [, { from, at }] = this.#find(position)
+    return position - at + from
   }
 
   /** The position of an index in the stored text. */
   shown(index: number): number {
-    const span = this.spans().findLast(({ from, to }) => from <= index && index <= to)
-    return span ? index - span.from + span.at : 0
+    if (this.#isAsStored) return index
+    const block = this.#index.blockAt(index)
+    const [{ from, at }] = this.slice(block, block + 1) as [Span]
+    return Math.max(0, index - from + at)
   }
 
   /** The stored text between two positions, ascending, without the borders between blocks that are stored apart. */
   ranges(first: number, last: number): Range[] {
-    const ranges = this.spans().flatMap(({ from, to, at }, i, spans) => {
+    const spans = this.#isAsStored ? this.spans() : (this.slice(this.blockAt(first), this.blockAt(last) + 1) as Span[])
+    const ranges = spans.flatMap(({ from, to, at }, i) => {
       const start = Math.max(first - at + from, spans[i - 1]?.to === from - 1 ? from - 1 : from)
       const end = Math.min(last - at + from, to)
       return start > end ? [] : { start, end }
@@ -93,10 +111,21 @@ export class Positions {
       run()
       return
     }
-    const [first, last] = [this.blockAt(from), this.blockAt(to)]
+    const first = this.blockAt(from)
+    const last = from === to ? first : this.blockAt(to)
     // A block without a border of its own depends on the one before it.
     writer.revive(first, last + 2)
     if (first < last || inserted.includes(MARKER)) writer.keepOrder(run)
     else run()
   }
+}
+
+/** The spans of blocks that show one after the other, from a position on. */
+function spansOf(blocks: readonly StoredBlock[], position: number): Span[] {
+  let next = position
+  return blocks.map(({ from, to }) => {
+    const at = next
+    next += to - from + 1
+    return { from, to, at }
+  })
 }

@@ -9,6 +9,7 @@ import { REMOVED } from './names.ts'
 import { shownOrder } from './order.ts'
 import { coveredBy, type Range } from './runs.ts'
 import { type Content, readLine, type StoredBlock } from './stored-blocks.ts'
+import { unitAt } from './units.ts'
 
 /** What a rich text is stored as. */
 export interface RichParts {
@@ -22,14 +23,12 @@ export interface RichParts {
 interface Order {
   readonly layout: number
   readonly containers: object
+  readonly hidesFirst: boolean
   readonly lines: readonly number[] | undefined
 }
 
-/** A line that shows. */
-interface Row {
-  readonly line: Line
-  readonly start: number
-}
+/** Where a line shows: its index in the order, the number of its first block, and its position. */
+type Row = [rank: number, block: number, position: number]
 
 export class RichIndex extends FormatIndex {
   readonly containers: Containers
@@ -52,14 +51,13 @@ export class RichIndex extends FormatIndex {
   versions(): readonly object[] {
     const { all } = this.lines
     if (!this.#hasLoose()) return this.#shown()?.map((line) => all[line] as Line) ?? this.lines.share()
-    const rows = this.#rows(this.#shown())
-    this.#readMissing(rows)
-    return rows.flatMap(({ line }) => (line.content as Content).blocks)
+    this.#readMissing(this.order)
+    return this.order.flatMap((line) => ((all[line] as Line).content as Content).blocks)
   }
 
   /** Number of blocks. */
   get size(): number {
-    return this.#hasLoose() ? this.versions().length : (this.#shown() ?? this.lines.all).length
+    return this.#hasLoose() ? this.seek(() => true)[1] : (this.#shown() ?? this.lines.all).length
   }
 
   /** Whether the blocks are the lines of the text, in their order. */
@@ -72,11 +70,35 @@ export class RichIndex extends FormatIndex {
     return this.rare.some(({ name, from, to }) => name === REMOVED && from >= 0 && from < to)
   }
 
-  /** Some of the lines, in an order, or else in that of the text. */
-  #rows(order?: readonly number[], first = 0, end?: number): Row[] {
+  /** The numbers of the lines that show, in their order. */
+  get order(): readonly number[] {
+    return this.#shown() ?? this.lines.all.map((_, line) => line)
+  }
+
+  /** The last row for which a condition holds, which may be the one behind all lines. Only adds up lengths. */
+  seek(holds: (...row: Row) => boolean): Row {
+    const [{ order }, { all }, hasLoose] = [this, this.lines, this.#hasLoose()]
+    let rank = 0
+    let block = 0
+    let position = 0
+    for (; rank < order.length; rank += 1) {
+      const line = all[order[rank] as number] as Line
+      if (hasLoose && !line.content) this.#readMissing(order)
+      const count = hasLoose ? (line.content as Content).blocks.length : 1
+      if (!holds(rank + 1, block + count, position + line.length + count)) break
+      block += count
+      position += line.length + count
+    }
+    return [rank, block, position]
+  }
+
+  /** For each line, the unit that identifies it across edits; -1 for the first. */
+  markers(): number[] {
     const { lines } = this
-    const rowOf = (line: number): Row => ({ line: lines.all[line] as Line, start: lines.startOf(line) })
-    return order?.slice(first, end).map(rowOf) ?? lines.all.slice(first, end).map((_, i) => rowOf(first + i))
+    return lines.all.map((line, i) => {
+      line.marker ??= i === 0 ? -1 : unitAt(this.text, lines.startOf(i) - 1)
+      return line.marker
+    })
   }
 
   /** Runs what first adds blocks and then puts them into their containers. */
@@ -94,16 +116,18 @@ export class RichIndex extends FormatIndex {
   /** The lines that show, in their order; undefined where these are all lines in the order of the text. */
   #shown(): readonly number[] | undefined {
     const { layout, containers } = this
-    if (this.#order?.layout !== layout || this.#order.containers !== containers.version) {
-      const isWhole = !this.#isTorn && !containers.isEmpty
-      if (isWhole) this.#readMissing(this.#rows())
-      const { all } = this.lines
-      const around = (line: number) => containers.around(all[line]?.content?.blocks[0]?.inside)
-      const lines = shownOrder(this, isWhole ? around : undefined)
-      this.#order = { layout, containers: containers.version, lines }
+    const [known, hidesFirst] = [this.#order, this.#hidesFirst()]
+    if (known?.layout === layout && known.containers === containers.version && known.hidesFirst === hidesFirst) {
+      return known.lines
     }
-    const { lines } = this.#order
-    return this.#hidesFirst() ? (lines ?? [...this.lines.all.keys()]).filter((line) => line !== 0) : lines
+    const { all } = this.lines
+    const isWhole = !this.#isTorn && !containers.isEmpty
+    if (isWhole) this.#readMissing([...all.keys()])
+    const around = (line: number) => containers.around(all[line]?.content?.blocks[0]?.inside)
+    const order = shownOrder(this, isWhole ? around : undefined)
+    const lines = hidesFirst ? (order ?? [...all.keys()]).filter((line) => line !== 0) : order
+    this.#order = { layout, containers: containers.version, hidesFirst, lines }
+    return lines
   }
 
   /** The first block has no marker that could be deleted, so it is hidden when it was deleted, as long as it is empty. */
@@ -116,29 +140,39 @@ export class RichIndex extends FormatIndex {
   /** The number of the block that has a position. */
   blockAt(position: number): number {
     const { index } = this.lines.at(position)
-    const at = this.#hasLoose()
-      ? this.blocks().findLastIndex(({ from, to }) => from <= position && position <= to)
-      : (this.#shown()?.indexOf(index) ?? index)
-    return Math.max(0, at)
+    const rank = Math.max(0, this.#shown()?.indexOf(index) ?? index)
+    if (!this.#hasLoose()) return rank
+    const [, first] = this.seek((each) => each <= rank)
+    return first + this.blocksOf([index]).findLastIndex(({ from }) => from <= position)
   }
 
   /** Some of the blocks, as they show. */
-  blocks(first = 0, end?: number): StoredBlock[] {
-    const hasLoose = this.#hasLoose()
-    const rows = hasLoose ? this.#rows(this.#shown()) : this.#rows(this.#shown(), first, end)
-    this.#readMissing(rows)
-    const blocks = rows.flatMap(({ line, start }) => {
-      const { start: known, blocks: found } = line.content as Content
-      return known === start ? found : found.map((block) => shifted(block, start - known))
+  blocks(first = 0, end: number = this.size): StoredBlock[] {
+    const [rank, block] = this.#hasLoose() ? this.seek((_, each) => each <= first) : [first, first]
+    const last = Math.max(rank, rank + end - block)
+    const lines = this.#shown()?.slice(rank, last) ?? this.lines.all.slice(rank, last).map((_, i) => rank + i)
+    return this.blocksOf(lines).slice(first - block, end - block)
+  }
+
+  /** The blocks of some lines. */
+  blocksOf(numbers: readonly number[]): StoredBlock[] {
+    const { lines } = this
+    this.#readMissing(numbers)
+    return numbers.flatMap((line) => {
+      const { start, blocks } = (lines.all[line] as Line).content as Content
+      const by = lines.startOf(line) - start
+      return by === 0 ? blocks : blocks.map((block) => shifted(block, by))
     })
-    return hasLoose ? blocks.slice(first, end) : blocks
   }
 
   /** Reads what is not known of some lines. */
-  #readMissing(rows: readonly Row[]): void {
-    const missing = rows.filter(({ line }) => !line.content)
+  #readMissing(numbers: readonly number[]): void {
+    const { lines } = this
+    const missing = numbers
+      .filter((i) => !lines.all[i]?.content)
+      .sort((a, b) => a - b)
+      .map((i) => ({ line: lines.all[i] as Line, start: lines.startOf(i) }))
     if (missing.length === 0) return
-    missing.sort((a, b) => a.start - b.start)
     const ranges = missing.map(({ line, start }) => ({ start, end: start + line.length }))
     const [first, last] = [(ranges[0] as Range).start, (ranges.at(-1) as Range).end]
     const covering = coveredBy(this.formats.over(first - 1, last), ranges)

@@ -270,7 +270,8 @@ export class RichText extends Handle {
 
   /** Some of the blocks. */
   slice(first: number, end: number): PlacedBlock[] {
-    const spans = this.#positions.blocks()?.slice(first, end)
+    if (first < 0 || end < 0) return this.blocks().slice(first, end)
+    const spans = this.#positions.slice(first, end)
     return this.#index.blocks(first, end).map(({ inside, from, to, type, attrs, runs }, i) => {
       const at = spans?.[i]?.at ?? from
       return { from: at, to: at + to - from, type, attrs, runs, inside: this.#index.containers.around(inside) }

@@ -1,6 +1,6 @@
 /** Units of a text by their dots, deleted ones included. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
-import { pushTo } from '../lists.ts'
+import { firstWhere } from '../search.ts'
 import type { Text } from '../types/text.ts'
 
 /** The unit at a position. */
@@ -21,14 +21,14 @@ export function sideOf(text: Text, unit: number, isEnd: boolean): number | undef
   return isEnd && sequence.isVisible(actor, counter) ? position + 1 : position
 }
 
-/** Sorts units as they stand in the text. O(runs). */
+/** Sorts units as they stand in the text. O(runs × log units). */
 export function inOrder(text: Text, units: readonly number[]): number[] {
-  const byActor = new Map<number, number[]>()
-  for (const unit of [...units].sort((a, b) => a - b)) pushTo(byActor, dotActor(unit), unit)
+  const sorted = [...units].sort((a, b) => a - b)
   const found: number[] = []
   text.units.sequence.forEachRun((actor, counter, count) => {
     const first = packDot(actor, counter)
-    for (const unit of byActor.get(actor) ?? []) if (unit >= first && unit < first + count) found.push(unit)
+    let i = firstWhere(sorted.length, (k) => (sorted[k] as number) >= first)
+    for (; i < sorted.length && (sorted[i] as number) < first + count; i += 1) found.push(sorted[i] as number)
   })
   return found
 }

@@ -1,8 +1,9 @@
 /** Positions are the indices of `toString()`, also after blocks were moved, deleted or written in at the same time. */
 import { historyRuns, historySeed, type SeededRandom, seededRandom } from '@joinery/testing'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { authors } from '../../src/authors.ts'
 import { Doc, defineSchema, type RichText, richText } from '../../src/index.ts'
+import { RichIndex } from '../../src/rich/rich-index.ts'
 import { suggest, suggestions } from '../../src/suggestions.ts'
 import { testActor } from '../fuzz/actors.ts'
 
@@ -58,6 +59,20 @@ test('editors suggest with positions', () => {
     const done = suggest(body, { by: 'Ann', atMs: 0 }).replace(1, 2, [wanted], { at: 17, caret: 18, knows: () => true })
     expect(done).toEqual({ caret: 17, hidden: { from: 17, to: 18 } })
   })
+})
+
+test.each<[string, (body: RichText) => void]>([
+  ['typing', (body) => body.insert(500, 'x')],
+  ['a split', (body) => body.insert(500, '\n')],
+  ['a join', (body) => body.delete(500, 10)],
+  ['a cursor', (body) => body.resolveCursor(body.cursorAt(500))],
+])('%s among moved blocks reads only a few of them', (_, edit) => {
+  const doc = swapped()
+  doc.change(({ body }) => body.insert(0, 'line\n'.repeat(500)))
+  const read = vi.spyOn(RichIndex.prototype, 'blocksOf')
+  onTestFinished(() => read.mockRestore())
+  doc.change(({ body }) => edit(body))
+  expect(read.mock.calls.flat(2).length).toBeLessThan(30)
 })
 
 /** The indices that have a mark. */
