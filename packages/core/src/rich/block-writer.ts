@@ -82,10 +82,19 @@ export class BlockWriter {
     }
     if (this.#isTyping(first, end, wanted)) write()
     else {
-      // Blocks that show elsewhere than the text has them, as others wrote there at the same time, stay where they show, whatever becomes of their containers.
-      for (const [block, before] of straysIn(this.#index)) this.#move([block], before)
+      this.#storeOrder()
       this.#index.whileTorn(write)
     }
+  }
+
+  /** Stores as moves the order that keeps containers whole, so that it stays whatever becomes of the containers. */
+  #storeOrder(): void {
+    const strays = straysIn(this.#index)
+    if (strays.length === 0) return
+    const { order } = this.#index
+    for (const [block, before] of strays) this.#move([block], before)
+    // A move also passes the lines that share a slot with `before`.
+    this.#index.whileTorn(() => this.#arrange(order, 0, 0))
   }
 
   /** Makes ordinary blocks of deleted ones that show, so that an edit of the text neither hides nor splits them. */
@@ -107,8 +116,7 @@ export class BlockWriter {
     const [ranks, origins] = [ranksOf(order), originsOf(markers, index.markers())]
     this.#placeSplits(origins)
     const rankOf = (line: number): number => ranks[origins[line] as number] ?? 0
-    // A split or join can also separate a line from the slots in it.
-    this.#arrange([...index.order].sort((a, b) => rankOf(a) - rankOf(b) || a - b))
+    this.#restore([...index.order].sort((a, b) => rankOf(a) - rankOf(b) || a - b))
   }
 
   /** Gives new lines the place of the line that they were split from. */
@@ -123,13 +131,27 @@ export class BlockWriter {
     this.#formats.writeAll(places)
   }
 
-  /** Moves each line that shows before the one that it shall follow. */
-  #arrange(wanted: readonly number[]): void {
+  /**
+   * Makes the lines show in an order. A split or join can separate a line from the slots in it, or tear a container,
+   * and then `keepWhole` sorts concurrent lines, even moved ones. Lines that are moved one behind the other are not
+   * concurrent, so each further attempt moves more of those around the first misplaced one.
+   */
+  #restore(wanted: readonly number[]): void {
+    for (let reach = 0; reach < 2 * wanted.length; reach = 2 * reach || 1) {
+      const wrong = this.#index.order.findIndex((line, i) => line !== wanted[i])
+      if (wrong < 0) return
+      this.#index.whileTorn(() => this.#arrange(wanted, wrong - reach + 1, wrong + reach))
+    }
+  }
+
+  /** Moves the wanted lines from one to before another, and each that shows before the one that it should follow. */
+  #arrange(wanted: readonly number[], first: number, end: number): void {
     let ranks = ranksOf(this.#index.order)
-    for (let i = 1; i < wanted.length; i += 1) {
-      const [before, line] = [wanted[i - 1] as number, wanted[i] as number]
-      if ((ranks[before] as number) < (ranks[line] as number)) continue
-      this.#move([this.#head(line)], this.#head(before))
+    for (const [i, line] of wanted.entries()) {
+      const before = wanted[i - 1]
+      const follows = before === undefined || (ranks[before] as number) < (ranks[line] as number)
+      if (follows && (i < first || i >= end)) continue
+      this.#move([this.#head(line)], before === undefined ? before : this.#head(before))
       ranks = ranksOf(this.#index.order)
     }
   }

@@ -107,7 +107,7 @@ export class Positions {
   edit(from: number, to: number, inserted: string, edit: (start: number) => void): void {
     const run = (): void => edit(this.stored(from))
     const writer = this.#writer
-    if (!writer || (this.#index.rare.length === 0 && this.#index.isAsStored)) {
+    if (!writer || (this.#index.rare.length === 0 && this.#index.containers.isEmpty)) {
       run()
       return
     }
