@@ -96,6 +96,7 @@ class ClientFiles implements Files {
     this.#limits = { ...defaultFileLimits, ...limits }
     const chosen = storage ?? ('indexedDB' in globalThis ? browserFileStorage('joinery-files') : memoryFileStorage())
     this.storage = chosen
+    chosen.openedBy?.(context.nodeId)
     this.#transfer = new Transfer(client, this.#parts, this.#limits)
     this.#ledger = new FileLedger(chosen, (failures) => this.#transfer.rest(failures))
     this.#owner = new FileOwner(context, this.#ledger, storage === undefined)

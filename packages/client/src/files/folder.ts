@@ -6,6 +6,8 @@ const RECORD = '/record'
 const CONTENT = '/content'
 /** Anything else in the folder is left alone. */
 const OWN_RECORD = /^[0-9a-f]{64}\/record$/
+/** In every release, a scope is a JSON array that begins with the `nodeId`. Captures it with its quotes. */
+const NODE_OF_SCOPE = /^\[("(?:[^"\\]|\\.)*")/
 
 /** For `openFiles(client, { storage })`: keeps files in a folder of this client alone, which is made when the first one is added. */
 export function fileFolder(path: string): FileStorage {
@@ -14,7 +16,12 @@ export function fileFolder(path: string): FileStorage {
     const digest = await crypto.subtle.digest('SHA-256', Buffer.from(nameOfKey(key)))
     return Buffer.from(digest).toString('hex')
   }
+  /** The client's `nodeId`, until the files were checked against it. */
+  let unchecked: string | undefined
   return {
+    openedBy(nodeId) {
+      unchecked = nodeId
+    },
     async list() {
       const store = await opening
       const files: KeptFile[] = []
@@ -22,6 +29,8 @@ export function fileFolder(path: string): FileStorage {
         const record = OWN_RECORD.test(name) ? await store.read(name) : undefined
         if (record !== undefined) files.push(...parseRecord(record, `${path}/${name}`))
       }
+      if (unchecked !== undefined) warnOfOtherNodes(files, unchecked, path)
+      unchecked = undefined
       return files
     },
     async content(key) {
@@ -45,6 +54,20 @@ export function fileFolder(path: string): FileStorage {
       await (await opening).remove([folder + RECORD, folder + CONTENT])
     },
     close() {},
+  }
+}
+
+/** A client neither lists nor sends the files of another `nodeId`. */
+function warnOfOtherNodes(files: readonly KeptFile[], nodeId: string, path: string): void {
+  const own = JSON.stringify(nodeId)
+  const nodes = files.flatMap(({ scope, upload }) => (upload && NODE_OF_SCOPE.exec(scope)?.[1]) ?? [])
+  for (const other of new Set(nodes)) {
+    if (other === own) continue
+    const count = nodes.filter((node) => node === other).length
+    process.emitWarning(
+      `${path} has ${count} unsent ${count === 1 ? 'file' : 'files'} of nodeId ${other}, which this client (${own}) ` +
+        `does not send. Open the folder with nodeId ${other} to finish uploading`,
+    )
   }
 }
 

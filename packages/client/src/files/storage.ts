@@ -49,6 +49,8 @@ export interface FileStorage {
   remove(key: FileKey): Promise<void>
   /** Present where several tabs share the storage. */
   readonly tabs?: FileTabs
+  /** Called by `openFiles`, before anything is read. @internal */
+  openedBy?(nodeId: string): void
   close(): void
 }
 

@@ -74,6 +74,28 @@ test('a damaged record is reported, and other files are sent', async () => {
   expect(warn).toHaveBeenCalledWith(expect.stringContaining('is damaged'))
 })
 
+test('unsent files of another nodeId are reported once, and stay for that nodeId', async () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  const [world, folder] = [await startWorld(), join(directory, 'renamed')]
+  const ann = await world.device('ann', fileFolder(folder))
+  await ann.attach('x', 'sent')
+  await ann.saved('x')
+  await ann.disconnect()
+  await ann.attach('x', 'unsent')
+  await ann.restart(async () => {
+    const bob = await world.device('bob', fileFolder(folder))
+    await bob.attach('y', 'another')
+    await bob.saved('y')
+    await bob.storage.list()
+    await bob.client.close()
+  })
+  await ann.connect()
+  await ann.saved('x')
+  expect(await world.get('ann', 'x', 'unsent')).toBe(200)
+  expect(warn.mock.calls).toEqual([[expect.stringContaining(`${folder} has 1 unsent file of nodeId "ann"`)]])
+})
+
 test('adding a file writes it once and reads no other', async () => {
   const ann = await (await startWorld()).device('ann')
   await ann.disconnect()
