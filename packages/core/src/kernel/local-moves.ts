@@ -95,10 +95,11 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     this.#leave(element, at)
     const slot = site.dots(1)
     this.#arrive(element, item, slot, this[$.insertSlotsBehind](behind, slot, 1))
-    // So that the move before this one can be undone, too.
-    if (place === undefined) return
-    if (this[$.standIn](place) === element) this[$.isCopy](slot, element, 1)
-    else if (this[$.moves].at(place) !== undefined) this[$.isCopy](place, slot, 1)
+    // So that the move before this one can be undone, too, even in a copy of the list, which lacks the slot.
+    const origin = left && findElementId(site, left)
+    if (!origin) return
+    if (this[$.standIn](origin) === element) this[$.isCopy](slot, element, 1)
+    else this[$.isCopy](origin, slot, 1)
   }
 
   /**
