@@ -43,6 +43,9 @@ type Replaced = readonly [mark: Mark, parent: string, slot: string, content: Con
 /** A node whose creation is undone or redone. Steps of format 2 have only the id. */
 type CreationNote = readonly [id: string, deletedAbove?: number, replaced?: Replaced]
 
+/** The `stamp` of the change that recorded a state. States from an earlier session have none. */
+const recordedAt = /* @__PURE__ */ new WeakMap<Showing, number>()
+
 export class TreeEdits {
   readonly #tree: Container
   readonly #nodes: TreeNodes
@@ -142,7 +145,8 @@ export class TreeEdits {
   #noteShowing(ids: readonly string[]): void {
     if (this.#site.inverses === undefined) return
     const { layout, places, shape } = this.#nodes
-    const states = ids.map((id) => [id, layout.isPresent(id), places.markOf(id)])
+    const states = ids.map((id): Showing => [id, layout.isPresent(id), places.markOf(id)])
+    for (const state of states) recordedAt.set(state, this.#site.stamp)
     noteInverse(this.#tree, 'show', states, deletedFrom(shape.get(ids[0] as string)?.parent))
   }
 
@@ -161,16 +165,28 @@ export class TreeEdits {
   #showAgain(states: readonly Showing[], deletedAbove = Number.POSITIVE_INFINITY): void {
     const { shape } = this.#nodes
     const staysDeleted = new Set<TreeNode | undefined>()
-    const left = states.filter(([id, isPresent, mark]) => {
+    const left = states.filter((state) => {
+      const [id, isPresent, mark] = state
       const node = shape.get(id)
       if (node === undefined) return false
-      if (node.isPresent) return !isPresent && !this.#nodes.slotOf(id)?.state.live().some(this.#isOthers)
+      if (node.isPresent) return !isPresent && !this.#nodes.isLastEditedByOthers(id) && !this.#isTakenOver(state)
       if (staysDeleted.has(node.parent) || (!mark && this.#isDeletedByOthers(id))) staysDeleted.add(node)
       return !staysDeleted.has(node)
     })
     // Below a deleted node they stay hidden, and return when that is restored.
     const mayShow = hiddenFrom(shape.get(states[0]?.[0] as string)?.parent) <= deletedAbove
     this.show(left.map(([id, isPresent, mark]) => [id, isPresent && mayShow, mark]))
+  }
+
+  /** Whether another user has edited a node since it was absent, and a local change has hidden that fact. */
+  #isTakenOver(state: Showing): boolean {
+    const [id, isPresent] = state
+    return !isPresent && (this.#nodes.takenOver.get(id) ?? 0) > (recordedAt.get(state) ?? 0)
+  }
+
+  /** A `show` inverse without the nodes that it must keep, which a later session could not tell. */
+  withoutTakenOver([does, states, ...rest]: Inverse): Inverse {
+    return [does, (states as unknown as Showing[]).filter((state) => !this.#isTakenOver(state)), ...rest]
   }
 
   #isDeletedByOthers(id: string): boolean {
@@ -217,10 +233,8 @@ export class TreeEdits {
 
   #isPlacedByOthers(id: string): boolean {
     const last = this.#nodes.places.of(id)[0]
-    return last !== undefined && this.#isOthers(last.write)
+    return last !== undefined && !isOwn(this.#tree, last.write.dot)
   }
-
-  readonly #isOthers = ({ dot }: { readonly dot: number }): boolean => !isOwn(this.#tree, dot)
 
   /** Puts a node back where it stood, unless it was moved again. */
   #moveBack(note: MoveNote): void {

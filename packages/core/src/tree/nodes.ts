@@ -1,5 +1,5 @@
 /** The nodes of a tree, and the elementary writes to them. Nothing here checks arguments or records undo steps. */
-import type { Container } from '../kernel/container.ts'
+import { type Container, isOwn } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { NodePlaces } from '../types/node-places.ts'
 import { SiblingOrder } from '../types/sibling-order.ts'
@@ -14,6 +14,8 @@ export class TreeNodes implements TreeParts {
   readonly records: Slots = new Slots()
   readonly order: SiblingOrder
   readonly layout: TreeLayout
+  /** By node, the `stamp` of the last local change that replaced or removed a presence written by another user. */
+  readonly takenOver: Map<string, number> = new Map()
   readonly #tree: Container
 
   constructor(tree: Container, listener: ShapeListener) {
@@ -38,6 +40,18 @@ export class TreeNodes implements TreeParts {
   /** The content and the presence of a node, deleted or not. */
   slotOf(id: string): Slot | undefined {
     return this.records.get(id, tags.struct)
+  }
+
+  /** Whether another user has made the last edit of a present node. */
+  isLastEditedByOthers(id: string): boolean {
+    const writes = this.slotOf(id)?.state.live() ?? []
+    return writes.some(({ dot }) => !isOwn(this.#tree, dot))
+  }
+
+  /** To be called before a local change replaces or removes the presence of a node. */
+  noteTakeover(id: string): void {
+    const { joint, stamp } = this.#tree[$.place].site
+    if (joint !== undefined && this.isLastEditedByOthers(id)) this.takenOver.set(id, stamp)
   }
 
   /** The content of a node, made now if there is none. */
@@ -110,6 +124,7 @@ export class TreeNodes implements TreeParts {
   conceal(id: string): void {
     const slot = this.slotOf(id)
     if (slot === undefined || slot.state.dot === 0) return
+    this.noteTakeover(id)
     slot.state.remove(this.#tree[$.place].site)
     // The next edit must make the node present again.
     if (slot.child !== undefined) slot.child[$.place].stamp = 0

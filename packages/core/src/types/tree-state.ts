@@ -119,6 +119,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     const { site } = this[$.place]
     const slot = this.#records.get(child[$.place].step as string, child[$.tag]) as Slot
     if (site.joint !== undefined) beforeOwnEdit(slot)
+    this[$.nodes].noteTakeover(slot.key)
     // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
     const isRenewed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
     if (slot.state.dot === 0) {
@@ -168,7 +169,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     const [does, id] = inverse as readonly [string, string]
     const nodes = this[$.nodes]
     if (does === 'unmake' && nodes.shape.get(id) !== undefined) persistOthersEdit(nodes.slotOf(id)?.child)
-    return inverse
+    return does === 'show' ? this[$.edits].withoutTakenOver(inverse) : inverse
   }
 
   /** @internal */

@@ -275,3 +275,24 @@ test('undo keeps an item in which another user has set an empty array where one 
   again.undoManager().undo()
   expect(again.toJSON().list).toMatchObject([{ more: { k: [] } }])
 })
+
+describe.each([false, true])('undo of restoring a node (after a restart: %s)', (restarts) => {
+  test.each(['before', 'after'])('keeps it only for later edits: another user types %s', (when) => {
+    const [ann, ben] = users()
+    const type = (): void => {
+      sync(ann, ben)
+      ben.change(({ tree }) => tree.get('s')?.label.append('!'))
+      sync(ann, ben)
+    }
+    ann.change(({ tree }) => tree.create(values, { id: 's' }))
+    if (when === 'before') type()
+    ann.change(({ tree }) => tree.delete('s'))
+    ann.change(({ tree }) => tree.restore('s'))
+    ann.change(({ tree }) => tree.get('s')?.x.set(1))
+    if (when === 'after') type()
+    ann.undoManager().undo()
+    const doc = restarts ? restarted(ann) : ann
+    doc.undoManager().undo()
+    expect(doc.root.tree.has('s')).toBe(when === 'after')
+  })
+})
