@@ -114,6 +114,7 @@ export class TreeEdits {
     if (states.length === 0) return
     this.#tree[$.touch]()
     this.#noteShowing(states.map(([id]) => id))
+    for (const [id, , mark] of states) if (this.#replacesMark(id, mark)) nodes.places.markDeleted(id, false)
     unrecorded(this.#tree, () =>
       nodes.layout.settling(() => {
         for (const [id, isPresent, mark] of states) {
@@ -124,6 +125,16 @@ export class TreeEdits {
         }
       }),
     )
+  }
+
+  /**
+   * A deleted node may show because of a child or a concurrent edit. Whoever deletes it again takes over its mark, and
+   * their undo gives the mark back.
+   */
+  #replacesMark(id: string, mark: Mark): boolean {
+    if (!mark) return false
+    const present = this.#nodes.places.markOf(id)
+    return mark === true ? typeof present === 'string' && this.#nodes.shown(id) !== undefined : present === true
   }
 
   #bringBack(record: Container): void {

@@ -52,6 +52,29 @@ describe('trees', () => {
     pages.create({ title: 'Soup', votes: 1 }, { id: 'soup', parent: 'recipes' })
   }
 
+  test.each([false, true])('a folder that somebody else has deleted again stays deleted (reset: %s)', (resets) => {
+    const { ann, byAnn, byBob, undo } = pair(folder)
+    byAnn(({ pages }) => pages.delete('recipes'))
+    byBob(({ pages }) => pages.restore('soup'))
+    byBob(({ pages }) => pages.delete('recipes'))
+    if (resets) byAnn(({ pages }) => pages.observedReset())
+    while (undo.canUndo) undo.undo()
+    expect(ids(ann.root.pages)).toEqual([])
+  })
+
+  test('a deletion can be undone after somebody else has repeated it and undone that', () => {
+    const { ann, bob, byAnn, byBob, sync, undo } = pair(folder)
+    byAnn(({ pages }) => pages.create({}, { id: 'cake', parent: 'recipes' }))
+    byAnn(({ pages }) => pages.delete('recipes'))
+    byBob(({ pages }) => pages.restore('soup'))
+    const bobs = bob.undoManager()
+    byBob(({ pages }) => pages.delete('recipes'))
+    bobs.undo()
+    sync()
+    undo.undo()
+    expect(ids(ann.root.pages)).toEqual(['recipes', 'soup', 'cake'])
+  })
+
   test('purged nodes do not come back', () => {
     const { ann, byAnn, byBob, undo } = pair(folder)
     byAnn(({ pages }) => pages.delete('recipes'))
