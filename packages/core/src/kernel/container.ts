@@ -288,16 +288,6 @@ export function isOwn(container: Container, dot: number): boolean {
   return container[$.place].site.selves.has(dotActor(dot))
 }
 
-/** Whether other users wrote any of what a container shows. */
-export function isShared(container: Container, isIgnored?: (actor: number) => boolean | undefined): boolean {
-  const { selves } = container[$.place].site
-  let shared = false
-  container[$.visitAuthors]((actor) => {
-    shared ||= !selves.has(actor) && !isIgnored?.(actor)
-  })
-  return shared
-}
-
 /** Records how to undo an effect on a container, where there is an undo manager. */
 export function noteInverse(container: Container, ...inverse: Inverse): void {
   container[$.place].site.inverses?.push([container, inverse])

@@ -16,7 +16,14 @@ import * as $ from './members.ts'
 import type { Path } from './patch.ts'
 import type { Source } from './pending-runs.ts'
 import { isPending } from './seen.ts'
-import { type ContainerCopy, copyOf, markSharedEdit, noteOthersEdit, settleOthersEdit } from './shared-edit-marks.ts'
+import {
+  adoptMigration,
+  type ContainerCopy,
+  copyOf,
+  markSharedEdit,
+  noteOthersEdit,
+  settleOthersEdit,
+} from './shared-edit-marks.ts'
 import { SELF } from './site.ts'
 import { jsonBy, type Spec } from './spec.ts'
 import { listJson, passList } from './unread-list.ts'
@@ -312,12 +319,13 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     const { containers, steps } = this.#children.read(input, count, (tag, dot) =>
       site.types?.(tag, this[$.placeOf](dot, false)),
     )
-    const isByOthers = site.joint !== undefined && input.author !== undefined && !site.selves.has(input.author)
+    const { author } = input
+    const isByOthers = site.joint !== undefined && author !== undefined && !site.selves.has(author)
     return () => {
       applyRuns()
       for (const [dot, child] of containers) {
         site.mentioned.add(dotActor(dot))
-        if (isByOthers) noteOthersEdit(child, dotActor(dot) === SELF)
+        if (isByOthers) beforeOthersEdit(child, dotActor(dot), author)
         const isNew = this.#children.find(dot) !== child
         if (isNew && !(isDelta && this.#isTooLate(dot))) this.#children.set(dot, child)
       }
@@ -328,4 +336,9 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
       this.#children.forgetDeleted()
     }
   }
+}
+
+function beforeOthersEdit(element: Container, creator: number, author: number): void {
+  if (element[$.place].site.selves.has(creator) && adoptMigration(element, author)) return
+  noteOthersEdit(element, creator === SELF)
 }

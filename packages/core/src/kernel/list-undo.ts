@@ -1,11 +1,11 @@
 /** What undo must know of lists beyond what they share with texts: which elements others have edited. */
 import type { JsonValue } from '../codec/json.ts'
-import { type Inverse, isOwn, isShared } from './container.ts'
+import { type Inverse, isOwn } from './container.ts'
 import { findElementId, formatElementId } from './element-id.ts'
 import type { ListContent } from './list-content.ts'
 import type { Content, Deleted } from './local-edits.ts'
 import * as $ from './members.ts'
-import { isKeptByUndo, persistOthersEdit } from './shared-edit-marks.ts'
+import { isKeptByUndo, isShared, persistOthersEdit } from './shared-edit-marks.ts'
 
 type List = ListContent<unknown, JsonValue>
 

@@ -1,5 +1,7 @@
 /** What the four registers share. They differ only in what they read from their state. */
+
 import type { Actor } from '../causality/actor.ts'
+import { dotActor } from '../causality/dot.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { valueKey } from '../codec/value-key.ts'
 import { refuse } from '../errors.ts'
@@ -18,7 +20,7 @@ import type { Apply } from './contract.ts'
 import * as $ from './members.ts'
 import { readRegister } from './register-block.ts'
 import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
-import { isSharedEdit, markSharedEdit, unmarkSharedEdit } from './shared-edit-marks.ts'
+import { isSelfIn, isSharedEdit, markSharedEdit, unmarkSharedEdit } from './shared-edit-marks.ts'
 import { after, checkStamp, RESTORED, type Stamp, type Write } from './writes.ts'
 
 /**
@@ -96,7 +98,7 @@ export abstract class Register extends CausalContainer {
   [$.noteWrite](written: JsonValue, beside = 0): void {
     const former = this.#values()
     if (former.length === 0) unmarkSharedEdit(this)
-    const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !isOwn(this, dot))
+    const shared = isSharedEdit(this) || this.#state.live().some(({ dot }) => !isSelfIn(this, dotActor(dot)))
     noteInverse(this, 'write', written, former, shared, beside, this.#state.time)
   }
 

@@ -1,6 +1,8 @@
 /** Where containers stand, and which of them have a shared-edit marker (see `shared-edits.ts`). */
+
+import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
-import { type Container, isShared } from './container.ts'
+import type { Container } from './container.ts'
 import * as $ from './members.ts'
 import type { Address } from './shared-edits.ts'
 
@@ -14,6 +16,44 @@ export function addressOf(container: Container): Address {
 }
 
 /**
+ * The migrations that arrived at an item while it showed only this user's writes. They cannot have overwritten an edit
+ * by anyone else, so what they wrote in it counts as this user's.
+ */
+const adopted = /* @__PURE__ */ new WeakMap<Container, number[]>()
+
+/** The marker that stores an adoption. It is not below the item, which would mark that as shared. */
+function adoptionMarker(item: Container, migration: number): Address {
+  return [item[$.place].site.actors.id(migration), 0, ...addressOf(item), '', 0]
+}
+
+/** Whether an actor is this user, or a migration that was adopted for a container or for one around it. */
+export function isSelfIn(container: Container, actor: number): boolean {
+  const { site, parent } = container[$.place]
+  if (site.selves.has(actor) || adopted.get(container)?.includes(actor)) return true
+  if (parent === undefined || !isMigrationActor(site.actors.id(actor))) return false
+  return site.joint?.has(adoptionMarker(container, actor)) || isSelfIn(parent, actor)
+}
+
+/** To be called before a change is applied to an item of this user. Returns whether it counts as their own. */
+export function adoptMigration(item: Container, author: number): boolean {
+  if (!isMigrationActor(item[$.place].site.actors.id(author)) || isShared(item)) return false
+  settleOthersEdit(item)
+  adopted.set(item, [...(adopted.get(item) ?? []), author])
+  return true
+}
+
+function piecesByAuthor(container: Container): [actor: number, count: number][] {
+  const counts = new Map<number, number>()
+  container[$.visitAuthors]((actor) => counts.set(actor, (counts.get(actor) ?? 0) + 1))
+  return [...counts]
+}
+
+/** Whether other users wrote any of what a container shows. */
+export function isShared(container: Container, isIgnored?: (actor: number) => boolean | undefined): boolean {
+  return piecesByAuthor(container).some(([actor]) => !isSelfIn(container, actor) && !isIgnored?.(actor))
+}
+
+/**
  * Elements, values of keys and nodes that another user has edited, with how many pieces this user had in them before.
  * Deleting or restoring leaves no author in the content, but another number. Infinity stands for an unknown one.
  * Markers cost an address each, so only the containers that a stored step needs get one.
@@ -21,12 +61,7 @@ export function addressOf(container: Container): Address {
 const piecesBefore = /* @__PURE__ */ new WeakMap<Container, number>()
 
 function ownPieces(container: Container): number {
-  const { selves } = container[$.place].site
-  let count = 0
-  container[$.visitAuthors]((actor) => {
-    if (selves.has(actor)) count += 1
-  })
-  return count
+  return piecesByAuthor(container).reduce((sum, [actor, count]) => (isSelfIn(container, actor) ? sum + count : sum), 0)
 }
 
 function hasOtherPieces(container: Container): boolean {
@@ -51,9 +86,11 @@ export function settleOthersEdit(container: Container): boolean {
   return true
 }
 
-/** Gives a container a marker if nothing else would tell after a restart that another user has deleted in it. */
+/** Marks what the content would not tell after a restart: deletions by other users, and adopted migrations. */
 export function persistOthersEdit(container: Container | undefined): void {
-  if (container !== undefined && hasOtherPieces(container) && !isShared(container)) markSharedEdit(container)
+  if (container === undefined) return
+  for (const actor of adopted.get(container) ?? []) container[$.place].site.joint?.add(adoptionMarker(container, actor))
+  if (hasOtherPieces(container) && !isShared(container)) markSharedEdit(container)
 }
 
 /** Whether a container, or an element of a set, has an edit by another user that its content does not show. */

@@ -2,7 +2,7 @@
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { added, NOTHING_YET } from '../lists.ts'
-import { type Inverse, isOwn } from './container.ts'
+import type { Inverse } from './container.ts'
 import { Copies } from './copies.ts'
 import { findElementId, formatElementId } from './element-id.ts'
 import { type Content, type Deleted, type IdRun, LocalEdits } from './local-edits.ts'
@@ -10,7 +10,7 @@ import * as $ from './members.ts'
 import { piecesOf } from './pieces.ts'
 import { announceCopy, isMark, marksIn, Restored } from './restored.ts'
 import { firstDot, type Ids } from './runs.ts'
-import { markSharedEdit } from './shared-edit-marks.ts'
+import { isSelfIn, markSharedEdit } from './shared-edit-marks.ts'
 
 /** Ids in the copy of a sequence. */
 type CopiedRun = [first: string, size: number, isDeleted?: true]
@@ -198,7 +198,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   }
 
   #markOthers(element: number | undefined): void {
-    if (element !== undefined && !isOwn(this, element)) markSharedEdit(this)
+    if (element !== undefined && !isSelfIn(this, dotActor(element))) markSharedEdit(this)
   }
 
   #hasAll(first: number, size: number): boolean {

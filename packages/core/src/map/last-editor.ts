@@ -1,9 +1,16 @@
 /** Every edit in the value of a key, or in a node, replaces the writes that make it present, so those tell its author. */
 import { dotActor } from '../causality/dot.ts'
 import { isMigrationActor } from '../causality/reserved-actors.ts'
-import { type Container, isShared } from '../kernel/container.ts'
+import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
-import { isKeptByUndo, noteOthersEdit, settleOthersEdit } from '../kernel/shared-edit-marks.ts'
+import {
+  adoptMigration,
+  isKeptByUndo,
+  isSelfIn,
+  isShared,
+  noteOthersEdit,
+  settleOthersEdit,
+} from '../kernel/shared-edit-marks.ts'
 import { SELF } from '../kernel/site.ts'
 import type { Slot } from '../types/slots.ts'
 
@@ -11,7 +18,7 @@ import type { Slot } from '../types/slots.ts'
 export function noteLastEditor(slot: Slot | undefined): void {
   if (slot?.child === undefined || slot.state.dot === 0) return
   const { selves } = slot.child[$.place].site
-  if (selves.has(dotActor(slot.state.dot))) return
+  if (isSelfIn(slot.child, dotActor(slot.state.dot))) return
   // A write of this user beside those of others is from a concurrent creation, or from before a graph's pin.
   if (!slot.state.rest?.some(({ dot }) => selves.has(dotActor(dot)))) noteOthersEdit(slot.child)
 }
@@ -34,7 +41,10 @@ export function beforeOwnEdit(slot: Slot): void {
 
 /** To be called before a change is applied to a value that this actor may have edited last. */
 export function beforeArrival({ child, state }: Slot, author: number | undefined): void {
-  if (child === undefined || author === undefined || state.dot === 0 || dotActor(state.dot) !== SELF) return
+  if (child === undefined || author === undefined || state.dot === 0) return
   const { joint, selves } = child[$.place].site
-  if (joint !== undefined && !selves.has(author)) noteOthersEdit(child, true)
+  if (joint === undefined || selves.has(author)) return
+  const editor = dotActor(state.dot)
+  if (selves.has(editor) && adoptMigration(child, author)) return
+  if (editor === SELF) noteOthersEdit(child, true)
 }

@@ -9,7 +9,6 @@ import {
   type ContainerSite,
   type Inverse,
   isOwn,
-  isShared,
   noteInverse,
   unrecorded,
 } from '../kernel/container.ts'
@@ -18,6 +17,7 @@ import {
   type ContainerCopy,
   copyOf,
   isKeptByUndo,
+  isShared,
   markSharedEdit,
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'

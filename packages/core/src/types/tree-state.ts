@@ -5,23 +5,14 @@
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import {
-  type Container,
-  type Decoder,
-  type Encoder,
-  type Inverse,
-  isShared,
-  type Parent,
-  type Place,
-  type TypeTable,
-} from '../kernel/container.ts'
+import type { Container, Decoder, Encoder, Inverse, Parent, Place, TypeTable } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
 import { readRegister } from '../kernel/register-block.ts'
 import { RemovableCounterState } from '../kernel/removable-counter-state.ts'
 import { isPrivate } from '../kernel/seen.ts'
-import { persistOthersEdit } from '../kernel/shared-edit-marks.ts'
+import { isShared, persistOthersEdit } from '../kernel/shared-edit-marks.ts'
 import { readWrites } from '../kernel/writes-delta.ts'
 import { beforeArrival, beforeOwnEdit } from '../map/last-editor.ts'
 import { copyNodes, eraseNodes, pasteNodes } from '../tree/copy.ts'
