@@ -46,6 +46,8 @@ export interface Observed {
 export interface ChangeOptions extends ChangeNote {
   /** Make a change, taking one dot, even if `mutate` changes nothing. */
   readonly evenIfEmpty?: boolean
+  /** `false` for a change that undo passes over. */
+  readonly undo?: boolean
   /** Time of the change in microseconds, if not now by the actor's clock. */
   readonly timeMicros?: number
   /**

@@ -158,7 +158,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     }
     let bytes: Uint8Array | undefined
     if (written) {
-      if (effects !== undefined) this.#undo?.note(effects)
+      if (effects !== undefined && options.undo !== false) this.#undo?.note(effects)
       bytes = this.#commit(writer, patches)
     } else {
       writer.drop()

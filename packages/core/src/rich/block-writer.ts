@@ -223,7 +223,16 @@ export class BlockWriter {
       this.#placeBeside(place, at, at + MARKER.length + units.length)
     }
     // What goes before all is written last.
-    return { at: position < 0 ? 0 : at, count: 0, run }
+    return { at: position < 0 ? 0 : at, count: 0, run: before ? this.#splitting(run) : run }
+  }
+
+  /** A new marker can separate a line from the slots in it, which would move the blocks that show there. */
+  #splitting(edit: () => void): () => void {
+    return this.#hasMoves ? () => this.keepOrder(edit) : edit
+  }
+
+  get #hasMoves(): boolean {
+    return this.#index.rare.some(({ name }) => name === PLACE)
   }
 
   /** New blocks show beside one that was moved, and not with another moved block whose place reaches over them. */
@@ -259,12 +268,7 @@ export class BlockWriter {
     let inserted = wanted.slice(start, wanted.length - end)
     let at = from + start
     // A marker before the text of a block goes before its own, so that the text keeps that. Moved blocks could show between the two.
-    while (
-      count === 0 &&
-      inserted.endsWith(MARKER) &&
-      this.#text.slice(at - 1, at) === MARKER &&
-      !this.#index.rare.some(({ name }) => name === PLACE)
-    ) {
+    while (count === 0 && inserted.endsWith(MARKER) && this.#text.slice(at - 1, at) === MARKER && !this.#hasMoves) {
       inserted = MARKER + inserted.slice(0, -1)
       at -= 1
     }
@@ -274,7 +278,7 @@ export class BlockWriter {
       const border = inserted.indexOf(MARKER)
       if (border >= 0) this.#placeBeside(place, at + border, at + inserted.length)
     }
-    return { at, count, run }
+    return { at, count, run: inserted.includes(MARKER) ? this.#splitting(run) : run }
   }
 
   #writeContainers(

@@ -36,6 +36,11 @@ export interface Block extends NodeHead {
 
 /** The type of a block that says nothing else. */
 export const PARAGRAPH = 'paragraph'
+/**
+ * Precedes the type of a block that stands for a container without children. Editors of earlier releases would miscount
+ * such a container, but show an unknown type as a paragraph.
+ */
+export const EMPTY_CONTAINER = '/'
 /** Begins a block in the stored text. */
 export const MARKER = '\n'
 /** An embed in the stored text. */
@@ -55,6 +60,13 @@ export function readHead(value: JsonValue | undefined): Required<NodeHead> | und
   if (typeof type !== 'string') return undefined
   const isObject = typeof attrs === 'object' && attrs !== null && !Array.isArray(attrs)
   return Object.freeze({ type, attrs: isObject ? (attrs as Attributes) : Object.freeze({}) })
+}
+
+/** Also reads the content of an inline node, such as a footnote. */
+export function readEmbed(value: JsonValue): NodeHead | undefined {
+  const head = readHead(value)
+  const content = head && (value as Attributes).content
+  return head && Array.isArray(content) ? Object.freeze({ ...head, content }) : head
 }
 
 /** Only the type, and the attributes if there are any. */

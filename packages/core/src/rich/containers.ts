@@ -1,10 +1,17 @@
 /** Lists, quotes and other containers by their ids: type and attributes under the id, and under `id/in` the container around it. */
+
+import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { OrMap } from '../types/or-map.ts'
-import { headOf, isSameHead, type NodeHead, readHead, type Wrapper } from './blocks.ts'
+import { type Attributes, headOf, isSameHead, type NodeHead, readHead, type Wrapper } from './blocks.ts'
 
 const AROUND = '/in'
 const NONE: readonly Container[] = Object.freeze([])
+
+/** Precedes the name of an attribute of the top node. No id begins with it. */
+const DOCUMENT = ':'
+
+export const documentAttributeKey = (name: string): string => DOCUMENT + name
 
 /** A container that is there. */
 export interface Container extends Wrapper {
@@ -55,6 +62,20 @@ export class Containers {
       if (head) found.set(id, Object.freeze({ ref: id, ...head }))
     }
     return Object.freeze([...found.values()].reverse())
+  }
+
+  /** The attributes of the top node. */
+  documentAttributes(): Attributes {
+    const keys = [...this.#map.keys()].filter((key) => key.startsWith(DOCUMENT))
+    return Object.fromEntries(keys.map((key) => [key.slice(DOCUMENT.length), this.#map.getLww(key) ?? null]))
+  }
+
+  /** Writes those that differ, and keeps the others. */
+  setDocumentAttributes(attrs: Attributes): void {
+    for (const [name, value] of Object.entries(attrs)) {
+      const key = documentAttributeKey(name)
+      if (value !== undefined && !isSameJson(this.#map.getLww(key), value)) this.#map.setLww(key, value)
+    }
   }
 
   get isEmpty(): boolean {

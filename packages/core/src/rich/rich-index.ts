@@ -104,12 +104,13 @@ export class RichIndex extends FormatIndex {
   /** Runs what first adds blocks and then puts them into their containers. */
   whileTorn<R>(run: () => R): R {
     this.#order = undefined
+    const wasTorn = this.#isTorn
     this.#isTorn = true
     try {
       return run()
     } finally {
       this.#order = undefined
-      this.#isTorn = false
+      this.#isTorn = wasTorn
     }
   }
 

@@ -15,9 +15,11 @@ import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import type { Text } from '../types/text.ts'
 import { BlockWriter, type WriteOptions } from './block-writer.ts'
-import { type Block, EMBED, type Marks, type NodeHead, type Wrapper } from './blocks.ts'
+import { type Attributes, type Block, EMBED, headOf, type Marks, type NodeHead, type Wrapper } from './blocks.ts'
 import { FormatWriter } from './format-writer.ts'
+import type { Format } from './formats.ts'
 import { EMBEDDED, INSERTED, isMark, REMOVED } from './names.ts'
+import { overlappingNames } from './overlapping.ts'
 import { Positions } from './positions.ts'
 import { RichIndex, type RichParts } from './rich-index.ts'
 import type { Range } from './runs.ts'
@@ -49,7 +51,7 @@ interface StoredParts extends RichParts {
   storedView(): RichText
 }
 
-export type RichDocument = { readonly type: 'doc'; readonly content: readonly RichNode[] }
+export type RichDocument = { readonly type: 'doc'; readonly attrs?: Attributes; readonly content: readonly RichNode[] }
 
 const MARKS: Readonly<Record<string, MarkKind>> = { link: 'ends', code: 'ends', comment: 'overlaps' }
 const INLINE: readonly string[] = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']
@@ -117,7 +119,8 @@ export class RichText extends Handle {
 
   /** A tree of nodes, as ProseMirror and its relatives have them. Suggestions are left out until they are accepted. */
   toJSON(): RichDocument {
-    return { type: 'doc', content: toTree(this.#settled()) }
+    const head = headOf({ type: 'doc', attrs: this.#index.containers.documentAttributes() })
+    return { ...head, type: 'doc', content: toTree(this.#settled()) }
   }
 
   /** The blocks without what is only suggested. */
@@ -167,7 +170,13 @@ export class RichText extends Handle {
   mark(from: number, to: number, name: string, value: JsonValue = true): void {
     this.#positions.check(from, to)
     if (!isMark(name)) refuse('CORE_VALUE_INVALID', 'the name of a mark begins with a letter')
-    this.#format(from, to, name, value)
+    const isAmbiguous = this.isOverlapping(name) && !name.includes('/')
+    const present = isAmbiguous ? this.#positions.ranges(from, to).flatMap((range) => this.#formatsIn(range)) : []
+    for (const each of overlappingNames(name, value, present)) this.#format(from, to, each, value)
+  }
+
+  #formatsIn({ start, end }: Range): Format[] {
+    return this.#index.formats.over(start, end).filter(({ from, to }) => from < end && to > start)
   }
 
   #format(first: number, last: number, name: string, value: JsonValue): void {
@@ -220,7 +229,14 @@ export class RichText extends Handle {
    * Makes the whole text what a tree of nodes says, and writes only what differs, so that the edits of others stay. If anything differs, text that is only
    * suggested is taken away.
    */
-  set({ content = [] }: { readonly content?: readonly RichNode[] }): void {
+  set({
+    attrs,
+    content = [],
+  }: {
+    readonly attrs?: Attributes | undefined
+    readonly content?: readonly RichNode[]
+  }): void {
+    this.#index.containers.setDocumentAttributes(attrs ?? {})
     const suggested = suggestedRanges(this.#index.suggested, INSERTED)
     if (suggested.length > 0 && isSameJson(this.toJSON().content as JsonValue, content as JsonValue)) return
     for (const { start, end } of suggested.reverse()) {

@@ -3,7 +3,7 @@ import { isSameJson, isSecondHalf } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { firstWhere } from '../search.ts'
 import type { Text } from '../types/text.ts'
-import { EMBED, fromUnits, type Marks, type NodeHead, type Run, readHead } from './blocks.ts'
+import { EMBED, fromUnits, type Marks, type NodeHead, type Run, readEmbed } from './blocks.ts'
 import { byAge, type Format } from './formats.ts'
 import { EMBEDDED, isMark } from './names.ts'
 
@@ -64,7 +64,7 @@ function shownAt(formats: readonly Format[], unit: number): Shown {
   let embed: NodeHead | undefined
   for (const { name, value, from, to } of formats) {
     if (from > unit || to <= unit) continue
-    if (name === EMBEDDED) embed = readHead(value)
+    if (name === EMBEDDED) embed = readEmbed(value)
     else if (value === null) delete marks[name]
     else marks[name] = value
   }

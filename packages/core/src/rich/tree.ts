@@ -1,6 +1,17 @@
 /** Rich text as a tree of nodes: the JSON of ProseMirror, which many editors and renderers read. */
 import type { JsonValue } from '../codec/json.ts'
-import { type Attributes, type Block, EMBED, headOf, type Marks, PARAGRAPH, type Run, type Wrapper } from './blocks.ts'
+import {
+  type Attributes,
+  type Block,
+  EMBED,
+  EMPTY_CONTAINER,
+  headOf,
+  type Marks,
+  type NodeHead,
+  PARAGRAPH,
+  type Run,
+  type Wrapper,
+} from './blocks.ts'
 
 export type RichNode = {
   readonly type: string
@@ -15,6 +26,19 @@ interface Open extends RichNode {
   readonly content: RichNode[]
 }
 
+/** The attribute under which the marks of a block or container are stored. */
+const MARKS = '$marks'
+
+/** A stored block or container as a node without content. */
+export function nodeOfHead({ type, attrs: { [MARKS]: marks, ...attrs } = {} }: NodeHead): RichNode {
+  const head = headOf({ type: type.startsWith(EMPTY_CONTAINER) ? type.slice(1) : type, attrs })
+  return Array.isArray(marks) ? { ...head, marks } : head
+}
+
+export function headOfNode({ type, attrs, marks = [] }: RichNode): Required<NodeHead> {
+  return { type, attrs: { ...attrs, ...(marks.length > 0 && { [MARKS]: marks as JsonValue }) } }
+}
+
 /** Neighbours in the same container stand in one node. */
 export function toTree(blocks: readonly Block[]): RichNode[] {
   const top: RichNode[] = []
@@ -25,23 +49,25 @@ export function toTree(blocks: readonly Block[]): RichNode[] {
     while (depth < open.length && open[depth]?.ref === block.inside[depth]?.ref) depth += 1
     open = open.slice(0, depth)
     for (const wrapper of block.inside.slice(depth)) {
-      const node: Open = { ...headOf(wrapper), content: [] }
+      const node: Open = { ...nodeOfHead(wrapper), content: [] }
       add(node)
       open.push({ ref: wrapper.ref, node })
     }
-    const content = block.runs.map(inlineNode)
-    // Concurrent edits can leave text in a rule, which cannot have content. It shows as a paragraph, as in editors.
-    const shown = /^horizontal_?rule$/i.test(block.type) ? { type: PARAGRAPH } : headOf(block)
-    add(content.length > 0 ? { ...shown, content } : headOf(block))
+    const content = block.runs.map(inlineNodeOf)
+    // Concurrent edits can leave text in a rule or an empty container. It shows as a paragraph, as in editors.
+    const shown = /^(horizontal_?rule$|\/)/i.test(block.type) ? { type: PARAGRAPH } : nodeOfHead(block)
+    add(content.length > 0 ? { ...shown, content } : nodeOfHead(block))
   }
   return top
 }
 
-function inlineNode({ text, marks, embed }: Run): RichNode {
+export function inlineNodeOf({ text, marks, embed }: Run): RichNode {
   const list = Object.keys(marks)
     .sort()
     .map((type): RichMark => markOf(type, marks[type] as JsonValue))
-  return { ...(embed === undefined ? { type: 'text', text } : headOf(embed)), ...(list.length > 0 && { marks: list }) }
+  const content = (embed as RichNode | undefined)?.content
+  const node = embed === undefined ? { type: 'text', text } : { ...headOf(embed), ...(content && { content }) }
+  return list.length > 0 ? { ...node, marks: list } : node
 }
 
 function markOf(name: string, value: JsonValue): RichMark {
@@ -63,8 +89,10 @@ export function fromTree(
 ): Block[] {
   const blocks: Block[] = []
   const add = (node: RichNode, inside: readonly Wrapper[]): void => {
-    const { type, attrs = {}, content = [] } = node
-    if (content.length > 0 && !content.every((child) => child.type === 'text' || isInline(child.type))) {
+    const { content = [] } = node
+    const { type, attrs } = headOfNode(node)
+    const hasText = content.some((child) => child.type === 'text')
+    if (!hasText && !content.every((child) => isInline(child.type))) {
       const wrapper = { ref: node, type, attrs }
       for (const child of content) add(child, [...inside, wrapper])
     } else blocks.push({ type, attrs, inside, runs: content.map((child) => runOf(child, isOverlapping)) })

@@ -19,6 +19,8 @@ export interface Surrounded {
 export function nameContainers(blocks: readonly Surrounded[], newId: () => string): NamedWrapper[][] {
   const ids = new Map<unknown, string>()
   const taken = new Map<string, { readonly ref: unknown; readonly at: number }>()
+  // Containers that are named by their ids stay themselves, and no other one takes their place.
+  for (const { wanted } of blocks) for (const { ref } of wanted) if (typeof ref === 'string') ids.set(ref, ref)
   for (const [at, { present = [], wanted }] of blocks.entries()) {
     for (const [depth, wrapper] of wanted.entries()) {
       const there = present[depth]
@@ -27,13 +29,13 @@ export function nameContainers(blocks: readonly Surrounded[], newId: () => strin
       const other = taken.get(there.ref)
       // Neighbours in one container would show in one.
       const isApart = other !== undefined && other.ref !== ref && other.at === at - 1
-      if (isApart || (ids.get(ref) ?? there.ref) !== there.ref) break
+      if (isApart || (ids.get(ref) ?? there.ref) !== there.ref || (ref !== there.ref && ids.has(there.ref))) break
       ids.set(ref, there.ref)
       taken.set(there.ref, { ref, at })
     }
   }
   const idOf = (ref: unknown): string => {
-    const id = ids.get(ref) ?? (typeof ref === 'string' ? ref : newId())
+    const id = ids.get(ref) ?? newId()
     ids.set(ref, id)
     return id
   }
