@@ -1,9 +1,9 @@
 /** Carets and selections of the others in a rich text. */
 import { type CaretPlace, type CaretPresence, type CaretUser, caretSender, caretsOf } from '@joinery/core/carets'
-import { Plugin, PluginKey } from 'prosemirror-state'
+import { type EditorState, Plugin, PluginKey, TextSelection } from 'prosemirror-state'
 import { Decoration, DecorationSet, type EditorView } from 'prosemirror-view'
-import { attached } from './plugin.ts'
-import { readCaret } from './read-caret.ts'
+import { attached } from './editor/attachment.ts'
+import { readCaret } from './editor/read-caret.ts'
 
 const key = new PluginKey<DecorationSet>('joinery-cursors')
 
@@ -17,7 +17,8 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
     },
     props: { decorations: (state) => key.getState(state) },
     view(view) {
-      let isMissing = false
+      // The carets that are there already show as soon as the text does.
+      let isMissing = true
       const show = (): void => {
         if (view.isDestroyed) return
         readCaret(view)
@@ -27,6 +28,7 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
         view.dispatch(view.state.tr.setMeta(key, DecorationSet.create(view.state.doc, shown)))
       }
       const end = presence.subscribe(show)
+      if (presence.others.size > 0) queueMicrotask(show)
       const send = caretSender(presence, user)
       const tell = (): void => send(view.editable && view.hasFocus() ? placeOf(view) : undefined)
       return {
@@ -43,12 +45,20 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
   })
 }
 
+/** A selection of cells, of a node or of everything is shown as one of the text in it, or as a caret beside it. */
+function textEndsOf({ selection, doc }: EditorState): number[] {
+  if (selection instanceof TextSelection) return [selection.anchor, selection.head]
+  const from = selection.ranges.reduce((least, { $from }) => Math.min(least, $from.pos), selection.from)
+  const to = selection.ranges.reduce((most, { $to }) => Math.max(most, $to.pos), selection.to)
+  const { anchor, head } = TextSelection.between(doc.resolve(from), doc.resolve(to))
+  return [anchor, head]
+}
+
 function placeOf(view: EditorView): CaretPlace | undefined {
   const editor = attached.get(view)
   if (!editor?.isReady) return undefined
   const { text, binding } = editor
-  const { anchor, head } = view.state.selection
-  const [from, to] = [anchor, head].map((position) => binding.unitAt(text, position))
+  const [from, to] = textEndsOf(view.state).map((position) => binding.unitAt(text, position))
   if (from === undefined || to === undefined) return undefined
   return { anchor: text.cursorAt(from, 'former'), head: text.cursorAt(to, 'former') }
 }
@@ -60,7 +70,10 @@ function decorations(view: EditorView, presence: CaretPresence): Decoration[] {
   const carets = caretsOf(presence, (cursor) => binding.positionOf(text, text.resolveCursor(cursor)))
   return carets.flatMap(({ session, anchor, head, ...user }) => {
     const key = `${session} ${user.name} ${user.color}`
-    const caret = Decoration.widget(head, () => caretOf(user), { key, side: 10 })
+    // Chromium takes no keys before a widget that begins a code block, so there the user's own caret is behind it.
+    const { parent, parentOffset } = view.state.doc.resolve(head)
+    const side = parent.type.spec.code && parentOffset === 0 ? -10 : 10
+    const caret = Decoration.widget(head, () => caretOf(user), { key: `${key} ${side}`, side })
     if (anchor === head) return [caret]
     const style = `background-color: color-mix(in srgb, ${user.color} 25%, transparent)`
     return [caret, Decoration.inline(Math.min(anchor, head), Math.max(anchor, head), { style })]

@@ -1,6 +1,6 @@
 /** Positions of a rich text, and where they are in its editor. */
 import type { EditorView } from 'prosemirror-view'
-import { attached } from './plugin.ts'
+import { attached } from './editor/attachment.ts'
 
 /** Answers the selected part of the text; undefined until the document is open. It needs `richTextPlugin` in the editor. */
 export function selectedText(view: EditorView): { readonly from: number; readonly to: number } | undefined {

@@ -3,11 +3,10 @@ import type { RichText } from '@joinery/core'
 import { suggest, suggestions } from '@joinery/core/suggestions'
 import { type Command, type EditorState, Plugin, PluginKey } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
-import type { SuggestingWriter } from './binding.ts'
-import { attached, type BoundDocument, suggesting } from './plugin.ts'
+import { attached, type Suggester, suggesting } from './editor/attachment.ts'
+import type { BoundDocument } from './plugin.ts'
 import type { SuggestionLook, SuggestionView } from './suggestions/decorations.ts'
 import { type Drawing, NOTHING_DRAWN, redraw, type ShownSuggestion } from './suggestions/drawing.ts'
-import { keepSelection } from './suggestions/selection.ts'
 
 export type { SuggestionView } from './suggestions/decorations.ts'
 export type { ShownSuggestion } from './suggestions/drawing.ts'
@@ -93,21 +92,17 @@ export function suggestionsPlugin<R>(
 }
 
 /** Writes suggestions, and remembers why it did not. */
-function writer(view: EditorView, text: RichText, by: string): SuggestingWriter {
-  const writes = suggest(text, { by, atMs: Date.now() })
-  return {
-    replace(...edit) {
-      const done = writes.replace(...edit)
-      const { refused, caret } = done
-      const keep = caret === undefined ? keepSelection(view.state) : undefined
-      // The editor shows the text as it is a microtask later.
-      if (keep) queueMicrotask(() => queueMicrotask(() => keep(view)))
-      queueMicrotask(() => {
-        if (refused !== refusedSuggestion(view.state)) view.dispatch(view.state.tr.setMeta(key, { refused }))
-      })
-      return done
-    },
-    replaceIds: (...edit) => writes.replaceIds(...edit),
+function writer(view: EditorView, text: RichText, by: string): Suggester {
+  return (former, first, end, blocks, options) => {
+    const { refused, caret } = suggest(text, { by, atMs: Date.now() }).replace(first, end, blocks, {
+      ...options,
+      caret: former,
+    })
+    queueMicrotask(() => {
+      if (!view.isDestroyed && refused !== refusedSuggestion(view.state))
+        view.dispatch(view.state.tr.setMeta(key, { refused }))
+    })
+    return caret
   }
 }
 

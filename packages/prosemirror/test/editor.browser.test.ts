@@ -143,3 +143,14 @@ test('what is composed while suggesting is an insertion, and replaces selected t
     await expect.poll(() => page.locator('ins').allTextContents()).toEqual(['日本!'])
   }
 })
+
+test('keys work in an empty code block that has the caret of another person', async () => {
+  await ada.evaluate(() => view.dispatch(view.state.tr.setNodeMarkup(0, view.state.schema.nodes.code_block)))
+  await ben.locator('pre').click()
+  await click(ben, 'end')
+  await ben.evaluate(() => view.dispatch(view.state.tr))
+  await ada.locator('pre .joinery-caret').waitFor({ state: 'attached' })
+  await ada.locator('pre').click()
+  await ada.keyboard.type('abc')
+  await shows(ben, 'PRE(abc)')
+})

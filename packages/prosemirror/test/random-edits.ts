@@ -110,7 +110,8 @@ function outsidePair(doc: Node, position: number): number {
 }
 
 /** An editor shows the same as one that has just been opened. */
-export async function expectSame({ state, doc }: Editor): Promise<void> {
+export async function expectSame(editor: Editor): Promise<void> {
+  const { state, doc } = await editor.ready()
   state.doc.check()
   const copy = makeDoc('fresh')
   if (doc.version().size > 0) copy.apply(doc.snapshot())

@@ -24,3 +24,18 @@ test('all editors show what the document has', async () => {
     { seed: historySeed, numRuns: historyRuns },
   )
 })
+
+test('the stored text is exactly what the commands of one user have made', async () => {
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { maxLength: 25, size: 'max' }), async (steps) => {
+      const editor = await new Editor(makeDoc('a')).ready()
+      for (const each of steps.filter(({ does }) => does !== 'meet')) {
+        take(editor, each)
+        await expectSame(editor)
+      }
+      expect(editor.touched).toBe(0)
+      editor.close()
+    }),
+    { seed: historySeed, numRuns: historyRuns },
+  )
+})

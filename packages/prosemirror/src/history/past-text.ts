@@ -1,10 +1,11 @@
 /** A text as it was, with marks where it differs from how it is now. */
 import type { RichDocument } from '@joinery/core'
+import { fromTree } from '@joinery/core/internal'
 import { ChangeSet, simplifyChanges } from 'prosemirror-changeset'
 import type { Node, Schema } from 'prosemirror-model'
 import { EditorState, Plugin } from 'prosemirror-state'
 import { Decoration, DecorationSet, EditorView } from 'prosemirror-view'
-import { nodesOf } from '../convert.ts'
+import { project } from '../render/project.ts'
 
 interface PastTextOptions {
   readonly past: RichDocument
@@ -35,7 +36,11 @@ export function showPastText(element: HTMLElement, { past, now, schema, plugins 
 
 /** A text as an editor shows it, also where the schema does not know or allow all of it. */
 export function documentOf(schema: Schema, { content }: RichDocument): Node {
-  return schema.topNodeType.create(null, nodesOf(schema, content))
+  const isInline = (type: string): boolean => schema.nodes[type]?.isInline === true
+  return project(
+    schema.topNodeType.create(),
+    fromTree(content, isInline, () => true),
+  ).doc
 }
 
 /** Marks in an earlier text what was deleted since, and adds what was inserted. */

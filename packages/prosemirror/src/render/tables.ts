@@ -10,15 +10,15 @@ const MISSING_MAX = 50
 /** Whether nodes of a type are tables, for `prosemirror-tables` and TipTap, or by their name. */
 export const isTable = ({ name, spec }: NodeType): boolean => (spec.tableRole ?? name) === 'table'
 
-/** The rows of a table, those that are too short with empty cells at their end. @param blank makes one like another cell. */
-export function evenRows(rows: readonly Node[], blank: (like: Node) => Node | undefined): Node[] {
+/** The rows of a table, those that are too short with empty cells at their end. */
+export function evenRows(rows: readonly Node[]): Node[] {
   const widths = widthsOf(rows)
   const width = Math.max(...widths)
   return rows.map((row, i) => {
     const last = row.lastChild
     const missing = width - (widths[i] as number)
     if (last === null || missing > MISSING_MAX) return row
-    const cells = Array.from({ length: missing }, () => blank(last)).filter((cell) => cell !== undefined)
+    const cells = Array.from({ length: missing }, () => last.type.createAndFill()).filter((cell) => cell !== null)
     return cells.length === 0 ? row : row.copy(row.content.append(Fragment.from(cells)))
   })
 }

@@ -1,0 +1,19 @@
+/** The attributes of the top node. Each is stored by itself, and those that the schema lacks are left alone. */
+import type { RichText } from '@joinery/core'
+import { documentAttributeKey, isSameJson } from '@joinery/core/internal'
+import type { Node } from 'prosemirror-model'
+import type { Transform } from 'prosemirror-transform'
+
+export function renderAttributes(tr: Transform, text: RichText): void {
+  for (const [name, spec] of Object.entries(tr.doc.type.spec.attrs ?? {})) {
+    const stored = text.parts.containers.getLww(documentAttributeKey(name))
+    const value = stored === undefined ? spec.default : stored
+    if (value !== undefined && !isSameJson(tr.doc.attrs[name], value)) tr.setDocAttribute(name, value)
+  }
+}
+
+export function writeAttributes(before: Node, after: Node, text: RichText): void {
+  for (const [name, value] of Object.entries(after.attrs)) {
+    if (!isSameJson(before.attrs[name], value)) text.parts.containers.setLww(documentAttributeKey(name), value ?? null)
+  }
+}

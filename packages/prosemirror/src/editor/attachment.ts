@@ -1,0 +1,254 @@
+/** One editor and its rich text: decides when each side gets the changes of the other. */
+import type { RichText } from '@joinery/core'
+import type { Node } from 'prosemirror-model'
+import type { Transaction } from 'prosemirror-state'
+import { ReplaceStep, Transform } from 'prosemirror-transform'
+import type { EditorView } from 'prosemirror-view'
+import { Binding, type BlockWriter, type Rendering } from '../binding.ts'
+import { patch } from '../render/patch.ts'
+import { asOneEdit, editsOf } from '../write/edit.ts'
+import { reactionTo } from '../write/reaction.ts'
+import { Rebase } from '../write/rebase.ts'
+import { Caret, moveCaret, textEnds } from './caret.ts'
+import { readCaret } from './read-caret.ts'
+import { bindingAfter, dispatchRemote, isUndoable, markHandled, nextBatch, unhandled } from './transactions.ts'
+
+/** The rich text of a document. */
+export interface Source {
+  readonly isReady: boolean
+  readonly text: RichText
+  change(mutate: (text: RichText) => void, options: { readonly undo: boolean }): void
+  onError(error: unknown): void
+}
+
+/** Stores edited blocks as a suggestion. Returns the new position of the caret, if that has to move. */
+export type Suggester = (caret: number | undefined, ...edit: Parameters<BlockWriter>) => number | undefined
+
+export const attached: WeakMap<EditorView, Attachment> = new WeakMap()
+
+/** Editors that can suggest. The function returns undefined while edits are made directly. */
+export const suggesting: WeakMap<EditorView, (text: RichText) => Suggester | undefined> = new WeakMap()
+
+export class Attachment {
+  readonly #view: EditorView
+  readonly #source: Source
+  #binding: Binding
+  #caret: Caret | undefined
+  /** The position of the caret before the next edit, if nothing was selected. */
+  #formerCaret: number | undefined
+  #hasShown = false
+  #isWriting = false
+  #isDue = false
+  #isOver = false
+
+  constructor(view: EditorView, source: Source) {
+    this.#view = view
+    this.#source = source
+    this.#binding = Binding.of(view.state.doc)
+    // ProseMirror creates the views of all plugins again when one is added.
+    const former = attached.get(view)
+    if (former && former.#source === source && former.binding.doc === view.state.doc) {
+      this.#binding = former.binding
+      this.#hasShown = former.#hasShown
+    }
+    markHandled(unhandled(view.state))
+    attached.set(view, this)
+  }
+
+  get binding(): Binding {
+    return this.#binding
+  }
+
+  get isReady(): boolean {
+    return !this.#isOver && this.#source.isReady
+  }
+
+  /** With the positions that applications use. */
+  get shown(): RichText {
+    return this.#source.text
+  }
+
+  /** With the indices of the stored text as positions, which need no conversion at each keystroke. */
+  get text(): RichText {
+    return this.shown.parts.storedView()
+  }
+
+  /**
+   * Brings the editor up to date.
+   * @param isOwn whether the change was made on this device, as by undo. Then the caret goes there.
+   */
+  show(isOwn = false): void {
+    const view = this.#view
+    if (this.#isWriting || !this.isReady) return
+    readCaret(view)
+    if (!this.#flush(view.composing)) return
+    const { text } = this
+    const { tr: rendered, binding } = this.#binding.render(text)
+    this.#hasShown = true
+    if (!rendered.docChanged) {
+      this.#binding = binding
+      this.#rememberCaret()
+    } else if (!view.composing || !touchesCaretBlock(view, rendered)) {
+      const { state } = view
+      const { tr } = state
+      for (const step of rendered.steps) tr.step(step)
+      this.#caret?.restore(state, tr, binding, text)
+      if (isOwn && view.hasFocus?.()) moveCaret(tr)
+      else if (state.storedMarks) tr.setStoredMarks(state.storedMarks)
+      dispatchRemote(view, tr, binding)
+    }
+  }
+
+  /** The view is in the middle of an update, in which it takes no transaction. */
+  #showSoon(): void {
+    if (this.#isDue) return
+    this.#isDue = true
+    queueMicrotask(() => {
+      this.#isDue = false
+      this.show()
+    })
+  }
+
+  /** The state of the view has changed. */
+  update(): void {
+    const { state, composing } = this.#view
+    if (this.#isWriting) return
+    if (!this.isReady) {
+      markHandled(unhandled(state))
+      this.#binding = Binding.of(state.doc)
+      return
+    }
+    const isEdited = state.doc !== this.#binding.doc
+    if (!this.#flush(composing)) return
+    if (!isEdited) {
+      if (this.#binding.render(this.text).tr.docChanged) this.#showSoon()
+      else this.#rememberCaret()
+    }
+    this.#formerCaret = state.selection.empty ? state.selection.head : undefined
+  }
+
+  destroy(): void {
+    if (this.isReady && !this.#isWriting && unhandled(this.#view.state).length > 0) this.#flush(false)
+    this.#isOver = true
+  }
+
+  #rememberCaret(): void {
+    const [{ state }, { text }] = [this.#view, this]
+    const ends = textEnds(state).map((position) => this.#binding.unitAt(text, position))
+    this.#caret = new Caret(state, text, ends)
+  }
+
+  /** Handles the transactions that the view shows. Returns false if some wait for the end of a composition. */
+  #flush(isComposing: boolean): boolean {
+    const view = this.#view
+    while (view.state.doc !== this.#binding.doc) {
+      const batch = nextBatch(view.state)
+      const [first] = batch
+      const remote = first && bindingAfter(first)
+      if (remote) {
+        this.#accept(remote, batch)
+        continue
+      }
+      const rendering = this.#binding.render(this.text)
+      if (isComposing && rendering.tr.docChanged) return false
+      if (first?.before === this.#binding.doc) {
+        markHandled(batch)
+        this.#write(batch, rendering, batch.some(isUndoable))
+      } else this.#writeState(rendering, first?.before ?? view.state.doc)
+    }
+    return true
+  }
+
+  /** Writes a document that the application has put into the view without a transaction. */
+  #writeState(rendering: Rendering, doc: Node): void {
+    const tr = new Transform(this.#binding.doc)
+    for (const step of patch(tr.doc, 0, tr.doc.content.size, doc.content)) tr.step(step)
+    this.#write([tr], rendering, true)
+    this.#binding = Binding.of(doc)
+  }
+
+  /** The view shows a rendering, and what plugins have appended to it. */
+  #accept(binding: Binding, batch: readonly Transaction[]): void {
+    markHandled(batch)
+    this.#binding = binding
+    if (batch.length > 1) this.#acceptReaction(batch.slice(1))
+    if (this.#binding.doc === this.#view.state.doc) this.#rememberCaret()
+  }
+
+  #acceptReaction(appended: readonly Transaction[]): void {
+    const [edit, { text }] = [asOneEdit(appended), this]
+    if (this.#binding.render(text).tr.docChanged) {
+      this.#binding = Binding.of(edit.doc)
+      this.#showSoon()
+      return
+    }
+    const { first, end, blocks, layout, hasValues } = reactionTo(this.#binding.layout, edit, text)
+    this.#binding = this.#binding.withLayout(layout)
+    // An empty text may only be waiting for the server, and opening a document must not create it.
+    if (!hasValues || text.length === 0 || this.#view.editable === false) return
+    try {
+      this.#change((stored) => stored.replace(first, end, blocks), false)
+    } catch (error) {
+      // A reader sees the values, and a writer's editor stores its own.
+      if ((error as { code?: unknown }).code !== 'CLIENT_READ_ONLY') this.#source.onError(error)
+    }
+  }
+
+  #write(transforms: readonly Transform[], { tr: missed, binding: present }: Rendering, undo: boolean): void {
+    const outdated = this.#binding
+    this.#binding = Binding.of((transforms.at(-1) as Transform).doc)
+    this.#showSoon()
+    try {
+      const rebase = missed.docChanged ? this.#rebase(transforms, outdated, present) : undefined
+      const ends = textEnds(this.#view.state).map((position) => rebase?.map(position) ?? position)
+      this.#change((text) => {
+        const written = this.#store(rebase ? [rebase.tr] : transforms, present, text, ends)
+        if (!rebase) this.#binding = written
+      }, undo)
+    } catch (error) {
+      this.#source.onError(error)
+    }
+  }
+
+  #rebase(transforms: readonly Transform[], outdated: Binding, present: Binding): Rebase {
+    const rebase = new Rebase(outdated.doc, present.doc, this.#caret?.pin(outdated, present, this.text))
+    this.#formerCaret &&= rebase.map(this.#formerCaret)
+    // The blocks of an editor that has not shown the text yet are not the stored ones, so their formatting is dropped.
+    const isUnrelated = !this.#hasShown && this.text.length > 0
+    for (const step of asOneEdit(transforms).steps) if (!isUnrelated || step instanceof ReplaceStep) rebase.repeat(step)
+    return rebase
+  }
+
+  /** Returns the binding of the edited document. @param ends of the selection in that. */
+  #store(transforms: readonly Transform[], present: Binding, text: RichText, ends: readonly number[]): Binding {
+    const suggest = suggesting.get(this.#view)?.(text)
+    let binding = present
+    let caret: number | undefined
+    if (suggest === undefined) {
+      for (const edit of editsOf(transforms)) binding = binding.write(edit, text, text.replace.bind(text))
+    } else {
+      const former = this.#formerCaret === undefined ? undefined : present.unitAt(text, this.#formerCaret)
+      binding = present.write(asOneEdit(transforms), text, (...edit) => {
+        caret = suggest(former, ...edit)
+      })
+    }
+    const units = caret === undefined ? ends.map((position) => binding.unitAt(text, position)) : [caret, caret]
+    this.#caret = new Caret(this.#view.state, text, units)
+    return binding
+  }
+
+  #change(mutate: (text: RichText) => void, undo: boolean): void {
+    this.#isWriting = true
+    try {
+      this.#source.change((text) => mutate(text.parts.storedView()), { undo })
+    } finally {
+      this.#isWriting = false
+    }
+  }
+}
+
+/** Browsers end a composition when its block is changed or drawn again. */
+function touchesCaretBlock({ state }: EditorView, tr: Transform): boolean {
+  const { $head } = state.selection
+  return tr.doc.resolve(tr.mapping.map($head.pos)).parent !== $head.parent
+}

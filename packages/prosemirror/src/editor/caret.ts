@@ -1,0 +1,63 @@
+/** The user's selection as cursors of the text, which stay at their characters whatever happens to the blocks. */
+import type { RichText } from '@joinery/core'
+import { type EditorState, Selection, TextSelection, type Transaction } from 'prosemirror-state'
+import type { Binding } from '../binding.ts'
+import type { Pin } from '../write/rebase.ts'
+
+/** Anchor and head, as positions of the text. */
+export type Ends = readonly (number | undefined)[]
+
+export class Caret {
+  readonly #state: EditorState
+  readonly #cursors: readonly string[]
+
+  constructor(state: EditorState, text: RichText, [anchor, head]: Ends) {
+    this.#state = state
+    // A selection does not grow when others type beside it, and a caret stays behind what the user has typed.
+    const cursorAt = (end: number, other: number): string =>
+      text.cursorAt(end, end < other || (end === 0 && (text.slice(0, 1)[0]?.to ?? 0) > 0) ? 'following' : 'former')
+    this.#cursors = anchor === undefined || head === undefined ? [] : [cursorAt(anchor, head), cursorAt(head, anchor)]
+  }
+
+  #positions(binding: Binding, text: RichText): Ends {
+    try {
+      return this.#cursors.map((cursor) => binding.positionOf(text, text.resolveCursor(cursor)))
+    } catch {
+      // The text was replaced by one that does not know the cursors. The steps map the selection instead.
+      return []
+    }
+  }
+
+  /** Where the caret was in an outdated document, and where it is in the present one. */
+  pin(outdated: Binding, present: Binding, text: RichText): Pin | undefined {
+    const [, head] = this.#state.doc === outdated.doc ? this.#positions(present, text) : []
+    return head === undefined ? undefined : [this.#state.selection.head, head]
+  }
+
+  /** Sets the selection of a transaction that begins at `state`, unless the user has selected something else. */
+  restore(state: EditorState, tr: Transaction, binding: Binding, text: RichText): void {
+    const { doc, selection } = this.#state
+    if (doc !== state.doc || !selection.eq(state.selection)) return
+    const [anchor, head] = this.#positions(binding, text)
+    const isRight = anchor === tr.selection.anchor && head === tr.selection.head
+    if (anchor !== undefined && head !== undefined && !isRight)
+      tr.setSelection(TextSelection.create(tr.doc, anchor, head))
+  }
+}
+
+/** The ends of a text selection, as positions of the editor. Other selections, and those inside an inline node, have none. */
+export function textEnds({ selection }: EditorState): number[] {
+  const isText = selection instanceof TextSelection && !selection.$head.parent.isInline
+  return isText ? [selection.anchor, selection.head] : []
+}
+
+/** Puts the caret at the end of what a transaction changes. */
+export function moveCaret(tr: Transaction): void {
+  let end = -1
+  for (const [i, map] of tr.mapping.maps.entries()) {
+    map.forEach((_from, _to, _start, changed) => {
+      end = Math.max(end, tr.mapping.slice(i + 1).map(changed))
+    })
+  }
+  if (end >= 0) tr.setSelection(Selection.near(tr.doc.resolve(Math.min(end, tr.doc.content.size)), -1)).scrollIntoView()
+}

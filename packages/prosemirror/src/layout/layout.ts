@@ -1,0 +1,93 @@
+/** Which stored block each leaf of an editor shows. Both are in the same order, so only the exceptions are listed. */
+import { firstWhere } from '@joinery/core/internal'
+import type { Node } from 'prosemirror-model'
+import { countLeaves, leafAt, leafOf, type Span } from './leaves.ts'
+import { offsetAfter, unitsBefore } from './units.ts'
+
+/** A leaf that is not stored, such as a paragraph that the schema requires or a plugin appends. */
+export const FILLER = -1
+
+/**
+ * `FILLER`, or the unit of its block at which a leaf begins. That is 0 unless the block shows as several leaves, as a
+ * paragraph with an image does where images are blocks.
+ */
+export type LeafStart = number
+
+/** A leaf that does not begin a block. */
+interface Extra {
+  readonly leaf: number
+  readonly start: LeafStart
+}
+
+/** A place in the stored text. */
+export interface BlockOffset {
+  readonly block: number
+  readonly offset: number
+}
+
+export class Layout {
+  readonly doc: Node
+  readonly #extras: readonly Extra[]
+
+  constructor(doc: Node, extras: readonly Extra[] = []) {
+    this.doc = doc
+    this.#extras = extras
+  }
+
+  get leafCount(): number {
+    return countLeaves(this.doc)
+  }
+
+  #extrasBefore(leaf: number): number {
+    return firstWhere(this.#extras.length, (i) => (this.#extras[i] as Extra).leaf >= leaf)
+  }
+
+  startOf(leaf: number): LeafStart {
+    const extra = this.#extras[this.#extrasBefore(leaf)]
+    return extra?.leaf === leaf ? extra.start : 0
+  }
+
+  /** The number of blocks that begin before a leaf. */
+  blocksBefore(leaf: number): number {
+    return leaf - this.#extrasBefore(leaf)
+  }
+
+  /** The first leaf of a block. */
+  leafOf(block: number): number {
+    return block + firstWhere(this.#extras.length, (i) => (this.#extras[i] as Extra).leaf - i > block)
+  }
+
+  /** The layout of a document with the same leaves. */
+  withDoc(doc: Node): Layout {
+    return new Layout(doc, this.#extras)
+  }
+
+  /** The layout of a document in which some leaves were replaced. */
+  replace(doc: Node, { first, end }: Span, starts: readonly LeafStart[]): Layout {
+    const shift = starts.length - (end - first)
+    return new Layout(doc, [
+      ...this.#extras.filter(({ leaf }) => leaf < first),
+      ...starts.map((start, i) => ({ leaf: first + i, start })).filter(({ start }) => start !== 0),
+      ...this.#extras.filter(({ leaf }) => leaf >= end).map(({ leaf, start }) => ({ leaf: leaf + shift, start })),
+    ])
+  }
+
+  /** Undefined between blocks and in fillers. */
+  placeAt(position: number): BlockOffset | undefined {
+    const leaf = leafAt(this.doc, position)
+    if (!leaf?.node.inlineContent || this.startOf(leaf.index) === FILLER) return undefined
+    const offset = this.startOf(leaf.index) + unitsBefore(leaf.node, position - leaf.pos - 1)
+    return { block: this.blocksBefore(leaf.index + 1) - 1, offset }
+  }
+
+  /** Undefined for a block without text, such as a rule. */
+  positionOf({ block, offset }: BlockOffset): number | undefined {
+    const first = this.leafOf(block)
+    for (let index = this.leafOf(block + 1) - 1; index >= first; index -= 1) {
+      const start = this.startOf(index)
+      const leaf = start === FILLER || start > offset ? undefined : leafOf(this.doc, index)
+      if (leaf?.node.inlineContent) return leaf.pos + 1 + offsetAfter(leaf.node, offset - start)
+    }
+    return undefined
+  }
+}

@@ -1,0 +1,24 @@
+/** The text of a leaf in units of the stored text, where an inline node takes one unit, whatever it contains. */
+import type { Node } from 'prosemirror-model'
+
+export const EMBED = '\uFFFC'
+
+export const unitsOf = (leaf: Node): string => leaf.children.map(({ text }) => text ?? EMBED).join('')
+
+/** Converts an offset in the content of a leaf to units. */
+export function unitsBefore(leaf: Node, offset: number): number {
+  let units = offset
+  leaf.forEach(({ isText, nodeSize }, start) => {
+    if (!isText && start < offset) units -= Math.min(nodeSize, offset - start) - 1
+  })
+  return units
+}
+
+/** Converts units to an offset in the content of a leaf. */
+export function offsetAfter(leaf: Node, units: number): number {
+  let offset = units
+  leaf.forEach(({ isText, nodeSize }, start) => {
+    if (!isText && start < offset) offset += nodeSize - 1
+  })
+  return Math.min(offset, leaf.content.size)
+}

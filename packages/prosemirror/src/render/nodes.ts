@@ -1,0 +1,52 @@
+/** Single nodes and marks of an editor from stored ones. What the schema lacks is left out or has a placeholder. */
+import type { Attributes, NodeHead, RichNode, Run } from '@joinery/core'
+import { inlineNodeOf, nodeOfHead } from '@joinery/core/internal'
+import { Fragment, Mark, type Node, type NodeType, type Schema } from 'prosemirror-model'
+import { EMBED } from '../layout/units.ts'
+
+/** An empty node; undefined if the schema lacks its type or refuses its attributes. */
+export const emptyNode = (schema: Schema, head: NodeHead): Node | undefined => withMarkup(schema, nodeOfHead(head))
+
+function withMarkup(schema: Schema, { type, attrs, marks }: RichNode): Node | undefined {
+  return created(schema.nodes[type], attrs)?.mark(marksOf(schema, marks))
+}
+
+function created<T>(type: { create(attrs: Attributes): T } | undefined, attrs: Attributes = {}): T | undefined {
+  try {
+    return type?.create(attrs)
+  } catch {
+    // ProseMirror throws for a missing attribute. The caller shows a substitute, and the stored value stays.
+    return undefined
+  }
+}
+
+function marksOf(schema: Schema, marks: RichNode['marks']): readonly Mark[] {
+  let set = Mark.none
+  for (const mark of listOf(marks)) set = created(schema.marks[mark.type], mark.attrs)?.addToSet(set) ?? set
+  return set
+}
+
+/** Any program may have written the content of an embed, or the marks of a block. */
+const listOf = <T>(list: readonly T[] | undefined): readonly T[] => (Array.isArray(list) ? list.filter(Boolean) : [])
+
+/** The node of a run. It is a block if the run is an embed that the schema only has as a block. */
+export const nodeOfRun = (schema: Schema, run: Run): Node => nodeOfJson(schema, inlineNodeOf(run))
+
+function nodeOfJson(schema: Schema, json: RichNode): Node {
+  const node = json.type === 'text' ? undefined : withMarkup(schema, json)
+  const children = listOf(json.content).map((child) => nodeOfJson(schema, child))
+  const content = node && (node.isInline || node.isLeaf) ? contentFor(node.type, children) : undefined
+  if (node && content) return node.copy(content)
+  return schema.text(`${json.text || EMBED}`, marksOf(schema, json.marks))
+}
+
+export const withAllowedMarks = (parent: NodeType, node: Node): Node => node.mark(parent.allowedMarks(node.marks))
+
+/** Inline nodes as the content of a type, with placeholders for those that it refuses; undefined if that fails. */
+export function contentFor(type: NodeType, inline: readonly Node[]): Fragment | undefined {
+  const nodes = inline.map((node) => withAllowedMarks(type, node))
+  const content = Fragment.from(nodes)
+  if (type.validContent(content)) return content
+  const text = Fragment.from(nodes.map((node) => (node.isText ? node : type.schema.text(EMBED))))
+  return type.validContent(text) ? text : undefined
+}

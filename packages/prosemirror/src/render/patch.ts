@@ -1,0 +1,104 @@
+/** Small steps from the nodes that an editor shows to others, so that selections and decorations keep their places. */
+import { Fragment, Mark, type Node, Slice } from 'prosemirror-model'
+import { ReplaceStep, type Step, Transform } from 'prosemirror-transform'
+import { diff } from '../diff.ts'
+import { EMBED } from '../layout/units.ts'
+
+/** Returns the steps that replace the siblings between two positions, which must give a valid document. */
+export function patch(doc: Node, from: number, to: number, next: Fragment): readonly Step[] {
+  const old = doc.slice(from, to).content
+  for (const attempt of [patchContent, replaceDifference]) {
+    const tr = new Transform(doc)
+    try {
+      attempt(tr, from, old, next)
+      if (tr.doc.slice(from, to + tr.doc.content.size - doc.content.size).content.eq(next)) return tr.steps
+    } catch {
+      // The schema refuses a document between two steps. Larger steps avoid it.
+    }
+  }
+  return [replacement(from, to, next)]
+}
+
+const replacement = (from: number, to: number, content: Fragment): Step =>
+  new ReplaceStep(from, to, new Slice(content, 0, 0))
+
+/** Works from the end, so that earlier positions stay valid. */
+function patchContent(tr: Transform, at: number, old: Fragment, next: Fragment): void {
+  if ((old.firstChild ?? next.firstChild)?.isInline) {
+    patchText(tr, at, old, next)
+    return
+  }
+  for (const { from, to, nextFrom, nextTo } of diff(old.content, next.content, (a, b) => a.eq(b)).reverse()) {
+    const start = old.content.slice(0, from).reduce((sum, { nodeSize }) => sum + nodeSize, at)
+    patchNodes(
+      tr,
+      start,
+      Fragment.from(old.content.slice(from, to)),
+      Fragment.from(next.content.slice(nextFrom, nextTo)),
+    )
+  }
+}
+
+/** Each step copies the siblings, so more nodes than this are replaced in one. */
+const PAIRS_MAX = 300
+
+function patchNodes(tr: Transform, at: number, old: Fragment, next: Fragment): void {
+  if (old.childCount !== next.childCount || old.childCount > PAIRS_MAX) {
+    replaceDifference(tr, at, old, next)
+    return
+  }
+  let start = at + old.size
+  for (let i = old.childCount - 1; i >= 0; i -= 1) {
+    start -= old.child(i).nodeSize
+    patchNode(tr, start, old.child(i), next.child(i))
+  }
+}
+
+function patchNode(tr: Transform, at: number, old: Node, next: Node): void {
+  if (old.isLeaf || next.isLeaf || !next.type.validContent(old.content)) {
+    tr.step(replacement(at, at + old.nodeSize, Fragment.from(next)))
+    return
+  }
+  if (!old.sameMarkup(next)) tr.setNodeMarkup(at, next.type, next.attrs, next.marks)
+  patchContent(tr, at + 1, old.content, next.content)
+}
+
+/** One step from the first difference to the last, so that a split or join is one for the editor, too. */
+function replaceDifference(tr: Transform, at: number, old: Fragment, next: Fragment): void {
+  const [start, ends] = [old.findDiffStart(next), old.findDiffEnd(next)]
+  if (start === null || ends === null) return
+  const overlap = Math.max(0, start - Math.min(ends.a, ends.b))
+  const slice = tr.doc.copy(next).slice(start, ends.b + overlap)
+  tr.step(new ReplaceStep(at + start, at + ends.a + overlap, slice))
+}
+
+/** Code points, and for an inline node a string of its size. */
+const charactersOf = ({ content }: Fragment): string[] =>
+  content.flatMap(({ text, nodeSize }) => (text === undefined ? EMBED.repeat(nodeSize) : [...text]))
+
+function patchText(tr: Transform, at: number, old: Fragment, next: Fragment): void {
+  const [before, after] = [charactersOf(old), charactersOf(next)]
+  const offset = (characters: readonly string[], count: number): number => characters.slice(0, count).join('').length
+  for (const { from, to, nextFrom, nextTo } of diff(before, after).reverse()) {
+    const inserted = next.cut(offset(after, nextFrom), offset(after, nextTo))
+    tr.step(replacement(at + offset(before, from), at + offset(before, to), inserted))
+  }
+  patchMarks(tr, at, tr.doc.resolve(at).parent.content, next)
+}
+
+/** Updates the marks and inline nodes of content whose text is already right. */
+function patchMarks(tr: Transform, at: number, old: Fragment, next: Fragment): void {
+  next.forEach((child, offset) => {
+    old.cut(offset, offset + child.nodeSize).forEach((node, inner) => {
+      const [from, to] = [offset + inner, offset + inner + node.nodeSize]
+      if (node.isText && child.isText) setMarks(tr, at + from, at + to, node.marks, child.marks)
+      else if (!node.eq(child)) tr.step(replacement(at + from, at + to, next.cut(from, to)))
+    })
+  })
+}
+
+function setMarks(tr: Transform, from: number, to: number, old: readonly Mark[], next: readonly Mark[]): void {
+  if (Mark.sameSet(old, next)) return
+  for (const mark of old) if (!mark.isInSet(next)) tr.removeMark(from, to, mark)
+  for (const mark of next) if (!mark.isInSet(old)) tr.addMark(from, to, mark)
+}

@@ -1,0 +1,87 @@
+/** The stored containers for edited leaves: those that the editor shows, and between them those that it cannot show. */
+import type { Block, Wrapper } from '@joinery/core'
+import { difference } from '@joinery/core/internal'
+import type { Leaf, Located } from '../layout/leaves.ts'
+import { mergeHead } from './merge.ts'
+import type { Origins } from './origins.ts'
+import { headOf } from './stored-form.ts'
+
+/** A stored container, and the node that shows it, if any. */
+export interface Link {
+  readonly stored: Wrapper
+  readonly shown: Located | undefined
+}
+
+/** The containers of a block, the outermost first. */
+export function chainOf({ parents }: Leaf, { inside }: Block): Link[] {
+  let next = 0
+  return inside.map((stored) => {
+    const depth = parents.findIndex(({ node }, at) => at >= next && node.type.name === stored.type)
+    if (depth >= 0) next = depth + 1
+    return { stored, shown: parents[depth] }
+  })
+}
+
+const isHidden = ({ shown }: Link): boolean => shown === undefined
+
+export class Containers {
+  readonly #origins: Origins
+  /** What each former node shows. */
+  readonly #stored = new Map<Located | undefined, Wrapper>()
+  /** Former nodes around stored blocks. The others have only fillers. */
+  readonly #used = new Set<Located | undefined>()
+  /** The results by container and parent. */
+  readonly #wanted = new Map<unknown, Map<Wrapper | undefined, Wrapper>>()
+
+  constructor(origins: Origins, chains: ReadonlyMap<Leaf, readonly Link[]>) {
+    this.#origins = origins
+    for (const [{ parents }, chain] of chains) {
+      for (const parent of parents) this.#used.add(parent)
+      for (const { stored, shown } of chain) if (shown && !this.#stored.has(shown)) this.#stored.set(shown, stored)
+    }
+  }
+
+  /** The chain for a leaf that is new between two blocks. It enters a hidden container only if it is clearly inside. */
+  chainBetween({ parents }: Leaf, previous: readonly Link[] = [], next: readonly Link[] = []): readonly Link[] {
+    const origins = parents.map((parent) => this.#origins.ofContainer(parent))
+    const shared = (chain: readonly Link[]): number =>
+      chain.findLastIndex(({ shown }) => shown !== undefined && origins.includes(shown)) + 1
+    const chain = shared(next) > shared(previous) ? next : previous
+    const common = difference(previous, next, (a, b) => a.stored.ref === b.stored.ref).start
+    const isInHidden = chain.slice(shared(chain), common).some(isHidden)
+    return isInHidden ? chain : chain.slice(0, shared(chain))
+  }
+
+  /** @param chain of the block whose place the leaf has. */
+  around({ parents }: Leaf, chain: readonly Link[]): Wrapper[] {
+    const origins = parents.map((parent) => this.#origins.ofContainer(parent))
+    const links = chain.filter((link) => isHidden(link) || origins.includes(link.shown))
+    const inside: Wrapper[] = []
+    const addHidden = (from: number): void => {
+      for (const { stored, shown } of links.slice(from)) {
+        if (shown !== undefined) return
+        this.#add(inside, stored)
+      }
+    }
+    addHidden(0)
+    for (const [depth, parent] of parents.entries()) {
+      const origin = origins[depth]
+      const at = origin === undefined ? -1 : links.findIndex(({ shown }) => shown === origin)
+      const stored = links[at]?.stored ?? this.#stored.get(origin)
+      // A container that only this schema requires has no place among those that it lacks.
+      if (stored === undefined && this.#used.has(origin) && chain.some(isHidden)) continue
+      const head = stored && origin ? mergeHead(stored, origin.node, parent.node) : headOf(parent.node)
+      this.#add(inside, { ...head, ref: stored?.ref ?? parent })
+      if (at >= 0) addHidden(at + 1)
+    }
+    return inside
+  }
+
+  /** A container has one parent, so below a second one it becomes a new container. */
+  #add(inside: Wrapper[], wrapper: Wrapper): void {
+    const byParent = this.#wanted.get(wrapper.ref) ?? new Map<Wrapper | undefined, Wrapper>()
+    const wanted = byParent.get(inside.at(-1)) ?? (byParent.size === 0 ? wrapper : { ...wrapper, ref: {} })
+    this.#wanted.set(wrapper.ref, byParent.set(inside.at(-1), wanted))
+    inside.push(wanted)
+  }
+}

@@ -1,0 +1,86 @@
+/** Steps of an editor, and what they did to the leaves that show stored blocks. */
+import type { Block, RichText } from '@joinery/core'
+import type { Node } from 'prosemirror-model'
+import { ReplaceStep, type Step, type Transform } from 'prosemirror-transform'
+import { FILLER, type Layout, type LeafStart } from '../layout/layout.ts'
+import { type Leaf, leafAt, type Span } from '../layout/leaves.ts'
+import { outsideOwnContainer } from '../render/project.ts'
+import { leavesIn, Origins, type Window } from './origins.ts'
+import { changedSpan, windowOf } from './window.ts'
+
+/** Steps, and the document that they give. */
+export type Edit = { readonly steps: readonly Step[]; readonly doc: Node }
+
+/**
+ * Each replacement inside a text block is an edit of its own, so that the text between two of them is not written.
+ * Other steps stay together: a deletion and an insertion may be a move.
+ */
+export function editsOf(transforms: readonly Transform[]): Edit[] {
+  const edits: { steps: Step[]; doc: Node; isInline: boolean }[] = []
+  for (const { steps, docs, doc: result } of transforms) {
+    for (const [i, step] of steps.entries()) {
+      const [isInline, doc, last] = [isInlineStep(step, docs[i] as Node), docs[i + 1] ?? result, edits.at(-1)]
+      if (last === undefined || last.isInline || isInline) edits.push({ steps: [step], doc, isInline })
+      else {
+        last.steps.push(step)
+        last.doc = doc
+      }
+    }
+  }
+  return edits
+}
+
+export const asOneEdit = (transforms: readonly Transform[]): Edit => ({
+  steps: transforms.flatMap(({ steps }) => steps),
+  doc: (transforms.at(-1) as Transform).doc,
+})
+
+function isInlineStep(step: Step, doc: Node): boolean {
+  if (!(step instanceof ReplaceStep) || step.slice.content.firstChild?.isBlock) return false
+  const leaf = leafAt(doc, step.from)
+  return leaf !== undefined && step.to < leaf.pos + leaf.node.nodeSize
+}
+
+/** What to write for an edit. */
+export interface Replacement extends Span {
+  readonly blocks: readonly Block[]
+  /** The layout of the edited document once the blocks are written. */
+  readonly layout: Layout
+}
+
+export class Comparison {
+  readonly layout: Layout
+  readonly old: Window
+  readonly next: Window
+  readonly origins: Origins
+  readonly #doc: Node
+  readonly #span: Span
+
+  constructor(layout: Layout, { steps, doc }: Edit) {
+    this.layout = layout
+    this.#doc = doc
+    this.#span = changedSpan(layout, doc)
+    this.old = windowOf(layout, this.#span, layout.doc)
+    this.next = windowOf(layout, this.#span, doc)
+    const maps = steps.map((step) => step.getMap())
+    this.origins = new Origins(this.old, this.next, maps)
+  }
+
+  /** The block that each former leaf shows. Fillers are left out. */
+  storedBlocks(text: RichText): Map<Leaf, Block> {
+    const leaves = leavesIn(this.old).filter(({ index }) => this.layout.startOf(index) !== FILLER)
+    const numbers = leaves.map(({ index }) => this.layout.blocksBefore(index + 1) - 1)
+    const first = numbers[0] ?? 0
+    const blocks = text
+      .slice(first, (numbers.at(-1) ?? -1) + 1)
+      .map((block) => outsideOwnContainer(this.#doc.type.schema, block))
+    return new Map(leaves.map((leaf, i) => [leaf, blocks[(numbers[i] as number) - first] as Block]))
+  }
+
+  /** @param starts one for each changed leaf. */
+  replacement(blocks: readonly Block[], starts: readonly LeafStart[]): Replacement {
+    const { layout } = this
+    const [first, end] = [layout.blocksBefore(this.#span.first), layout.blocksBefore(this.#span.end)]
+    return { first, end, blocks, layout: layout.replace(this.#doc, this.#span, starts) }
+  }
+}

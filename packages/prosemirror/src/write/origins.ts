@@ -1,0 +1,132 @@
+/** Which node before an edit each node after it is. The steps tell; for nodes that they replace, the content does. */
+import { pushTo } from '@joinery/core/internal'
+import type { Node } from 'prosemirror-model'
+import type { StepMap } from 'prosemirror-transform'
+import { diff } from '../diff.ts'
+import type { Leaf, Located } from '../layout/leaves.ts'
+import { unitsOf } from '../layout/units.ts'
+
+/** The former leaves whose beginning and end a leaf has. They differ after a join; after a split, one is missing. */
+export interface Origin {
+  readonly head?: Leaf | undefined
+  readonly tail?: Leaf | undefined
+  readonly isMoved?: boolean
+}
+
+/** The leaves that an edit may have changed, and unchanged neighbours on both sides. */
+export interface Window {
+  readonly before: readonly Leaf[]
+  readonly changed: readonly Leaf[]
+  readonly behind: readonly Leaf[]
+}
+
+export const leavesIn = ({ before, changed, behind }: Window): Leaf[] => [...before, ...changed, ...behind]
+
+const endOf = ({ node, pos }: Located): number => pos + node.nodeSize - 1
+
+export class Origins {
+  readonly #leaves = new Map<Leaf, Origin>()
+  readonly #containers = new Map<Located, Located>()
+  /** Former nodes that are the origin of something. */
+  readonly #taken = new Set<Located | undefined>()
+
+  constructor(old: Window, next: Window, maps: readonly StepMap[]) {
+    for (const side of ['before', 'behind'] as const) {
+      for (const [i, leaf] of next[side].entries()) this.#pairParents(leaf, old[side][i] as Leaf)
+    }
+    this.#followSteps(old.changed, next.changed, maps.filter(movesTokens).reverse())
+    this.#compareContent(old.changed, next.changed)
+    for (const [leaf, { head, tail }] of this.#leaves) this.#pairParents(leaf, (head ?? tail) as Leaf)
+  }
+
+  ofLeaf(leaf: Leaf): Origin {
+    return this.#leaves.get(leaf) ?? {}
+  }
+
+  ofContainer(container: Located): Located | undefined {
+    return this.#containers.get(container)
+  }
+
+  #pairLeaf(leaf: Leaf, origin: Origin): void {
+    if (origin.head === undefined && origin.tail === undefined) return
+    this.#leaves.set(leaf, origin)
+    this.#taken.add(origin.head).add(origin.tail)
+  }
+
+  #pairContainer(container: Located, origin: Located | undefined): void {
+    if (origin === undefined || this.#containers.has(container) || this.#taken.has(origin)) return
+    this.#containers.set(container, origin)
+    this.#taken.add(origin)
+  }
+
+  #pairParents({ parents }: Leaf, origin: Leaf): void {
+    for (const [depth, parent] of parents.entries()) {
+      const former = origin.parents[depth]
+      if (former?.node.type === parent.node.type) this.#pairContainer(parent, former)
+    }
+  }
+
+  #followSteps(old: readonly Leaf[], next: readonly Leaf[], backwards: readonly StepMap[]): void {
+    const former = (token: number): number => backwards.reduce(tokenBefore, token)
+    const byStart = new Map(old.map((leaf) => [leaf.pos, leaf]))
+    const byEnd = new Map(old.map((leaf) => [endOf(leaf), leaf]))
+    for (const leaf of next) {
+      this.#pairLeaf(leaf, { head: byStart.get(former(leaf.pos)), tail: byEnd.get(former(endOf(leaf))) })
+    }
+    const containers = new Map(old.flatMap(({ parents }) => parents).map((parent) => [parent.pos, parent]))
+    for (const parent of new Set(next.flatMap(({ parents }) => parents))) {
+      this.#pairContainer(parent, containers.get(former(parent.pos)))
+    }
+  }
+
+  /** Pairs leaves that were replaced by equal ones, then moved ones, then those that were replaced one for one. */
+  #compareContent(old: readonly Leaf[], next: readonly Leaf[]): void {
+    if (old.every((leaf) => this.#taken.has(leaf))) return
+    const isFree = (former: Leaf, leaf: Leaf): boolean => !this.#taken.has(former) && !this.#leaves.has(leaf)
+    const pairInOrder = (from: number, to: number, nextFrom: number): void => {
+      for (const [i, former] of old.slice(from, to).entries()) {
+        const leaf = next[nextFrom + i] as Leaf
+        const isAlike = former.node.type === leaf.node.type && isEmpty(former.node) === isEmpty(leaf.node)
+        if (isAlike && isFree(former, leaf)) this.#pairLeaf(leaf, { head: former, tail: former })
+      }
+    }
+    const hunks = diff(old, next, (a, b) => this.ofLeaf(b).head === a || (isFree(a, b) && a.node.eq(b.node)))
+    for (const [i, { from }] of [...hunks, { from: old.length }].entries()) {
+      pairInOrder(hunks[i - 1]?.to ?? 0, from, hunks[i - 1]?.nextTo ?? 0)
+    }
+    this.#findMoves(old, next)
+    for (const { from, to, nextFrom, nextTo } of hunks)
+      if (to - from === nextTo - nextFrom) pairInOrder(from, to, nextFrom)
+  }
+
+  #findMoves(old: readonly Leaf[], next: readonly Leaf[]): void {
+    const keyOf = ({ node }: Leaf): string => JSON.stringify([node.type.name, node.attrs, unitsOf(node)])
+    const deleted = new Map<string, Leaf[]>()
+    for (const leaf of old.toReversed()) if (!this.#taken.has(leaf)) pushTo(deleted, keyOf(leaf), leaf)
+    for (const leaf of next) {
+      const former = this.#leaves.has(leaf) ? undefined : deleted.get(keyOf(leaf))?.pop()
+      this.#pairLeaf(leaf, { head: former, tail: former, isMoved: true })
+    }
+  }
+}
+
+const isEmpty = (node: Node): boolean => node.childCount === 0
+
+/** A step that changes the type or attributes of a node replaces its two tokens one for one. It stays the same node. */
+function movesTokens(map: StepMap): boolean {
+  let moves = false
+  map.forEach((from, to, nextFrom, nextTo) => {
+    moves ||= to - from !== 1 || nextTo - nextFrom !== 1
+  })
+  return moves
+}
+
+/** Where the token behind a position was before a step; NaN if the step inserted it. */
+function tokenBefore(token: number, map: StepMap): number {
+  let former = token
+  map.forEach((_from, to, nextFrom, nextTo) => {
+    if (token >= nextTo) former = token - nextTo + to
+    else if (token >= nextFrom) former = Number.NaN
+  })
+  return former
+}

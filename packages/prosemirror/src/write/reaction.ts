@@ -1,0 +1,48 @@
+/**
+ * What plugins append to a change by others, such as a trailing paragraph or a repaired table. Every editor would write
+ * that again, so it is only shown. The exception is a value for an attribute that had none, such as an id.
+ */
+import type { Block, NodeHead, RichText } from '@joinery/core'
+import { isSameHead } from '@joinery/core/internal'
+import type { Node } from 'prosemirror-model'
+import { FILLER, Layout } from '../layout/layout.ts'
+import type { Leaf } from '../layout/leaves.ts'
+import { unitsOf } from '../layout/units.ts'
+import { chainOf } from './containers.ts'
+import { Comparison, type Edit, type Replacement } from './edit.ts'
+import { mergeHead } from './merge.ts'
+
+/** Whether an edit leaves every leaf in its place and with its text. Only such a reaction is let through. */
+export function keepsText(before: Node, edit: Edit): boolean {
+  const { old, next, origins } = new Comparison(new Layout(before), edit)
+  const kept = next.changed.filter((leaf) => {
+    const { head, tail, isMoved } = origins.ofLeaf(leaf)
+    return head !== undefined && head === tail && !isMoved && unitsOf(head.node) === unitsOf(leaf.node)
+  })
+  return kept.length === old.changed.length
+}
+
+/** New leaves become fillers. `hasValues` is true if the blocks have new attribute values. */
+export function reactionTo(layout: Layout, edit: Edit, text: RichText): Replacement & { readonly hasValues: boolean } {
+  const comparison = new Comparison(layout, edit)
+  const { next, origins } = comparison
+  const stored = comparison.storedBlocks(text)
+  let hasValues = false
+  const filledIn = (head: NodeHead, node: Node | undefined): NodeHead => {
+    const merged = node === undefined ? head : mergeHead(head, node, node)
+    hasValues ||= !isSameHead(head, merged)
+    return merged
+  }
+  const withValues = (block: Block, leaf: Leaf): Block => {
+    const inside = chainOf(leaf, block).map((link) => ({ ...link.stored, ...filledIn(link.stored, link.shown?.node) }))
+    return { ...block, ...filledIn(block, leaf.node), inside }
+  }
+  const blocks: Block[] = []
+  const starts = next.changed.map((leaf) => {
+    const { head } = origins.ofLeaf(leaf)
+    const start = head === undefined ? FILLER : layout.startOf(head.index)
+    if (start === 0) blocks.push(withValues(stored.get(head as Leaf) as Block, leaf))
+    return start
+  })
+  return { ...comparison.replacement(blocks, starts), hasValues }
+}

@@ -1,0 +1,90 @@
+/**
+ * Repeats steps on the present text that were made while the editor was behind it, as during a composition. They never
+ * delete what the editor did not show.
+ */
+import type { Node } from 'prosemirror-model'
+import { Mapping, ReplaceStep, type Step, StepMap, Transform } from 'prosemirror-transform'
+import { diff } from '../diff.ts'
+
+/** One place in the outdated document and in the present one. */
+export type Pin = readonly [outdated: number, present: number]
+
+/** One string for each position. */
+function tokensOf(node: Node): string[] {
+  return node.children.flatMap((child) => {
+    if (child.text !== undefined) return child.text.split('')
+    const name = child.isTextblock ? 'text' : child.type.name
+    return child.isLeaf ? `<${name}/>` : [`<${name}>`, ...tokensOf(child), `</${name}>`]
+  })
+}
+
+/** Compares outwards from the caret, so that the text beside it is found however much else has changed. */
+function mapBetween(outdated: Node, present: Node, [a, b]: Pin): StepMap {
+  const [old, next] = [tokensOf(outdated), tokensOf(present)]
+  const left = diff(old.slice(0, a).reverse(), next.slice(0, b).reverse()).reverse()
+  const right = diff(old.slice(a), next.slice(b))
+  const ranges = left.flatMap(({ from, to, nextFrom, nextTo }) => [a - to, to - from, nextTo - nextFrom])
+  for (const { from, to, nextFrom, nextTo } of right) {
+    // The ranges of a map must not touch.
+    const [start = a + from, size = 0, nextSize = 0] = from === 0 && left.at(-1)?.from === 0 ? ranges.splice(-3) : []
+    ranges.push(start, size + to - from, nextSize + nextTo - nextFrom)
+  }
+  return new StepMap(ranges)
+}
+
+export class Rebase {
+  readonly tr: Transform
+  /** From the document that the next step applies to, to that of `tr`. */
+  #mapping: Mapping
+
+  constructor(outdated: Node, present: Node, pin: Pin = [0, 0]) {
+    this.tr = new Transform(present)
+    this.#mapping = new Mapping([mapBetween(outdated, present, pin)])
+  }
+
+  map(position: number): number {
+    return this.#mapping.map(position, -1)
+  }
+
+  repeat(step: Step): void {
+    const { tr } = this
+    const count = tr.steps.length
+    const isExact = step instanceof ReplaceStep ? this.#replace(step) : this.#tryStep(step.map(this.#mapping))
+    const mapping = new Mapping([step.getMap().invert()])
+    mapping.appendMapping(this.#mapping)
+    for (const map of tr.mapping.maps.slice(count))
+      mapping.appendMap(map, isExact && map === tr.mapping.maps.at(-1) ? 0 : undefined)
+    this.#mapping = mapping
+  }
+
+  #tryStep(step: Step | null): boolean {
+    try {
+      return step !== null && this.tr.maybeStep(step).failed === null
+    } catch {
+      // Others have changed the structure that the step needs. The caller leaves it out, or lets ProseMirror fit it.
+      return false
+    }
+  }
+
+  /** Returns whether the last step has inserted the slice as it is. */
+  #replace({ from, to, slice }: ReplaceStep): boolean {
+    const [first = { from: this.map(from), to: this.map(from) }, ...others] = this.#remainsOf(from, to)
+    for (const range of others.reverse()) this.tr.delete(range.from, range.to)
+    if (this.#tryStep(new ReplaceStep(first.from, first.to, slice))) return true
+    this.tr.replace(first.from, first.to, slice)
+    return false
+  }
+
+  /** What is left of a range, without what others have inserted into it. */
+  #remainsOf(from: number, to: number): { from: number; to: number }[] {
+    const ranges: { from: number; to: number }[] = []
+    for (let token = from; token < to; token += 1) {
+      const { pos, deletedAfter } = this.#mapping.mapResult(token, 1)
+      const last = ranges.at(-1)
+      if (deletedAfter) continue
+      if (last?.to === pos) last.to += 1
+      else ranges.push({ from: pos, to: pos + 1 })
+    }
+    return ranges
+  }
+}

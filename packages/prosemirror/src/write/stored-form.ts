@@ -1,0 +1,46 @@
+/** Nodes and marks of an editor in the form in which they are stored. */
+import type { Attributes, JsonValue, NodeHead, RichNode, RichText, Run } from '@joinery/core'
+import { EMPTY_CONTAINER, headOfNode } from '@joinery/core/internal'
+import type { Mark, Node } from 'prosemirror-model'
+import { EMBED } from '../layout/units.ts'
+
+/** The attributes that differ from their defaults. */
+export function attributesOf({ attrs, type }: Node | Mark): Attributes {
+  const set = Object.entries(attrs).filter(
+    ([name, value]) =>
+      value !== undefined && JSON.stringify(value) !== JSON.stringify(type.spec.attrs?.[name]?.default),
+  )
+  return Object.fromEntries(set)
+}
+
+function typeAndAttributes(item: Node | Mark): NodeHead {
+  const attrs = attributesOf(item)
+  return { type: item.type.name, ...(Object.keys(attrs).length > 0 && { attrs }) }
+}
+
+function jsonOf(node: Node): RichNode {
+  const { text, marks } = node
+  return { ...embedOf(node), ...(text && { text }), ...(marks.length > 0 && { marks: marks.map(typeAndAttributes) }) }
+}
+
+const embedOf = (node: Node): NodeHead => ({
+  ...typeAndAttributes(node),
+  ...(node.childCount > 0 && { content: node.children.map(jsonOf) }),
+})
+
+/** The type, attributes and marks of a block or container. */
+export function headOf(node: Node): NodeHead {
+  if (node.type === node.type.schema.topNodeType) return { type: 'paragraph' }
+  const isEmptyContainer = node.childCount === 0 && !node.isLeaf && !node.inlineContent
+  const type = isEmptyContainer ? EMPTY_CONTAINER + node.type.name : node.type.name
+  return headOfNode({ type, attrs: attributesOf(node), marks: node.marks.map(typeAndAttributes) })
+}
+
+export function runOf(node: Node, text: Pick<RichText, 'isOverlapping'>): Run {
+  const entries = node.marks.map((mark): [string, JsonValue] => {
+    const { type, attrs } = typeAndAttributes(mark)
+    return [text.isOverlapping(type) ? `${type}/${mark.attrs.id ?? JSON.stringify(mark.attrs)}` : type, attrs ?? true]
+  })
+  const marks = Object.fromEntries(entries)
+  return node.text === undefined ? { text: EMBED, marks, embed: embedOf(node) } : { text: node.text, marks }
+}

@@ -1,0 +1,46 @@
+/** Finds the leaves that an edit has changed. ProseMirror keeps unchanged nodes, so they are compared by identity. */
+import { type Difference, difference } from '@joinery/core/internal'
+import type { Node } from 'prosemirror-model'
+import { FILLER, type Layout } from '../layout/layout.ts'
+import { countLeaves, isLeaf, leavesBefore, listLeaves, type Span } from '../layout/leaves.ts'
+import type { Window } from './origins.ts'
+
+/** How many leaves at the start and at the end are the same, in the same containers. */
+function sameLeaves(old: Node, next: Node): Difference {
+  if (isLeaf(old) || isLeaf(next)) return { start: 0, end: 0 }
+  const { start, end } = difference(old.children, next.children, Object.is)
+  const isOne = old.childCount === next.childCount && start + end + 1 === old.childCount
+  const isInside = isOne && old.child(start).sameMarkup(next.child(start))
+  const inner = isInside ? sameLeaves(old.child(start), next.child(start)) : { start: 0, end: 0 }
+  return {
+    start: leavesBefore(old, start) + inner.start,
+    end: countLeaves(old) - leavesBefore(old, old.childCount - end) + inner.end,
+  }
+}
+
+/** The former leaves that have changed, extended to whole blocks. */
+export function changedSpan(layout: Layout, next: Node): Span {
+  const same = sameLeaves(layout.doc, next)
+  let [first, end] = [same.start, layout.leafCount - same.end]
+  // What is written behind a filler, such as an empty cell, would otherwise take its place.
+  if (first === end || layout.startOf(first) === FILLER) while (layout.startOf(first - 1) === FILLER) first -= 1
+  while (isInsideBlock(layout, first)) first -= 1
+  while (isInsideBlock(layout, end)) end += 1
+  return { first, end }
+}
+
+function isInsideBlock(layout: Layout, leaf: number): boolean {
+  let next = leaf
+  while (layout.startOf(next) === FILLER) next += 1
+  return layout.startOf(next) > 0
+}
+
+/** The leaves of a span in the former document, or what they have become in another, with a stored block on each side. */
+export function windowOf(layout: Layout, { first, end }: Span, doc: Node): Window {
+  const added = countLeaves(doc) - layout.leafCount
+  const previous = layout.blocksBefore(first) - 1
+  const from = previous < 0 ? 0 : layout.leafOf(previous)
+  const leaves = listLeaves(doc, { first: from, end: layout.leafOf(layout.blocksBefore(end)) + added + 1 })
+  const [start, stop] = [first - from, end + added - from]
+  return { before: leaves.slice(0, start), changed: leaves.slice(start, stop), behind: leaves.slice(stop) }
+}
