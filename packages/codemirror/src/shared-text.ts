@@ -1,5 +1,5 @@
 /** Keeps the document of an editor and a text the same: each side gets the edits of the other as they were made. */
-import { Annotation, type ChangeSpec, EditorState, type Extension, Facet } from '@codemirror/state'
+import { Annotation, type ChangeSpec, EditorState, type Extension, Facet, Transaction } from '@codemirror/state'
 import { type EditorView, type PluginValue, ViewPlugin, type ViewUpdate } from '@codemirror/view'
 import { type Patch, type Text, textDifference } from '@joinery/core'
 
@@ -42,6 +42,8 @@ class SharedText<R> implements PluginValue {
   readonly #end: () => void
   #isWriting = false
   #isOver = false
+  /** False until the editor shows the text, and after an edit that could not be stored. */
+  #isCurrent = false
 
   constructor(view: EditorView, doc: BoundDocument<R>, read: () => Text | undefined) {
     this.#view = view
@@ -61,6 +63,10 @@ class SharedText<R> implements PluginValue {
   #show(patches: readonly Patch[]): void {
     const text = this.#read()
     if (text === undefined || this.#isWriting || this.#isOver) return
+    if (!this.#isCurrent) {
+      this.#compare(text)
+      return
+    }
     const place = JSON.stringify(text.path())
     const own = patches.filter(({ path }) => JSON.stringify(path) === place)
     if (patches.length > 0 && own.length === 0) return
@@ -74,27 +80,33 @@ class SharedText<R> implements PluginValue {
 
   #compare(text: Text): void {
     const [before, after] = [this.#view.state.doc.toString(), text.slice()]
+    this.#isCurrent = true
     if (before === after) return
     const { start, end } = textDifference(before, after)
     this.#dispatch({ from: start, to: before.length - end, insert: after.slice(start, after.length - end) })
   }
 
   #dispatch(changes: ChangeSpec): void {
-    this.#view.dispatch({ changes, annotations: shown.of(true) })
+    const annotations = [shown.of(true), Transaction.remote.of(true), Transaction.addToHistory.of(false)]
+    // Filters are for the user's edits.
+    this.#view.dispatch({ changes, annotations, filter: false })
   }
 
-  update({ docChanged, transactions, changes }: ViewUpdate): void {
+  update({ docChanged, transactions, changes, startState }: ViewUpdate): void {
     const text = this.#read()
     if (!docChanged || text === undefined || transactions.some((tr) => tr.annotation(shown))) return
+    this.#isCurrent ||= startState.doc.toString() === text.slice()
     this.#isWriting = true
     try {
       this.#doc.change(() => {
         changes.iterChanges((fromBefore, toBefore, from, _to, inserted) => {
-          text.delete(from, toBefore - fromBefore)
-          text.insert(from, inserted.sliceString(0, inserted.length, '\n'))
+          // What the user deletes in an editor that is not current is not the stored text.
+          if (this.#isCurrent) text.delete(from, toBefore - fromBefore)
+          text.insert(Math.min(from, text.length), inserted.sliceString(0, inserted.length, '\n'))
         })
       })
     } catch (error) {
+      this.#isCurrent = false
       // The view is in the middle of an update.
       queueMicrotask(() => this.#compare(text))
       throw error

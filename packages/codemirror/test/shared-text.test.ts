@@ -1,0 +1,33 @@
+// @vitest-environment jsdom
+import { EditorState, type Extension } from '@codemirror/state'
+import { EditorView } from '@codemirror/view'
+import { actorId, Doc, defineSchema, HybridClock, replicaId, text } from '@joinery/core'
+import { expect, onTestFinished, test } from 'vitest'
+import { sharedText } from '../src/index.ts'
+
+function open(stored: string, initial: string, extension: Extension = []) {
+  const actor = { id: actorId(replicaId('a'), new Uint8Array(12)), clock: new HybridClock(() => 1) }
+  const doc = new Doc({ schema: defineSchema({ notes: text() }), actor, incarnation: 'test' })
+  doc.change(({ notes }) => notes.insert(0, stored))
+  const view = new EditorView({ doc: initial, extensions: [sharedText(doc, ({ notes }) => notes), extension] })
+  onTestFinished(() => view.destroy())
+  return { doc, view, both: () => [`${doc.root.notes}`, `${view.state.doc}`] }
+}
+
+test('a filter binds the user, and lets the changes of others pass', async () => {
+  const { doc, view, both } = open(
+    'title\nbody',
+    '',
+    EditorState.changeFilter.of(() => [0, 5]),
+  )
+  await expect.poll(both).toEqual(['title\nbody', 'title\nbody'])
+  doc.change(({ notes }) => notes.delete(0, 2))
+  view.dispatch({ changes: { from: 0, to: 1 } })
+  expect(both()).toEqual(['tle\nbody', 'tle\nbody'])
+})
+
+test('an edit before the editor shows the text deletes none of it', async () => {
+  const { view, both } = open('stored', 'wait')
+  view.dispatch({ changes: { from: 0, to: 4, insert: 'Hi ' } })
+  await expect.poll(both).toEqual(['Hi stored', 'Hi stored'])
+})
