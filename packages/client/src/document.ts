@@ -102,6 +102,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
         // What listeners change in response is undone with the change.
         if (event.origin === 'local') this.#undoHistory?.as('joined', () => this.#events.tell(event))
         else this.#events.tell(event)
+        this.#undoHistory?.repair(this)
       },
       onStatus: () => this.touch(),
       onPeers: (peers) => this.#presence.heard(peers),

@@ -160,6 +160,16 @@ export class UndoHistory {
     this.#cancel ??= this.#options.host.setTimer(this.#options.limits.markDelayMs, () => void this.flush())
   }
 
+  /** Corrects counters that this user and another have both restored, after the changes that are being applied. */
+  repair(doc: { change(mutate: () => void): unknown }): void {
+    if (!this.#manager?.needsRepair) return
+    Promise.resolve()
+      .then(() => doc.change(() => this.#manager?.repair()))
+      .catch(() => {
+        // The document takes no edits now. The next change retries, and the other user makes the same correction.
+      })
+  }
+
   /** Saves the steps now, if they changed. */
   async flush(): Promise<void> {
     if (this.#cancel === undefined) return

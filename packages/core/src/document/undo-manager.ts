@@ -47,6 +47,8 @@ export interface GestureUndoManager extends UndoManager {
   beginStep(): void
   endStep(): void
   readonly isStepOpen: boolean
+  readonly needsRepair: boolean
+  repair(): void
 }
 
 export class UndoManager {
@@ -139,6 +141,24 @@ export class UndoManager {
   /** Whether `beginStep` has begun a step that the next change would join, whatever it edits. @internal */
   get isStepOpen(): boolean {
     return this.#gesture?.isIdle(this.#site.clock.wallMicros()) === false
+  }
+
+  /** Whether another user's undo has arrived that restores the same total of a counter as one made here. @internal */
+  get needsRepair(): boolean {
+    return this.#sharedEdits.repairs.length > 0
+  }
+
+  /** Removes the duplicate totals. To be called in a change of its own, which is not an undo step. @internal */
+  repair(): void {
+    const { site } = this.#root[$.place]
+    site.inverses = undefined
+    // Like a migration, it must not revive what is deleted concurrently.
+    site.migration = { deleted: new Set() }
+    try {
+      for (const repair of this.#sharedEdits.repairs.splice(0)) repair()
+    } finally {
+      site.migration = undefined
+    }
   }
 
   /** Forgets all steps. */

@@ -44,6 +44,8 @@ interface Written {
   readonly copies: readonly WrittenCopies[]
   /** Shared-edit markers. */
   readonly joint: readonly Address[]
+  /** The latest values of keys that other users have restored. */
+  readonly restored?: readonly string[]
   /** The actors that made the steps. */
   readonly actors: readonly ActorId[]
 }
@@ -57,7 +59,8 @@ export function writeSteps({ done, undone }: Steps, site: Site): JsonValue {
   const copies = writeCopies(site)
   const joint = [...(site.joint?.addresses() ?? [])].slice(0, limits.undoCopiesMax)
   const written: Written = { format: FORMAT, done: done.map(write), undone: undone.map(write), copies, joint, actors }
-  return written as unknown as JsonValue
+  const restored = [...(site.joint?.restored ?? [])].slice(-limits.undoStepsMax)
+  return (restored.length > 0 ? { ...written, restored } : written) as unknown as JsonValue
 }
 
 /** The latest copies, as many as `readSteps` accepts. */
@@ -70,7 +73,7 @@ function writeCopies(site: Site): WrittenCopies[] {
 
 /** Reads stored steps into a document. Throws `CORE_VALUE_INVALID` for malformed ones, with nothing changed. */
 export function readSteps(steps: JsonValue, site: Site): { done: Step[]; undone: Step[] } {
-  const { done, undone, copies, joint, actors } = checked(steps)
+  const { done, undone, copies, joint, actors, restored } = checked(steps)
   const read = ([timeMicros, effects, dots]: WrittenStep): Step => ({
     timeMicros,
     dots,
@@ -88,6 +91,7 @@ export function readSteps(steps: JsonValue, site: Site): { done: Step[]; undone:
     site.copies.set(from, to, size)
   }
   for (const address of joint) site.joint?.add(address)
+  if (Array.isArray(restored)) for (const id of restored) site.joint?.restored.add(id)
   site.joint?.settle()
   return found
 }

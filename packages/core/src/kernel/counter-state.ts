@@ -92,6 +92,9 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
     return state.counters().some((actor) => !selves.has(actor) && state.counted(actor) === total)
   }
 
+  /** Called when undo has counted a removed total of a counter again. @internal */
+  noteRestored?(counter: unknown): void
+
   visitAuthors(visit: (actor: number) => void): void {
     for (const actor of this.counters()) if (this.counted(actor) > 0) visit(actor)
   }

@@ -100,7 +100,9 @@ export abstract class Counter extends Container {
   [$.paste](copied: JsonValue): void {
     for (const [i, state] of this.#states.entries()) {
       const by = Math.min((copied as number[])[i] ?? 0, Number.MAX_SAFE_INTEGER - state.own())
-      if (by > 0 && !CounterState.hasOther(state, by)) this[$.count](state, by)
+      if (by <= 0 || CounterState.hasOther(state, by)) continue
+      this[$.count](state, by)
+      state.noteRestored?.(this)
     }
   }
 

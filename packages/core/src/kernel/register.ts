@@ -21,7 +21,7 @@ import * as $ from './members.ts'
 import { readRegister } from './register-block.ts'
 import { copyWrite, DotWrites, type Keep, type RegisterState } from './register-state.ts'
 import { isSelfIn, isSharedEdit, markSharedEdit, unmarkSharedEdit } from './shared-edit-marks.ts'
-import { after, checkStamp, RESTORED, type Stamp, type Write } from './writes.ts'
+import { after, checkStamp, RESTORED, repeatedTime, type Stamp, type Write } from './writes.ts'
 
 /**
  * A register that keeps only its winning write cannot lose that. To undo its first write, it gets null with this name
@@ -199,8 +199,7 @@ export abstract class Register extends CausalContainer {
     const now = this[$.place].site.time()
     const named = replica === undefined ? undefined : { replica }
     if (former !== undefined) {
-      // Correcting a wrong clock shifts this time with that of the change, which must not make it negative.
-      const timeMicros = this.#keep === 'winner' ? former : Math.min(now, Math.max(former, Math.floor(now / 2)))
+      const timeMicros = this.#keep === 'winner' ? former : repeatedTime(former, now)
       return { ...named, timeMicros }
     }
     const isTied = this.#keep === 'winner' && (replica ?? by) !== undefined && time === now

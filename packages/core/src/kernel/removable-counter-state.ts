@@ -4,10 +4,12 @@
  * concurrent increments survive it. An actor whose whole entry was removed begins a new one with a larger `first`. The sum of the old entry
  * can no longer grow, so the entry with the largest `first` replaces the others, and there is one entry per actor.
  */
+
 import * as limits from '../limits.ts'
-import type { ContainerSite, Decoder, Encoder } from './container.ts'
+import { type Container, type ContainerSite, type Decoder, type Encoder, emitValue } from './container.ts'
 import { CounterState, type Entry } from './counter-state.ts'
 import { checkMentioned } from './dots.ts'
+import * as $ from './members.ts'
 import { SELF } from './site.ts'
 
 interface CutEntry extends Entry {
@@ -19,6 +21,8 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
   readonly #firsts = new Map<number, number>()
   readonly #cuts = new Map<number, number>()
   readonly #cutPending = new Set<number>()
+  /** The entry with which undo has restored a total here. */
+  #restored: (CutEntry & { readonly counter: Container }) | undefined
 
   #first(actor: number): number {
     return this.#firsts.get(actor) ?? 0
@@ -56,11 +60,14 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     if (!(seen instanceof RemovableCounterState)) return
     for (const actor of this.counters()) {
       const observed = seen.#shownOf(this, actor)
-      if (observed <= this.#cut(actor)) continue
-      this.site.mark()
-      this.#cuts.set(actor, observed)
-      this.#cutPending.add(actor)
+      if (observed > this.#cut(actor)) this.#cutTo(actor, observed)
     }
+  }
+
+  #cutTo(actor: number, sum: number): void {
+    this.site.mark()
+    this.#cuts.set(actor, sum)
+    this.#cutPending.add(actor)
   }
 
   /** The sum that this state has of an entry of another state, which may belong to another document with other actor indices. */
@@ -68,6 +75,29 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     const here = other === this ? actor : this.site.actors.find(other.site.actors.id(actor))
     if (here === undefined || this.#first(here) !== other.#first(actor)) return 0
     return Math.min(this.sum(here), other.sum(actor))
+  }
+
+  /** @internal */
+  override noteRestored(counter: Container): void {
+    this.#restored = { counter, actor: SELF, first: this.#first(SELF), sum: this.sum(SELF), cut: 0 }
+  }
+
+  /**
+   * Plans to remove one of two restorations of a total. Both users choose the same one, and cuts join by maximum, so it
+   * is removed once.
+   */
+  #planRepair(theirs: CutEntry): void {
+    const own = this.#restored
+    if (own?.sum !== theirs.sum) return
+    const { site } = this
+    const loser = site.actors.compare(SELF, theirs.actor) > 0 ? SELF : theirs.actor
+    const isIntact = ({ actor, first }: CutEntry): boolean => this.#first(actor) === first && this.#cut(actor) === 0
+    site.joint?.repairs.push(() => {
+      if (!isIntact(own) || !isIntact(theirs) || !own.counter[$.shows]()) return
+      own.counter[$.touch]()
+      this.#cutTo(loser, own.sum)
+      emitValue(own.counter)
+    })
   }
 
   override clear(): void {
@@ -106,8 +136,10 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     // The removed entry may be unknown here, because its container or its actor is gone.
     if (entry.sum === 0 && first !== present) return
     if (present === 0) this.site.mentioned.add(actor)
-    if (first > present) this.#set(entry)
-    else if (first === present) {
+    if (first > present) {
+      this.#set(entry)
+      if (this.site.joint?.isRestorationArriving && actor !== SELF) this.#planRepair(entry)
+    } else if (first === present) {
       this.#set({
         actor,
         first,

@@ -17,6 +17,12 @@ export class SharedEdits {
   isRedoing = false
   /** See `UndoOptions`. @internal */
   isProvisional: ((timeMicros: number) => boolean) | undefined
+  /** The values of keys that other users have restored: see `map/restorations.ts`. @internal */
+  readonly restored: Set<string> = new Set()
+  /** True while such a value is being joined. @internal */
+  isRestorationArriving = false
+  /** Edits that remove totals which two users have restored concurrently. @internal */
+  readonly repairs: (() => void)[] = []
 
   get isEmpty(): boolean {
     return this.#root.size === 0
@@ -46,6 +52,7 @@ export class SharedEdits {
   }
 
   clear(): void {
+    this.restored.clear()
     this.#root = new Map()
     this.#replaced = []
   }

@@ -2,7 +2,7 @@
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { added, NOTHING_YET } from '../lists.ts'
-import type { Inverse } from './container.ts'
+import { type Inverse, isOwn } from './container.ts'
 import { Copies } from './copies.ts'
 import { findElementId, formatElementId } from './element-id.ts'
 import { type Content, type Deleted, type IdRun, LocalEdits } from './local-edits.ts'
@@ -210,6 +210,8 @@ export abstract class Undoable<C> extends LocalEdits<C> {
   #bringBack(first: number, size: number, content: Content): void {
     const missing: (readonly [element: number, offset: number, count: number])[] = []
     this[$.restored].trace(first, size, (at, offset, count) => {
+      // If another user's copy is hidden, a later deletion has removed it.
+      if (at !== first + offset && !isOwn(this, at)) return
       this.#forEachHidden(at, count, (element, hidden) => missing.push([element, offset + element - at, hidden]))
     })
     for (const [element, offset, count] of missing) {

@@ -4,7 +4,7 @@ import * as limits from '../limits.ts'
 import type { Decoder } from './codec.ts'
 import { readDot, readDots } from './dots.ts'
 import { readColumns, readSingle, type SingleWrite, type WriteBlock } from './write-block.ts'
-import type { Write } from './writes.ts'
+import { RESTORED, type Write } from './writes.ts'
 
 /** Removed dots of a key. */
 export interface Removal {
@@ -28,6 +28,13 @@ export function readWrites(input: Decoder): WritesDelta {
   if (removals === 0) return { single, block, removed: NOTHING }
   const keys = block?.keys ?? (single === undefined ? NO_KEYS : [single.key])
   return { single, block, removed: readRemovals(input, removals, keys) }
+}
+
+/** Whether undo has made any of the writes. */
+export function namesRestored({ single, block }: WritesDelta): boolean {
+  if (block === undefined) return single?.by === RESTORED
+  for (let i = 0; i < block.table.dots.length; i += 1) if (block.table.by(i) === RESTORED) return true
+  return false
 }
 
 /** The writes one by one. */

@@ -36,6 +36,11 @@ export function after(micros: number): number {
   return Math.min(micros + 1, Number.MAX_SAFE_INTEGER)
 }
 
+/** A former time for a new write. Correcting a wrong clock shifts it with the change, which must not make it negative. */
+export function repeatedTime(former: number, now: number): number {
+  return Math.min(now, Math.max(former, Math.floor(now / 2)))
+}
+
 /** Refuses a timestamp that could not be encoded. Throws `CORE_VALUE_INVALID`, `CORE_ID_INVALID`. */
 export function checkStamp({ timeMicros, replica }: Stamp): void {
   if (timeMicros !== undefined) checkMicros(timeMicros)

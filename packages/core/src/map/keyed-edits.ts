@@ -1,7 +1,9 @@
 /** Local edits of the keys of a map, and their undo. A key may have values of several types, of which one shows. */
+
 import type { JsonValue } from '../codec/json.ts'
 import { type Container, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
+import { type CopiedWrites, withTime } from '../kernel/register.ts'
 import { isPrivate } from '../kernel/seen.ts'
 import {
   type ContainerCopy,
@@ -11,15 +13,19 @@ import {
   unmarkSharedEdit,
 } from '../kernel/shared-edit-marks.ts'
 import { specIn } from '../kernel/spec-in.ts'
-import { after, compareWrites, type Write } from '../kernel/writes.ts'
+import { after, compareWrites, repeatedTime, type Write } from '../kernel/writes.ts'
 import { KeyedValues } from '../types/keyed-values.ts'
 import { NOTHING } from '../types/presences.ts'
+import { isRegister } from '../types/registers.ts'
 import type { Slot } from '../types/slots.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { beforeOwnEdit, isEditedByOthers, noteLastEditor } from './last-editor.ts'
+import { restorationId, type Version, versionOf } from './restorations.ts'
 
-/** A key, a copy of the value that shows, and copies of its values of other types. */
-type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...hidden: ContainerCopy[]]
+/** A key, a copy of the value that shows, copies of its values of other types, and the version of a container. */
+type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...rest: (ContainerCopy | Version)[]]
+
+const winnerOf = (register: JsonValue): JsonValue | undefined => withTime(register as CopiedWrites).values[0]
 
 export abstract class KeyedEdits extends KeyedValues {
   /** @internal */
@@ -64,13 +70,13 @@ export abstract class KeyedEdits extends KeyedValues {
   protected [$.removeKey](key: string, tag?: number): void {
     const present = this[$.place].site.inverses === undefined ? [] : this[$.presences].of(key)
     const removed = present.filter((each) => each.tag === (tag ?? each.tag))
-    const [shown, ...hidden] = removed.map((each) => this.#copyOf(key, each.tag))
+    const copied = removed.length > 0 && this.#copyKey(key, removed)
     for (const each of removed) unmarkSharedEdit(this[$.findTyped](key, each.tag) as Container)
     if (tag !== undefined) this[$.noteOrder](key)
     // Undo restores the key with everything below it.
     unrecorded(this, () => this.#removeSeen(key, tag))
     const does = removed.length < present.length ? 'reappear' : 'restore'
-    if (shown !== undefined) noteInverse(this, does, key, ...shown, ...hidden)
+    if (copied) noteInverse(this, does, ...copied)
   }
 
   #removeSeen(key: string, tag?: number): void {
@@ -109,10 +115,17 @@ export abstract class KeyedEdits extends KeyedValues {
 
   /** @internal */
   [$.copy](): JsonValue {
-    return this[$.presences].keys().map((key) => {
-      const [shown, ...hidden] = this[$.presences].of(key).map(({ tag }) => this.#copyOf(key, tag))
-      return [key, ...(shown as ContainerCopy), ...hidden]
-    })
+    return this[$.presences].keys().map((key) => this.#copyKey(key, this[$.presences].of(key)))
+  }
+
+  #copyKey(key: string, types: readonly { readonly tag: number }[]): CopiedKey {
+    const { site } = this[$.place]
+    const [shown, ...hidden] = types.map(({ tag }) => this.#copyOf(key, tag)) as [ContainerCopy, ...ContainerCopy[]]
+    const slot = this.slots.get(key, shown[0])
+    if (slot?.child !== undefined) return [key, ...shown, ...hidden, versionOf(site, slot.state)]
+    // An earlier restoration of an equal value does not concern this removal.
+    if (site.joint?.restored.size) site.joint.restored.delete(restorationId(this, key, winnerOf(shown[1])))
+    return [key, ...shown, ...hidden]
   }
 
   /** @internal */
@@ -120,11 +133,21 @@ export abstract class KeyedEdits extends KeyedValues {
     for (const key of copied as unknown as CopiedKey[]) this.#restore(key)
   }
 
-  /** A value of another type that others wrote since is left alone. */
-  #restore([key, tag, copied, shared, ...hidden]: CopiedKey): void {
-    if (![NOTHING, tag].includes(this[$.presences].shown(key))) return
+  /** Does nothing if others have restored the same value, or written one of another type. */
+  #restore([key, tag, copied, shared, ...rest]: CopiedKey): void {
+    const { site } = this[$.place]
+    const hidden = rest.filter((each) => Array.isArray(each))
+    const version = rest[hidden.length] as Version | undefined
+    const id = restorationId(this, key, isRegister(tag) ? winnerOf(copied) : version?.by)
+    if (site.joint?.restored.has(id) || ![NOTHING, tag].includes(this[$.presences].shown(key))) return
     const values: ContainerCopy[] = [[tag, copied, shared], ...hidden]
     for (const value of values.toReversed()) this[$.pasteKey](key, value)
+    if (version !== undefined) {
+      // Among values of several types the time decides which one shows.
+      const isAlone = this[$.presences].of(key).length === 1
+      const timeMicros = isAlone ? repeatedTime(version.time, site.time()) : site.time()
+      this.slots.get(key, tag)?.state.set(site, null, { timeMicros, replica: version.by }, 'unseen')
+    }
     if (hidden.length > 0)
       this.#reorder(
         key,

@@ -19,8 +19,9 @@ import { RemovableCounterState } from '../kernel/removable-counter-state.ts'
 import { isRest, jsonBy, requireResettable, type Spec, typesOf } from '../kernel/spec.ts'
 import { readSingle } from '../kernel/write-block.ts'
 import type { Write } from '../kernel/writes.ts'
-import { readWrites, type WritesDelta } from '../kernel/writes-delta.ts'
+import { namesRestored, readWrites, type WritesDelta, writesOf } from '../kernel/writes-delta.ts'
 import { beforeArrival } from '../map/last-editor.ts'
+import { noteRestoration } from '../map/restorations.ts'
 import { NOTHING, Presences } from './presences.ts'
 import { isRegister, openRegister } from './registers.ts'
 import { Slot, type Slots } from './slots.ts'
@@ -282,12 +283,16 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     const write = readSingle(input)
     const was = this[$.heard](write.key)
     if (!this.plain.joinPlain(input, write)) return false
+    noteRestoration(this, write.key, write)
     this.#observer?.changed(write.key, true)
     this[$.tell](write.key, was, true)
     return true
   }
 
   #joinPlain(input: Decoder, plain: WritesDelta): void {
+    if (this[$.place].site.joint !== undefined && namesRestored(plain)) {
+      for (const { key, write } of writesOf(plain)) noteRestoration(this, key, write)
+    }
     if (this[$.place].site.patches === undefined && this.#observer === undefined) {
       this.plain.join(input, plain, undefined)
       return
@@ -319,7 +324,12 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
       const { patches } = site
       // If another value shows now, subscribers get one patch with all of it.
       if (this[$.heard](slot.key) !== was) site.patches = undefined
+      let isRestored = false
+      for (const write of delta.writes) if (noteRestoration(this, slot.key, write, !!apply)) isRestored = true
+      const joint = isRestored && !site.joint?.isRestorationArriving && site.joint
+      if (joint) joint.isRestorationArriving = true
       apply?.()
+      if (joint) joint.isRestorationArriving = false
       site.patches = patches
       this[$.tell](slot.key, was, changed && slot.child === undefined)
     }
