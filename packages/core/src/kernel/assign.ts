@@ -10,7 +10,7 @@ import { assignments } from './assign-undo.ts'
 import { type Inverse, noteInverse } from './container.ts'
 import { formatElementId, lookUpElementId } from './element-id.ts'
 import type { ListContent } from './list-content.ts'
-import { isOthersAt } from './list-undo.ts'
+import { isOthersAt, latestReplaced } from './list-undo.ts'
 import * as $ from './members.ts'
 import { announceCopy, isMark } from './restored.ts'
 
@@ -60,13 +60,13 @@ export function enableAssignments(): void {
 
 /** Undoes an assignment, unless the element was deleted, assigned again or edited by others. */
 function revertAssignment(list: List, inverse: Inverse): void {
-  const [, id, , former, written, replaced] = inverse as unknown as Undoing
+  const [, id, , , written, replaced] = inverse as unknown as Undoing
   const index = list[$.namedAt](id)
   if (index === undefined || isOthersAt(list, index)) return
   const [shown] = list[$.copyContent](index, 1) as [Content]
   // Of a container only the type is compared: the edits in it were undone before.
   if (shown.length !== written.length || valueKey(shown[0]) !== valueKey(written[0])) return
-  assignElement(list, index, former)
+  assignElement(list, index, latestReplaced(list, inverse) as Content)
   // So that older steps find the element in a copy of the whole list, too.
   list[$.isCopy](lookUpElementId(list[$.place].site, replaced), list[$.dotAt](index), 1)
 }

@@ -1,7 +1,7 @@
 /** What undo must know of lists beyond what they share with texts: which elements others have edited. */
 import type { JsonValue } from '../codec/json.ts'
 import { type Inverse, isOwn } from './container.ts'
-import { findElementId, formatElementId } from './element-id.ts'
+import { findElementId, formatElementId, lookUpElementId } from './element-id.ts'
 import type { ListContent } from './list-content.ts'
 import type { Content, Deleted } from './local-edits.ts'
 import * as $ from './members.ts'
@@ -55,10 +55,17 @@ export function sparedElements(list: List, inverse: Inverse): string[] {
 export function renewElements(list: List, inverse: Inverse): Inverse {
   for (const [, index] of insertedBy(list, inverse)) persistOthersEdit(list[$.find](index))
   const [does, ...needs] = inverse
+  if (does === 'assign') return [does, ...needs.with(2, latestReplaced(list, inverse))]
   if (does !== 'insert') return inverse
   const runs = (needs as unknown as Deleted[]).map(([id, size, at, copied, moved = id]): JsonValue => {
     const element = findElementId(list[$.place].site, moved)
     return [id, size, at, element === undefined ? copied : list[$.latest](element, copied as Content), moved]
   })
   return [does, ...runs]
+}
+
+/** The element that an assignment has replaced, with what others have written in it since. */
+export function latestReplaced(list: List, [, , , former = null, , replaced]: Inverse): JsonValue {
+  const element = lookUpElementId(list[$.place].site, replaced as string)
+  return element === undefined ? former : (list[$.latest](element, [former]) as [JsonValue])[0]
 }
