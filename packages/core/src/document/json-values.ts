@@ -116,6 +116,7 @@ export class Json<T extends object = JsonObject> extends Handle {
 
   /** Inserts values into the array at a path, which is made where there is none. */
   insert(path: Path, index: number, ...values: JsonValue[]): void {
+    if (index === undefined && values.length > 0) refuse('CORE_POSITION_INVALID', 'expected an index, got undefined')
     this.#insert(path, index, values)
   }
 

@@ -2,8 +2,10 @@
  * The methods that a list shares with arrays. Callbacks get an element and its index. Methods that remove elements
  * return their plain data, because the handle of a deleted record cannot be used any more.
  */
+
 import { difference, isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { refuse } from '../errors.ts'
 import { ListContent } from './list-content.ts'
 import * as $ from './members.ts'
 
@@ -55,6 +57,7 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
 
   /** The element at an index. A negative index counts from the end. */
   at(index: number): E | undefined {
+    if (index === undefined) return undefined
     const whole = Math.trunc(index) || 0
     return this.get(whole < 0 ? this.length + whole : whole)
   }
@@ -100,6 +103,8 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
    */
   splice(...args: [start: number, count?: number, ...values: V[]]): J[] {
     const [start, count = args.length === 1 ? this.length : 0, ...values] = args
+    // An array takes it for 0, but here it is what `indexOf` returns for a missing element.
+    if (start === undefined) refuse('CORE_POSITION_INVALID', 'expected an index, got undefined')
     const from = this[$.clamped](start)
     const length = Math.min(count, this.length - from)
     const deleted = Array.from({ length }, (_, i) => this[$.jsonAt](from + i))

@@ -2,10 +2,12 @@
  * Writes plain data into a container that has content, as the difference to that. What stays the same is not written,
  * so it neither doubles nor overwrites what others write at the same time. `fill` does the same for new containers.
  */
+
 import { isSameJson } from '../codec/difference.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { isObject, type JsonArray } from '../codec/json-shapes.ts'
 import { valueKey } from '../codec/value-key.ts'
+import { refuse } from '../errors.ts'
 import type { ArrayMethods } from '../kernel/array-methods.ts'
 import { assignElement } from '../kernel/assign.ts'
 import type { Container } from '../kernel/container.ts'
@@ -38,6 +40,16 @@ const memberOf = (members: Members, name: string): JsonValue | undefined =>
 
 /** The fields of a record; undefined for other types, also for those that are stored as one. */
 const fieldsOf = (spec: Spec): Spec['fields'] => ('fill' in spec ? undefined : spec.fields)
+
+/** Spreading a record copies none of its fields, but it does copy the symbol that marks it. */
+export function refuseSpreadRecords(spec: Spec | undefined, value: unknown): void {
+  if (!spec?.inner?.length || typeof value !== 'object' || value === null) return
+  if ($.self in value) refuse('CORE_VALUE_INVALID', 'expected plain data, got a record: use record.toJSON()')
+  for (const [name, member] of Object.entries(value)) {
+    refuseSpreadRecords(spec.fields ? spec.fields[name] : spec.inner[0], member)
+    if (spec.tag === tags.tree) refuseSpreadRecords(spec, member?.children)
+  }
+}
 
 /** A record without the fields that stay the same, which need no check and may be unknown to the schema. */
 export function changedPart(spec: Spec | undefined, present: JsonValue | undefined, value: JsonValue): JsonValue {

@@ -15,18 +15,17 @@
 
 import type { Actor } from '../causality/actor.ts'
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
-import { HybridClock } from '../causality/hybrid-clock.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
+import { attempt, trialActor } from '../kernel/attempt.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import * as $ from '../kernel/members.ts'
 import { copyOf } from '../kernel/shared-edit-marks.ts'
-import { SELF } from '../kernel/site.ts'
 import { requireResettable, type Spec } from '../kernel/spec.ts'
 import { checkStamp, replicaOfWrite, type Stamp } from '../kernel/writes.ts'
 import { KeyedEdits } from '../map/keyed-edits.ts'
-import { changedPart, rewrite } from '../map/rewrite.ts'
+import { changedPart, refuseSpreadRecords, rewrite } from '../map/rewrite.ts'
 import { fill } from './fill.ts'
 import type { MapInput, MapValue, MemberJson, PlainJson } from './json-of.ts'
 import { checkKey } from './struct.ts'
@@ -88,20 +87,24 @@ export class OrMap<
   set(key: string, value: S): this {
     const spec = this.values
     if (spec === undefined || spec.tag === tags.lww) this.setLww(key, value as unknown as V)
-    else if (this[$.presences].shown(key) === spec.tag) this.#rewrite(key, spec, value as JsonValue)
-    else this.#replace(key, spec, value as JsonValue)
+    else this.#setContainer(key, spec, value as JsonValue)
     for (const { tag } of this.slots.isEmpty ? [] : this[$.presences].of(key)) {
       if (tag !== (spec?.tag ?? tags.lww)) this[$.removeChild](this[$.findTyped](key, tag) as Container)
     }
     return this
   }
 
+  #setContainer(key: string, spec: Spec, value: JsonValue): void {
+    refuseSpreadRecords(spec, value)
+    if (this[$.presences].shown(key) === spec.tag) this.#rewrite(key, spec, value)
+    else attempt(this, () => this.#replace(key, spec, value))
+  }
+
   #rewrite(key: string, spec: Spec, value: JsonValue): void {
     this[$.requireOpen]()
-    const { actors, types } = this[$.place].site
     const present = this[$.json](key, spec.tag)
     // Tried in another map first, so that a value which is refused changes nothing.
-    const trial = new OrMap({ id: actors.id(SELF), clock: new HybridClock(() => 0) }, spec, types)
+    const trial = new OrMap(trialActor(this), spec, this[$.place].site.types)
     trial.#replace(key, spec, changedPart(spec, present, value))
     rewrite(this.#open(key, spec), spec, present, value)
   }

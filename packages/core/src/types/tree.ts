@@ -6,11 +6,14 @@
  * others delete stays, and so does the folder. Deleted nodes keep their content until `purge`, so `restore` brings them back. Space: the content of
  * nodes, a place for each parent that a node ever had, and a few bytes per move.
  */
+
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
+import { attempt, trialActor } from '../kernel/attempt.ts'
 import { type Container, type Place, type TypeTable, unrecorded } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
+import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import { jsonBy, type Spec, typesOf } from '../kernel/spec.ts'
 import * as limits from '../limits.ts'
@@ -49,9 +52,11 @@ const RECORD: Spec<Struct> = {
   handle: (container) => container as Struct,
 }
 
-/** An id stands for the last place below that node. */
-const placeFrom = (place: NodePlace | string): NodePlace =>
-  typeof place === 'string' ? { parent: place || undefined } : place
+/** A node or its id stands for the last place below that node. */
+function placeFrom(place: NewNode | string): NodePlace {
+  if (typeof place === 'string') return { parent: place || undefined }
+  return place instanceof Handle ? { parent: (place as NewNode).id } : place
+}
 
 function rootOf(container: Container): Container {
   const { parent } = container[$.place]
@@ -96,12 +101,16 @@ export class Tree<N = Struct> extends TreeState {
     const { parent, before } = this.#target(place)
     if (name !== undefined) this.#checkNew(name)
     const id = name ?? this.#newId()
-    const made = this[$.edits].create(id, parent, before, (record) => {
+    // Tried in another tree first, so that refused values do not destroy the deleted node.
+    if (this[$.shape].get(id) !== undefined) {
+      new Tree(trialActor(this), this.#nodes, this[$.place].site.types)[$.bind](this.#nodes, this.#fill).create(values)
+    }
+    const write = (record: Container): void => {
       if (values === undefined) return
       if (this.#fill === undefined) throw new TypeError('initial values need a schema')
       this.#fill(record, this.#nodes, values as JsonValue, 'node')
-    })
-    return this.#nodes.handle(made)
+    }
+    return this.#nodes.handle(attempt(this, () => this[$.edits].create(id, parent, before, write)))
   }
 
   #checkNew(id: string): void {

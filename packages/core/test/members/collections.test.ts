@@ -37,6 +37,8 @@ describe('a list', () => {
         const { value, edit } = field(list<number>())
         edit(() => value.insertAll(0, array))
         for (const [name, args] of calls) {
+          // Unlike an array, a list does not take a missing index for 0.
+          if (args[0] === undefined && (name === 'at' || name === 'splice')) continue
           const apply = (to: object): unknown => Reflect.apply(Reflect.get(to, name), to, args)
           expect([edit(apply), [...value.entries()]]).toEqual([apply(array), [...array.entries()]])
         }
