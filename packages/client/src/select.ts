@@ -1,5 +1,5 @@
 /** Listens to a part of a document: by path, or by what a function reads. */
-import type { FieldSpecs, JsonValue, Path, RootFields, SchemaDoc } from '@joinery/core'
+import type { FieldSpecs, JsonValue, Path, Rga, RootFields, SchemaDoc } from '@joinery/core'
 import { isPlain } from '@joinery/core/internal'
 import { Reader, type Readers } from './readers.ts'
 
@@ -10,18 +10,32 @@ export function selectPath<S extends FieldSpecs>(
   path: Path,
   listener: (value: JsonValue | undefined) => void,
 ): () => void {
-  const reader = new Reader(readers, path)
+  const indexed = (): Path => withIndices(doc(), path)
+  // Readers know no ids, so this one follows the whole list.
+  const firstId = path.findIndex(isElementId)
+  const reader = new Reader(readers, firstId < 0 ? path : path.slice(0, firstId))
   // As text, because the listener may change the value that it gets.
-  let last = JSON.stringify(valueAt(doc(), path))
+  let last = JSON.stringify(valueAt(doc(), indexed()))
   reader.read()
   return reader.subscribe(() => {
     // The path may lead to another element now.
     reader.read()
-    const value = valueAt(doc(), path)
+    const value = valueAt(doc(), indexed())
     const before = last
     last = JSON.stringify(value)
     if (last !== before) listener(value)
   })
+}
+
+const isElementId = (step: string | number): step is string => /^\d+@/.test(`${step}`)
+
+/** Replaces the ids of list elements with their present indices. */
+function withIndices(doc: Pick<SchemaDoc, 'find'>, path: Path): Path {
+  const steps: (string | number)[] = []
+  for (const step of path) {
+    steps.push(isElementId(step) ? ((doc.find(steps) as Partial<Rga> | undefined)?.indexOf?.(step) ?? step) : step)
+  }
+  return steps
 }
 
 /** Calls back with what a function reads when that has changed, compared by value. */

@@ -310,3 +310,19 @@ it('a selector of deleted nodes hears of changes that have no patch in the tree'
   doc.apply(other.snapshot())
   expect(heard).toEqual(['ab', 'b', '', 'd'])
 })
+
+it('a path follows the record of a list by its id', () => {
+  const { doc, readers } = filled()
+  const id = doc.root.cards.idAt(1)
+  const heard: unknown[] = []
+  selectPath(
+    readers,
+    () => doc,
+    ['cards', id, 'name'],
+    (name) => heard.push(name),
+  )
+  doc.change(({ cards }) => cards.delete(0))
+  doc.change(({ cards }) => cards.byId(id)?.name.set('new'))
+  doc.change(({ cards }) => cards.deleteById(id))
+  expect(heard).toEqual(['new', undefined])
+})
