@@ -1,8 +1,6 @@
 /** Graphs: nodes by id, and edges whose ends exist. They are stored as maps of records, so every tool that reads these types reads them. */
-
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
-import { attempt } from '../kernel/attempt.ts'
 import type { Container } from '../kernel/container.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
@@ -111,11 +109,7 @@ export class Graph<N, E> extends Handle {
    * @param at its id, where the application has one. Throws `CORE_VALUE_INVALID` for text that cannot be one, and `CORE_PRECONDITION_FAILED` for that of
    * a node that is there.
    */
-  create(values?: InitialValues<N>, { id }: { readonly id?: string } = {}): N {
-    return attempt(this.#nodes, () => this.#create(values, id))
-  }
-
-  #create(values?: InitialValues<N>, id = this.#newId()): N {
+  create(values?: InitialValues<N>, { id = this.#newId() }: { readonly id?: string } = {}): N {
     if (!isGraphId(id)) refuse('CORE_VALUE_INVALID', 'the id of a node is text without "/"')
     if (this.#nodes.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is a node "${id}"`)
     return this.#make(this.#nodes, this.#nodeSpec, id, values as JsonValue | undefined) as N
@@ -140,10 +134,6 @@ export class Graph<N, E> extends Handle {
    * of the graph forbid the edge: a second one between two nodes, or a circle.
    */
   connect(from: string, to: string, values?: InitialValues<E>): Edge<E> {
-    return attempt(this.#edges, () => this.#connect(from, to, values))
-  }
-
-  #connect(from: string, to: string, values?: InitialValues<E>): Edge<E> {
     for (const end of [from, to]) if (!this.#nodes.has(end)) refuse('CORE_POSITION_INVALID', `no node "${end}"`)
     const id = edgeId(from, to, this.#options.simple === true ? undefined : this.#newId())
     if (this.#edges.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is an edge from "${from}" to "${to}"`)

@@ -56,7 +56,6 @@ export class Replica {
     this.incarnation = incarnation
     this.site = new ContainerSite(actor, false)
     this.site.types = types
-    this.site.rollBack = () => this.rollBack(this.history.log.count)
     this.past = new Past(this.site)
     this.history = new History(this.site.actors, this.past, keepsPast)
     this.root = new Struct(rootPlace(this.site))

@@ -99,8 +99,6 @@ export class ContainerSite extends Site {
    * `deleted` has the content of the tree nodes that stay deleted when it edits them. @internal
    */
   declare migration: { readonly deleted: Set<Container> } | undefined
-  /** Discards what the change in progress has written. Documents set it. @internal */
-  declare rollBack: (() => void) | undefined
   /** How to undo the effects of the change in progress, where there is an undo manager. */
   inverses: Effect[] | undefined
   /** Set by the undo manager if the schema has a rich text. @internal */

@@ -16,13 +16,13 @@
 import type { Actor } from '../causality/actor.ts'
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
-import { attempt, trialActor } from '../kernel/attempt.ts'
 import type { Container, Place, TypeTable } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { NONE } from '../kernel/key-rows.ts'
 import * as $ from '../kernel/members.ts'
 import { copyOf } from '../kernel/shared-edit-marks.ts'
 import { requireResettable, type Spec } from '../kernel/spec.ts'
+import { trialActor } from '../kernel/trial-actor.ts'
 import { checkStamp, replicaOfWrite, type Stamp } from '../kernel/writes.ts'
 import { KeyedEdits } from '../map/keyed-edits.ts'
 import { changedPart, refuseSpreadRecords, rewrite } from '../map/rewrite.ts'
@@ -97,7 +97,7 @@ export class OrMap<
   #setContainer(key: string, spec: Spec, value: JsonValue): void {
     refuseSpreadRecords(spec, value)
     if (this[$.presences].shown(key) === spec.tag) this.#rewrite(key, spec, value)
-    else attempt(this, () => this.#replace(key, spec, value))
+    else this.#replace(key, spec, value)
   }
 
   #rewrite(key: string, spec: Spec, value: JsonValue): void {

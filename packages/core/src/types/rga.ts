@@ -14,7 +14,6 @@ import { type JsonValue, normalizeAll } from '../codec/json.ts'
 import { CoreError, refuse } from '../errors.ts'
 import { ArrayMethods } from '../kernel/array-methods.ts'
 import { assignments } from '../kernel/assign-undo.ts'
-import { attempt } from '../kernel/attempt.ts'
 import type { Container, Inverse, Place, TypeTable } from '../kernel/container.ts'
 import { lookUpElementId } from '../kernel/element-id.ts'
 import { loadEncoded } from '../kernel/frame.ts'
@@ -73,15 +72,8 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   /** The same for an array, as the number of arguments is limited. */
   insertAll(index: number, values: readonly V[]): void {
     this[$.checkRange](index, 0)
-    if (this[$.elements] === undefined) this.#insertItems(index, normalizeAll(values as readonly JsonValue[]))
-    else this.#insertFilled(index, values as readonly JsonValue[], true)
-  }
-
-  #insertFilled(index: number, values: readonly JsonValue[], keepsMisfits: boolean): void {
-    attempt(this, () => {
-      this.#insertItems(index, this.#itemsFor(values))
-      this.#fillFrom(index, values, keepsMisfits)
-    })
+    this.#insertItems(index, this.#itemsFor(values as readonly JsonValue[]))
+    this.#fillFrom(index, values as readonly JsonValue[], true)
   }
 
   #insertItems(index: number, items: readonly Item[]): void {
@@ -106,10 +98,6 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
 
   /** The same for an array. */
   insertAllAfter(id: string | undefined, values: readonly V[]): string[] {
-    return attempt(this, () => this.#insertAfter(id, values))
-  }
-
-  #insertAfter(id: string | undefined, values: readonly V[]): string[] {
     const items = this.#itemsFor(values as readonly JsonValue[])
     const ids = this[$.insertBehind](id, items, items.length)
     if (ids[0] === undefined || this.#fill === undefined || this[$.elements] === undefined) return ids
@@ -187,7 +175,8 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   #createWith(values: JsonValue, index: number = this.length): unknown {
     if (this.#fill === undefined || this[$.elements] === undefined) throw new TypeError('initial values need a schema')
     this[$.checkRange](index, 0)
-    this.#insertFilled(index, [values], false)
+    this.#insertItems(index, this.#itemsFor([values]))
+    this.#fillFrom(index, [values], false)
     return this.get(index)
   }
 

@@ -10,12 +10,12 @@
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
-import { attempt, trialActor } from '../kernel/attempt.ts'
 import { type Container, type Place, type TypeTable, unrecorded } from '../kernel/container.ts'
 import { loadEncoded } from '../kernel/frame.ts'
 import { Handle } from '../kernel/handle.ts'
 import * as $ from '../kernel/members.ts'
 import { jsonBy, type Spec, typesOf } from '../kernel/spec.ts'
+import { trialActor } from '../kernel/trial-actor.ts'
 import * as limits from '../limits.ts'
 import { subtree } from '../tree/walks.ts'
 import type { fill } from './fill.ts'
@@ -110,7 +110,7 @@ export class Tree<N = Struct> extends TreeState {
       if (this.#fill === undefined) throw new TypeError('initial values need a schema')
       this.#fill(record, this.#nodes, values as JsonValue, 'node')
     }
-    return this.#nodes.handle(attempt(this, () => this[$.edits].create(id, parent, before, write)))
+    return this.#nodes.handle(this[$.edits].create(id, parent, before, write))
   }
 
   #checkNew(id: string): void {
