@@ -32,7 +32,9 @@ export function writeRichText(stored: Struct, seen: Struct | undefined, content:
   const names = namesOf(content.names, blocks)
   const read = (value: JsonValue): Block[] => blocksOf(parse(value, format, names, blocks), blocks)
   const sent = read(content[format] as JsonValue)
-  mergeInto(target, { base, shown: base === undefined ? [] : read(render(base.toJSON(), format)), sent })
+  const shown = base === undefined ? [] : read(render(base.toJSON(), format))
+  const writer = richTextOf(stored, sent)
+  mergeInto(writer, { base: base === target ? writer : base, shown, sent })
 }
 
 function render(document: RichDocument, format: Format): JsonValue {

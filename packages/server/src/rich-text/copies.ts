@@ -1,8 +1,8 @@
 /** Stored formats refer to the ids of characters, so a rich text gets to another place as ProseMirror JSON. */
-import { isSameJson, type JsonValue, Struct } from '@joinery/core'
+import { isSameJson, type JsonValue, type RichMark, type RichNode, Struct } from '@joinery/core'
 import { type Found, fieldsOf, isArray, isObject } from '@joinery/core/internal'
 import { contentOf } from '../records/places.ts'
-import { isStoredForm, mayBeRichText, richTextOf } from './stored.ts'
+import { isStoredForm, mayBeRichText, overlappingIn, richTextOf } from './stored.ts'
 
 interface Copy {
   /** What GET shows for the original. */
@@ -13,8 +13,24 @@ interface Copy {
 /** Copies of all rich texts in a value. */
 export function copiesIn(found: Found): Copy[] {
   if (!(found instanceof Struct)) return [...contentOf(found)].flatMap(copiesIn)
-  if (mayBeRichText(found)) return [{ stored: found.toJSON(), prosemirror: richTextOf(found).toJSON() as JsonValue }]
+  if (mayBeRichText(found)) return [{ stored: found.toJSON(), prosemirror: documentOf(found) }]
   return fieldsOf(found).flatMap(([, field]) => copiesIn(field))
+}
+
+/** Overlapping marks keep their stored names, since nothing else tells the new text that they are such marks. */
+function documentOf(stored: Struct): JsonValue {
+  const rich = richTextOf(stored)
+  const overlapping = new Set(overlappingIn(rich.blocks()))
+  const named = (mark: RichMark): RichMark =>
+    overlapping.has(mark.type)
+      ? { ...mark, type: `${mark.type}/${mark.attrs?.id ?? JSON.stringify(mark.attrs ?? {})}` }
+      : mark
+  const visit = ({ marks, content, ...node }: RichNode): RichNode => ({
+    ...node,
+    ...(marks && { marks: marks.map(named) }),
+    ...(content && { content: content.map(visit) }),
+  })
+  return visit(rich.toJSON()) as JsonValue
 }
 
 /** Returns a value in which each rich text that is not in its place yet has a form that can be written. */

@@ -2,7 +2,9 @@
 import {
   type Block,
   type Container,
+  isSameJson,
   type JsonValue,
+  OrMap,
   type RichNode,
   type RichText,
   richText,
@@ -10,29 +12,59 @@ import {
   tags,
   type Wrapper,
 } from '@joinery/core'
-import { childOf, fieldsOf, fromTree, isObject, tagOf } from '@joinery/core/internal'
+import { childOf, fieldsOf, fromTree, isArray, isObject, tagOf } from '@joinery/core/internal'
 import { TEXT_BLOCKS } from './block-kinds.ts'
 
 const PARTS: Readonly<Record<string, number>> = { text: tags.text, formats: tags.ormap, containers: tags.ormap }
 
 /** Also true for an empty record, and for one with only a text named `text`: so is a rich text without formatting. */
 export function mayBeRichText(container: Container | undefined): container is Struct {
-  return container instanceof Struct && fieldsOf(container).every(([name, field]) => PARTS[name] === tagOf(field))
+  if (!(container instanceof Struct)) return false
+  if (!fieldsOf(container).every(([name, field]) => PARTS[name] === tagOf(field))) return false
+  const formats = formatsOf(container)
+  return formats === undefined || formats.keys().some((key) => isFormat(formats.getLww(key) as JsonValue | undefined))
 }
 
 export function isRichText(container: Container | undefined): boolean {
-  return mayBeRichText(container) && childOf(container, 'formats') !== undefined
+  return mayBeRichText(container) && formatsOf(container) !== undefined
+}
+
+function formatsOf(record: Struct): OrMap | undefined {
+  const formats = childOf(record, 'formats')
+  return formats instanceof OrMap && formats.size > 0 ? formats : undefined
+}
+
+/** A format is `[name, value, begin, end]`. That tells rich text from a record whose fields have the same names. */
+function isFormat(value: JsonValue | undefined): boolean {
+  return isArray(value) && typeof value[0] === 'string' && typeof value[2] === 'string' && /^(?:$|[<>])/.test(value[2])
 }
 
 /** Whether a value is what GET shows for a rich text with formatting. */
 export function isStoredForm(value: JsonValue): boolean {
   if (!isObject(value) || !Object.keys(value).every((name) => Object.hasOwn(PARTS, name))) return false
-  return [value.formats, value.containers].some((part) => isObject(part) && Object.keys(part).length > 0)
+  return isObject(value.formats) && Object.values(value.formats).some(isFormat)
 }
 
-/** Its positions are the indices of the stored text. */
-export function richTextOf(container: Struct): RichText {
-  return richText().handle(container).parts.storedView()
+/**
+ * Its positions are the indices of the stored text.
+ * @param written the blocks that it is going to get, whose overlapping marks must not grow with typing.
+ */
+export function richTextOf(container: Struct, written: readonly Block[] = []): RichText {
+  const marks = Object.fromEntries(overlappingIn(written).map((type) => [type, 'overlaps' as const]))
+  return richText({ marks }).handle(container).parts.storedView()
+}
+
+/** The types of the marks that are stored as `type/id`. */
+export function overlappingIn(blocks: readonly Block[]): string[] {
+  const names = blocks.flatMap(({ runs }) => runs.flatMap(({ marks }) => Object.keys(marks)))
+  return names.filter((name) => name.includes('/')).map((name) => name.slice(0, name.indexOf('/')))
+}
+
+/** The types of the marks that a node has with several sets of attributes. */
+function repeatedIn({ marks = [], content = [] }: RichNode): string[] {
+  const last = new Map(marks.map(({ type, attrs }) => [type, attrs ?? {}]))
+  const repeated = marks.filter(({ type, attrs = {} }) => !isSameJson(last.get(type), attrs))
+  return [...repeated.map(({ type }) => type), ...content.flatMap(repeatedIn)]
 }
 
 const INLINE = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']
@@ -54,8 +86,7 @@ export function blocksOf(nodes: readonly RichNode[], stored: readonly Block[]): 
     }
   }
   visit(nodes)
-  const names = runs.flatMap(({ marks }) => Object.keys(marks)).filter((name) => name.includes('/'))
-  const overlapping = new Set(['comment', ...names.map((name) => name.split('/')[0])])
+  const overlapping = new Set(['comment', ...overlappingIn(stored), ...nodes.flatMap(repeatedIn)])
   const textBlocks = new Set([...TEXT_BLOCKS, ...stored.flatMap(({ type, runs }) => (runs.length > 0 ? type : []))])
   const wrappers = new Set(stored.flatMap(({ inside }) => inside.map(({ type }) => type)))
   const isWrapper = ({ type, content = [] }: RichNode): boolean => {
