@@ -18,19 +18,25 @@ import {
   Text,
   Tree,
 } from '@joinery/core'
-import { childOf, deletedNodesIn, fieldsOf, keepPresent, placeOf, tagOf } from '@joinery/core/internal'
+import { below, childOf, deletedNodesIn, fieldsOf, idRunsOf, keepPresent, placeOf, tagOf } from '@joinery/core/internal'
 import { OperationError, writeValue } from '@joinery/sync'
 import { arrangeTree, mapErrors } from '@joinery/sync/internal'
 import { mergeInto } from '../rich-text/merge.ts'
 import { blocksOf, isRichText, mayBeRichText, richTextOf } from '../rich-text/stored.ts'
 import { arrange } from './arrange.ts'
+import { contentKey } from './content-key.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { specFor, typeOf } from './types.ts'
 import { clear, holds } from './write.ts'
 import { rewriteRange } from './write-text.ts'
 
+interface RestoreContext extends WriteContext {
+  /** Whether a container of the source is left out. */
+  readonly skips?: (source: Container) => boolean
+}
+
 /** Call it inside `doc.change`. Throws `PRECONDITION_FAILED` for a version with other migrations. */
-export function restoreDocument(doc: Doc, earlier: Doc, context: WriteContext): void {
+export function restoreDocument(doc: Doc, earlier: Doc, context: RestoreContext): void {
   if (hasMigrationBeyond(earlier, doc)) {
     refuse('PRECONDITION_FAILED', 'this version has a migration that the document has lost: migrate the document first')
   }
@@ -46,7 +52,9 @@ export function hasMigrationBeyond(doc: Doc, other: Doc): boolean {
   return doc.chain().some(({ actor }) => isMigrationActor(actor) && !authors.has(replicaOf(actor)))
 }
 
-function restore(target: Container, source: Container, context: WriteContext): void {
+/** Gives a container the content of another one of its type. */
+export function restore(target: Container, source: Container, context: RestoreContext): void {
+  if (context.skips?.(source)) return
   if (target instanceof Struct) restoreStruct(target, source as Struct, context)
   else if (target instanceof Rga) restoreList(target, source as Rga, context)
   else if (target instanceof OrMap) restoreMap(target, source as OrMap, context)
@@ -56,24 +64,36 @@ function restore(target: Container, source: Container, context: WriteContext): v
   else restoreValue(target, source.toJSON(), context)
 }
 
-function restoreStruct(target: Struct, source: Struct, context: WriteContext): void {
+function restoreStruct(target: Struct, source: Struct, context: RestoreContext): void {
   if (!([target, source].every(mayBeRichText) && [target, source].some(isRichText))) {
     restoreFields(target, source, context)
     return
   }
-  const [now, then] = [richTextOf(target), richTextOf(source)]
-  const [shown, sent] = [now, then].map((rich) => blocksOf(rich.toJSON().content, rich.blocks())) as [Block[], Block[]]
+  // Reading the blocks costs far more than comparing what is stored.
+  if (isSameJson(storedIn(target), storedIn(source))) return
+  const [shown, sent] = [blocksIn(target), blocksIn(source)]
+  const now = richTextOf(target, sent)
   mergeInto(now, { base: now, shown, sent })
 }
 
+function storedIn(rich: Struct): JsonValue {
+  const text = childOf(rich, 'text')
+  return [rich.toJSON(), text instanceof Text ? idRunsOf(text) : null]
+}
+
+function blocksIn(stored: Struct): Block[] {
+  const rich = richTextOf(stored)
+  return blocksOf(rich.toJSON().content, rich.blocks())
+}
+
 /** A deleted node still has its content. Creating it again would write every field, over the edits of others. */
-function restoreTree(target: Tree, source: Tree, context: WriteContext): void {
+function restoreTree(target: Tree, source: Tree, context: RestoreContext): void {
   const deleted = new Set(Array.from(deletedNodesIn(target), ({ id }) => id))
   for (const { id } of source) if (deleted.has(id)) target.restore(id)
   arrangeTree(target, source.toJSON(), (node) => restoreFields(node, childOf(source, node.id) as Struct, context))
 }
 
-function restoreFields(target: Struct, source: Struct, context: WriteContext): void {
+function restoreFields(target: Struct, source: Struct, context: RestoreContext): void {
   const fields = fieldsOf(source)
   const known = new Set(fields.map(([name, field]) => `${tagOf(field)} ${name}`))
   for (const [name, field] of fieldsOf(target)) {
@@ -82,12 +102,12 @@ function restoreFields(target: Struct, source: Struct, context: WriteContext): v
   for (const [name, field] of fields) restore(target.field(name, specFor(typeOf(field))), field, context)
 }
 
-function empty(field: Container, context: WriteContext): void {
+function empty(field: Container, context: RestoreContext): void {
   if (field instanceof Struct && !isRichText(field)) for (const [, inner] of fieldsOf(field)) empty(inner, context)
   else asFarAsPossible(() => clear(field, context))
 }
 
-function restoreValue(target: Container, value: JsonValue, context: WriteContext): void {
+function restoreValue(target: Container, value: JsonValue, context: RestoreContext): void {
   if (holds(target, value)) return
   if (target instanceof MvRegister) {
     const [first] = value as JsonValue[]
@@ -108,7 +128,7 @@ function asFarAsPossible(write: () => void): void {
   }
 }
 
-function restoreMap(target: OrMap, source: OrMap, context: WriteContext): void {
+function restoreMap(target: OrMap, source: OrMap, context: RestoreContext): void {
   for (const key of target.keys()) if (!source.has(key)) target.remove(key)
   for (const key of source.keys()) {
     const [now, then] = [childOf(target, key), childOf(source, key) as Container]
@@ -122,7 +142,7 @@ function restoreMap(target: OrMap, source: OrMap, context: WriteContext): void {
   }
 }
 
-function restoreList(target: Rga, source: Rga, context: WriteContext): void {
+function restoreList(target: Rga, source: Rga, context: RestoreContext): void {
   const origins = originsOf(target, source)
   for (const [wanted, from] of origins.entries()) {
     const then = childOf(source, wanted)
@@ -137,12 +157,9 @@ function restoreList(target: Rga, source: Rga, context: WriteContext): void {
 
 /** The present index of each earlier element: by its id, or that of an equal one, such as an earlier restore made. */
 function originsOf(target: Rga, source: Rga): (number | undefined)[] {
-  const keyOf = (list: Rga, index: number): string => {
-    const element = childOf(list, index)
-    return JSON.stringify([element && tagOf(element), element?.toJSON() ?? list.get(index)])
-  }
-  const indices = new Map(target.ids().map((id, index) => [id, index]))
-  const origins = source.ids().map((id) => indices.get(id))
+  const keyOf = (list: Rga, index: number): string => contentKey(below(list, index))
+  const origins = originsById(target, source)
+  if (!origins.includes(undefined)) return origins
   const taken = new Set(origins)
   const free = new Map<string, number[]>()
   for (let index = target.length - 1; index >= 0; index -= 1) {
@@ -150,7 +167,24 @@ function originsOf(target: Rga, source: Rga): (number | undefined)[] {
     const key = keyOf(target, index)
     if (!free.get(key)?.push(index)) free.set(key, [index])
   }
-  return origins.map((from, wanted) => from ?? free.get(keyOf(source, wanted))?.pop())
+  return free.size === 0 ? origins : origins.map((from, wanted) => from ?? free.get(keyOf(source, wanted))?.pop())
+}
+
+/** A record that undo has brought back has a new id. The list that has it, which may be either, finds it by the former. */
+function originsById(target: Rga, source: Rga): (number | undefined)[] {
+  const [now, then] = [target.ids(), source.ids()]
+  const indices = new Map(now.map((id, index) => [id, index]))
+  const origins = then.map((id) => indices.get(id))
+  const taken = new Set(origins)
+  const pair = (from: number | undefined, wanted: number | undefined): void => {
+    if (from === undefined || wanted === undefined || taken.has(from) || origins[wanted] !== undefined) return
+    if (!(childOf(target, from) instanceof Struct && childOf(source, wanted) instanceof Struct)) return
+    origins[wanted] = from
+    taken.add(from)
+  }
+  for (const [wanted, id] of then.entries()) if (origins[wanted] === undefined) pair(target.indexOf(id), wanted)
+  for (const [from, id] of now.entries()) if (!taken.has(from)) pair(from, source.indexOf(id))
+  return origins
 }
 
 /**
