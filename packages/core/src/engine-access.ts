@@ -46,7 +46,10 @@ export function fieldsOf(record: Struct): [name: string, field: Container][] {
 
 /** The values of a map that are containers, without listing its keys. */
 export function* containersIn(map: OrMap): Iterable<Container> {
-  for (const { key, child } of map.slots.all()) if (child && map[$.find](key) === child) yield child
+  for (const { key, tag } of map.slots.all()) {
+    const shown = map[$.find](key)
+    if (shown?.[$.tag] === tag) yield shown
+  }
 }
 
 /** What a map still has of the containers under removed keys: their counters and sequences, without content. */

@@ -1,6 +1,7 @@
 /** Applies the operations of a request to a document. Each becomes one change, and one entry of the log. */
 import type { ChangeNote, Doc } from '@joinery/core'
 import { IdList, type NewEntry, OperationError } from '@joinery/sync'
+import { mapErrors } from '@joinery/sync/internal'
 import { writeEntryAttributes } from '../documents/attributes.ts'
 import { requireStoredActor } from '../documents/run-actor.ts'
 import type { WriteContext } from '../records/context.ts'
@@ -9,6 +10,10 @@ import { applyTo } from '../records/operations.ts'
 import { restoreDocument } from '../records/restore.ts'
 import type { OfflineCopy } from '../since/offline-copy.ts'
 import { splitTests } from '../since/patch-tests.ts'
+import type { Part } from '../since/plan.ts'
+import { scopesIn } from '../since/scopes.ts'
+import { followTransfer } from '../since/transfers.ts'
+import { followUndeleted } from '../since/undeleted.ts'
 import { isPatch, setsRecord, targetOf } from '../since/whole-values.ts'
 import type { Caller, DocumentType, Operation } from '../types.ts'
 import type { Prepared } from './prepare.ts'
@@ -65,7 +70,7 @@ interface Made {
   readonly effective: Operation
 }
 
-/** The entries of an operation: none if it changes nothing, two if it writes both over older and newer records. */
+/** The entries of an operation: none if it changes nothing, and several if its parts merge in different ways. */
 export function entriesOf(
   caller: Caller,
   doc: Doc,
@@ -73,20 +78,50 @@ export function entriesOf(
   moment: Moment,
   onCreated?: (id: string) => void,
 ): NewEntry[] {
-  const { copy, split } = task.view
-  const { newer, rest } = split?.(task.op) ?? { rest: task.op }
-  const made: Made[] = []
-  if (rest !== undefined) {
-    const part = { ...task, op: rest }
-    made.push((copy && changeCopy(caller, doc, copy, part, moment)) ?? changePresent(caller, doc, part, moment))
-  }
-  if (newer !== undefined)
-    made.push(changePresent(caller, doc, { ...task, op: newer, view: seeingAll(task.view) }, moment))
+  const parts = task.view.nextParts?.() ?? [{ op: task.op, isOnCopy: false, isTransfer: false }]
+  const made = parts.flatMap((part) => changesOf(caller, doc, { ...task, ...part }, moment))
   return made.flatMap(({ change, effective }) => {
     const id = createdBy(effective)
     if (id !== undefined) onCreated?.(id)
     return change === undefined ? [] : [{ change, attributes: entryAttributes(caller, effective, moment) }]
   })
+}
+
+function changesOf(caller: Caller, doc: Doc, task: Task & Part, moment: Moment): Made[] {
+  const { copy, split } = task.view
+  const { newer, rest } = split?.(task.op) ?? { rest: task.op }
+  const made: Made[] = []
+  if (rest !== undefined) {
+    const part = { ...task, op: rest }
+    const merged = copy && task.isOnCopy ? changeBoth(caller, doc, copy, part, moment) : undefined
+    made.push(...(merged ?? [changePresent(caller, doc, part, moment)]))
+  }
+  if (newer !== undefined) {
+    made.push(changePresent(caller, doc, { ...task, op: newer, view: seeingAll(task.view) }, moment))
+  }
+  return made
+}
+
+/** Changes the copy, and then writes to the document what merging that change does not bring about. */
+function changeBoth(
+  caller: Caller,
+  doc: Doc,
+  copy: OfflineCopy,
+  task: Task & Part,
+  moment: Moment,
+): Made[] | undefined {
+  const { type, op, view } = task
+  const context = contextOf(caller, doc, moment, { converters: view.converters, examples: view.examples })
+  const writes = mapErrors(() => [
+    followUndeleted(doc, copy, scopesIn(copy.doc, type, op), context),
+    ...(task.isTransfer ? [followTransfer(doc, targetOf(copy.doc, type, op), op, context)] : []),
+  ])
+  const made = changeCopy(caller, doc, copy, task, moment)
+  if (made === undefined) return undefined
+  const change = doc.change(() => {
+    for (const write of writes) mapErrors(write)
+  }, noteOf(moment))
+  return [made, { change, effective: { type: 'none' } }]
 }
 
 /** Compares values with the present ones. The indices of a path still refer to `since`. */

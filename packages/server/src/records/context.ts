@@ -14,8 +14,6 @@ export interface WriteContext extends OperationContext {
 export interface Past {
   /** The same container as the author saw it; undefined if it did not exist. Throws `SINCE_COMPACTED`. */
   readonly find: (container: Container) => Container | undefined
-  /** What earlier operations of the request have written, so that `find` is out of date for it. */
-  readonly written: Set<Container>
 }
 
 export function convertersOf({ converters }: WriteContext): Converters {

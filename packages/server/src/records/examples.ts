@@ -54,11 +54,14 @@ function rootOf(container: Container): Container {
 
 /** The content of a collection, and then the deleted records that the document still has. */
 export function* examplesIn(found: Found): Iterable<Found> {
-  let hasRecords = false
+  let [hasRecords, isEmpty] = [false, true]
   for (const element of contentOf(found)) {
     hasRecords ||= element instanceof Struct
+    isEmpty = false
     yield element
   }
+  // Stands for the values of a map that has only plain ones, so that they do not get the type of those next door.
+  if (isEmpty && found instanceof OrMap && found.size > 0) yield {}
   if (found instanceof Tree) yield* deletedNodesIn(found)
   else if (found instanceof OrMap && (hasRecords || found.size === 0)) {
     for (const value of removedValuesIn(found)) if (value instanceof Struct) yield value

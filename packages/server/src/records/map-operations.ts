@@ -1,54 +1,118 @@
-/** Operations on a map whose values are records. Those of `@joinery/sync` would write plain values or maps instead. */
-import { Doc, type JsonValue, type OrMap, Struct, specOf } from '@joinery/core'
-import { childOf, isObject } from '@joinery/core/internal'
+/** Operations on the typed values of a map. Those of `@joinery/sync` would write plain JSON in their place. */
+import { Doc, Json, type JsonValue, OrMap, Struct, specOf } from '@joinery/core'
+import { below, childOf, isObject } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
-import { applyOperation, type Operation } from '@joinery/sync'
-import { array, fieldsIn, member, onlyMembers, text } from '@joinery/sync/internal'
+import { applyOperation, type Operation, OperationError } from '@joinery/sync'
+import { array, member, onlyMembers, text } from '@joinery/sync/internal'
 import { isTransfer } from '../rich-text/content.ts'
 import { copiesIn, withCopies } from '../rich-text/copies.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { mergePatch, mergeRecord } from './patch.ts'
+import { tokensOf } from './pointers.ts'
 import { Shape } from './shape.ts'
-import { removeKey, writeKey } from './write.ts'
+import { holdsTyped, isTypedMember, isTypedStep, pointersOf } from './typed-values.ts'
+import { takes } from './types.ts'
+import { memberType, removeKey, writeKey, writeMember } from './write.ts'
 
-/** Returns false for another map, and for an operation that needs no types. */
+/** Returns false for an operation that needs no types. */
 export function applyToMap(map: OrMap, op: Operation, context: WriteContext): boolean {
   if (op.type !== 'set' && op.type !== 'merge' && op.type !== 'patch') return false
-  const { inner: shape } = Shape.of(map, context)
-  if (shape.elementType !== 'record') return false
-  if (op.type === 'patch') patch(map, op, shape, context)
-  else if (op.type === 'merge') {
+  const shape = Shape.of(map, context)
+  if (op.type === 'patch') return patch(map, op, shape, context)
+  if (op.type === 'merge') {
     onlyMembers(op, 'value')
-    for (const [key, value] of Object.entries(fieldsIn(member(op, 'value')))) mergeKey(map, key, value, shape, context)
-  } else {
-    onlyMembers(op, 'key', 'value', 'ts_unix_ns')
-    const [key, value] = [text(op, 'key'), member(op, 'value')]
-    if (!isObject(value)) return false
-    writeKey(map, key, { type: 'record', value, shape }, context)
+    if (isObject(op.value)) merge(map, op.value, shape, context)
+    return isObject(op.value)
   }
+  onlyMembers(op, 'key', 'value', 'ts_unix_ns')
+  const [key, value] = [text(op, 'key'), member(op, 'value')]
+  if (!isObject(value) || shape.inner.elementType !== 'record') return false
+  writeKey(map, key, { type: 'record', value, shape: shape.inner }, context)
   return true
+}
+
+function merge(map: OrMap, members: Operation, shape: Shape, context: WriteContext): void {
+  for (const [key, value] of Object.entries(members)) {
+    if (isTypedMember(map, key, value, shape)) mergeKey(map, key, value, shape.inner, context)
+    else applyOperation(map, { type: 'merge', value: { [key]: value } }, context)
+  }
 }
 
 function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   const present = childOf(map, key)
   if (value === null) removeKey(map, key, context)
+  else if (present instanceof OrMap && isObject(value))
+    merge(present, value, shape.isTyped ? shape : shape.at(present), context)
   else if (present instanceof Struct && isObject(value) && !shape.isRichTextFor(value)) {
     mergeRecord(present, value, shape, context)
-  } else {
-    const whole = mergePatch(map.getLww(key) as JsonValue | undefined, value)
-    writeKey(map, key, { type: 'record', value: whole, shape }, context)
+  } else
+    writePatched(map, key, mergePatch(present instanceof Struct ? undefined : present?.toJSON(), value), shape, context)
+}
+
+/** A map of anything but records takes every value: as JSON, if the type does not. */
+function writePatched(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
+  if (shape.elementType === 'record') writeKey(map, key, { type: 'record', value, shape }, context)
+  else if (!writeTyped(map, key, value, shape, context)) new Json(map).set([key], value)
+}
+
+const MISFITS = ['VALUE_INVALID', 'VALUE_UNREACHABLE', 'OP_INVALID']
+
+function writeTyped(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): boolean {
+  const found = below(map, key)
+  const type = memberType(found, value, shape)
+  if (type === 'lww' || !takes(type, value) || !(shape.isTyped || holdsTyped(found))) return false
+  try {
+    writeMember(map, key, value, shape, context)
+    return true
+  } catch (error) {
+    if (!(error instanceof OperationError) || !MISFITS.includes(error.code)) throw error
+    // A counter that cannot go down starts again. Otherwise the caller writes JSON, which refuses what no type takes.
+    removeKey(map, key, context)
+    return error.code === 'VALUE_UNREACHABLE' && found !== undefined && writeTyped(map, key, value, shape, context)
   }
 }
 
-/** Applies a JSON Patch to plain copies of the records that it names, and writes the difference. */
-function patch(map: OrMap, op: Operation, shape: Shape, context: WriteContext): void {
-  const pointers = array(op, 'patch')
-    .flatMap((step) => (isObject(step) ? [step.path, step.from] : []))
-    .filter((pointer) => typeof pointer === 'string')
-  if (context.past !== undefined && pointers.some((pointer) => /^\/[^/]*\/.*\/\d+(?:\/|$)/.test(pointer))) {
+function patch(map: OrMap, op: Operation, shape: Shape, context: WriteContext): boolean {
+  const steps = array(op, 'patch')
+  const typed = withRelated(
+    steps.filter((step) => isTypedStep(map, step, shape)),
+    steps,
+  )
+  if (typed.size === 0) return false
+  const pointers = [...typed].flatMap(pointersOf)
+  // A plain copy has the present indices.
+  if (context.past !== undefined && shape.inner.elementType !== 'record') {
+    if (pointers.some((pointer) => /.\/\d+(?:\/|$)/.test(pointer))) return false
+  } else if (context.past !== undefined && pointers.some((pointer) => /^\/[^/]*\/.*\/\d+(?:\/|$)/.test(pointer))) {
     refuse('OP_INVALID', 'with an earlier "since", a patch cannot have an index within a record: use "path" instead')
   }
-  const keyOf = (pointer: string): string => (pointer.split('/')[1] ?? '').replaceAll('~1', '/').replaceAll('~0', '~')
+  patchTyped(map, { ...op, patch: steps.filter((step) => typed.has(step)) }, shape.inner, context)
+  applyOperation(map, { ...op, patch: steps.filter((step) => !typed.has(step)) }, context)
+  return true
+}
+
+const keyOf = (pointer: string): string => tokensOf(pointer)[0] ?? ''
+
+/** Some steps, and all that share a key with them, directly or through other steps. */
+function withRelated(some: readonly JsonValue[], all: readonly JsonValue[]): Set<JsonValue> {
+  if (some.length > 0 && all.flatMap(pointersOf).includes('')) return new Set(all)
+  const byKey = new Map<string, JsonValue[]>()
+  for (const step of all) {
+    for (const key of pointersOf(step).map(keyOf)) if (!byKey.get(key)?.push(step)) byKey.set(key, [step])
+  }
+  const related = new Set(some)
+  for (const step of related) {
+    for (const key of pointersOf(step).map(keyOf)) {
+      for (const other of byKey.get(key) ?? []) related.add(other)
+      byKey.delete(key)
+    }
+  }
+  return related
+}
+
+/** Applies a JSON Patch to plain copies of the values that it names, and writes the difference. */
+function patchTyped(map: OrMap, op: Operation, shape: Shape, context: WriteContext): void {
+  const pointers = array(op, 'patch').flatMap(pointersOf)
   const keys = new Set(pointers.includes('') ? map.keys() : pointers.map(keyOf))
   const scratch = new Doc({ actor: newActor('patch'), incarnation: 'patch' })
   const copy = scratch.field('copy', specOf<OrMap>('ormap'))
@@ -60,7 +124,7 @@ function patch(map: OrMap, op: Operation, shape: Shape, context: WriteContext): 
   const copies = array(op, 'patch').some(isTransfer) ? [...keys].flatMap((key) => copiesIn(childOf(map, key))) : []
   for (const [key, patched] of Object.entries(copy.toJSON())) {
     const value = withCopies(patched as JsonValue, childOf(map, key)?.toJSON(), copies)
-    writeKey(map, key, { type: 'record', value, shape }, context)
+    writePatched(map, key, value, shape, context)
   }
   for (const key of keys) if (!copy.has(key)) removeKey(map, key, context)
 }

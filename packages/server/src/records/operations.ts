@@ -82,7 +82,6 @@ function apply(target: Container, type: ContentType, op: Operation, context: Wri
     else applyToStruct(target, 'record', { type: 'set', values: { [text(op, 'key')]: member(op, 'value') } }, now)
     return op
   }
-  context.past?.written.add(target)
   context.examples.removed.addElements(target, removedBy(target, op))
   const effective =
     (target instanceof Rga && applyToList(target, op, context)) ||
@@ -164,7 +163,9 @@ function putValue(target: Container, value: JsonValue, declared: JsonValue | und
   const isTyped =
     target instanceof Rga
       ? shape.inner.elementType !== undefined || (isArray(value) && value.some(recordIdOf))
-      : target instanceof Struct || target instanceof Tree || (target instanceof OrMap && !shape.isJson)
+      : target instanceof Struct ||
+        target instanceof Tree ||
+        (target instanceof OrMap && (!shape.isJson || shape.inner.elementType !== undefined))
   if (shape.declaredType || isTyped || target instanceof Text) write(target, value, shape, context)
   else writeValue(target, value, context)
 }

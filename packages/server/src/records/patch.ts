@@ -73,19 +73,7 @@ export function mergePatch(value: JsonValue | undefined, patch: JsonValue): Json
 export function patchRichText(target: Struct, content: JsonObject, context: WriteContext): void {
   const path = JSON.stringify(target.path())
   if (!mayBeRichText(target)) refuse('OP_INVALID', `expected rich text at ${path}, found a record`)
-  const seen = context.past === undefined ? target : (seenOnce(target, context) as Struct | undefined)
+  const seen = context.past === undefined ? target : (context.past.find(target) as Struct | undefined)
   if (isUnwritten(target)) keepPresent(target)
   convertersOf(context).writeRichText(target, seen, content)
-}
-
-/** A second write would need the text at `since` with the first write in it, which is nowhere. */
-function seenOnce(text: Container, { past }: WriteContext): Container | undefined {
-  if (past?.written.has(text)) {
-    refuse(
-      'OP_INVALID',
-      `a request with an earlier "since" can replace the text at ${JSON.stringify(text.path())} only once`,
-    )
-  }
-  past?.written.add(text)
-  return past?.find(text)
 }

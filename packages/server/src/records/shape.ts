@@ -30,6 +30,7 @@ export class Shape {
   /** The name of a type, an object with the types of fields, or `[collection type, type of its elements]`. */
   readonly #declared: JsonValue | undefined
   readonly #fields = new Map<string, Shape>()
+  readonly #containers = new Map<Container, Shape>()
   #inner: Shape | undefined
   #sampled: readonly Kind[] | undefined
 
@@ -55,6 +56,13 @@ export class Shape {
       else if (parent !== undefined && container instanceof Struct) yield* Shape.#of(search, parent).inner.#examples()
     }
     return new Shape(search, placeName(container), examples, declared)
+  }
+
+  /** The shape of one container below, for where that need not be like its siblings. */
+  at(container: Container): Shape {
+    const shape = this.#containers.get(container) ?? Shape.#of(this.#search, container)
+    this.#containers.set(container, shape)
+    return shape
   }
 
   /** The shape of a field of the records here. */
@@ -130,6 +138,12 @@ export class Shape {
     const [type, other] = new Set(this.#types)
     const isAlike = (kind: Kind): boolean => kind.type !== undefined || (type === 'record' && kind.isPlainObject)
     return other === undefined && this.#sample.every(isAlike) ? type : undefined
+  }
+
+  /** Whether the elements here are alike, and have a type that JSON does not give them, or hold values that have. */
+  get isTyped(): boolean {
+    const type = this.elementType
+    return type === 'ormap' || type === 'rga' ? this.inner.isTyped : type !== undefined
   }
 
   /** Whether only records can be meant here. */

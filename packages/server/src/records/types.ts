@@ -48,5 +48,14 @@ const KINDS: Readonly<Record<ContentType, Kind>> = {
 
 export const takes = (type: ContentType, value: JsonValue): boolean => KINDS[type][1](value)
 
+/** Whether GET can show this very value for the type. */
+export function shows(type: ContentType, value: JsonValue): boolean {
+  if (type === 'mvreg') return isArray(value) && value.length === 1
+  if (type === 'tree') return isArray(value) && value.every(isObject)
+  if (type === 'orset')
+    return isArray(value) && new Set(value.map((each) => JSON.stringify(each))).size === value.length
+  return takes(type, value)
+}
+
 /** For error messages. */
 export const valuesOf = (type: ContentType): string => `${KINDS[type][0]} (type "${type}")`

@@ -17,6 +17,7 @@ import {
 import {
   below,
   childOf,
+  type Found,
   fieldsOf,
   fits,
   isArray,
@@ -33,9 +34,10 @@ import { isContent } from '../rich-text/content.ts'
 import { isRichText, richTextOf } from '../rich-text/stored.ts'
 import { arrange } from './arrange.ts'
 import { convertersOf, misfit, type WriteContext } from './context.ts'
+import { isContainer } from './places.ts'
 import { ID, recordIdOf } from './record-ids.ts'
 import type { Shape } from './shape.ts'
-import { type ContentType, specFor, storedType, takes, typeOf, valuesOf } from './types.ts'
+import { type ContentType, shows, specFor, storedType, takes, typeOf, valuesOf } from './types.ts'
 import { writeText } from './write-text.ts'
 
 /** Writes a value in the form that GET shows. Throws `VALUE_INVALID`, `VALUE_UNREACHABLE`. */
@@ -179,16 +181,25 @@ export function insertElement(list: Rga, index: number, { type, value, shape }: 
 
 function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteContext): void {
   const { inner } = shape
-  const { elementType } = inner
   const removed = map.keys().filter((key) => !Object.hasOwn(members, key))
-  for (const [key, value] of Object.entries(members)) {
-    const present = childOf(map, key)
-    const type =
-      inner.declaredType ?? (present === undefined || typeOf(present) === 'lww' ? elementType : typeOf(present))
-    if (inner.isJson && fits(below(map, key), value)) new Json(map).set([key], value)
-    else writeKey(map, key, { type: type ?? 'lww', value, shape: inner }, context)
-  }
+  for (const [key, value] of Object.entries(members)) writeMember(map, key, value, inner, context)
   for (const key of removed) removeKey(map, key, context)
+}
+
+/**
+ * A value keeps its type, and a new one gets the type that all others have.
+ * @param shape of the values of the map.
+ */
+export function writeMember(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
+  const found = below(map, key)
+  if (shape.isJson && !shape.isTyped && fits(found, value)) new Json(map).set([key], value)
+  else writeKey(map, key, { type: memberType(found, value, shape), value, shape }, context)
+}
+
+export function memberType(found: Found, value: JsonValue, shape: Shape): ContentType {
+  const known = shape.declaredType ?? (isContainer(found) ? typeOf(found) : undefined)
+  const guessed = shape.elementType ?? 'lww'
+  return known ?? (shows(guessed, value) ? guessed : 'lww')
 }
 
 export function removeKey(map: OrMap, key: string, { examples }: WriteContext): void {
@@ -207,9 +218,11 @@ export function writeKey(map: OrMap, key: string, { type, value, shape }: Elemen
     return
   }
   const target = map.open(key, specFor(type))
-  if (present === target && isSameJson(target.toJSON(), value)) return
+  // Each look at a flag or an `mvreg` gives another handle.
+  const isPresent = present !== undefined && typeOf(present) === typeOf(target)
+  if (isPresent && isSameJson(target.toJSON(), value)) return
   // A counter that only grows starts again.
-  if (present !== target || type === 'gcounter') {
+  if (!isPresent || (type === 'gcounter' && (value as number) < (target.toJSON() as number))) {
     map.remove(key)
     keepPresent(target)
   }

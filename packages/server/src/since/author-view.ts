@@ -10,15 +10,18 @@ import { ServerError } from '../errors.ts'
 import type { Past } from '../records/context.ts'
 import { hasMigrationBeyond } from '../records/restore.ts'
 import type { DocumentType, Operation } from '../types.ts'
-import { namesDeleted, namesMoved, type Parts, splitNewer } from './changed-targets.ts'
+import { type Parts, splitNewer } from './changed-targets.ts'
 import { OfflineCopy } from './offline-copy.ts'
-import { overwritesRecord, setsRecord, writesDifference } from './whole-values.ts'
+import { type Part, plan } from './plan.ts'
+import { overwritesRecord, setsRecord } from './whole-values.ts'
 
 export interface AuthorView {
   readonly observed: Observed | undefined
   readonly seenIds: ((sequence: Rga | Text) => SeenIds) | undefined
   readonly past: Past | undefined
-  /** If the request writes whole values, or names deleted or moved records. The other members then describe the copy. */
+  /** The parts of the next operation. Call it once for each. */
+  readonly nextParts?: () => readonly Part[] | undefined
+  /** If a part needs one. The other members then describe the copy. */
   readonly copy?: OfflineCopy
   readonly split?: (op: Operation) => Parts
 }
@@ -40,22 +43,24 @@ export async function authorView(
 ): Promise<AuthorView> {
   if (since === 0 || since >= head.version) return PRESENT
   const past = needsPast(request) ? (await pasts.at(head, since))?.doc : undefined
-  const copy = copyFor(request, doc, past)
+  const parts = planFor(request, doc, past)
+  const copy = past && parts.flat().some(({ isOnCopy }) => isOnCopy) ? new OfflineCopy(doc, past) : undefined
   const own = doc.version().get(doc.actor.id)
   const isOwn: Observed['sees'] = ({ actor, counter }) =>
     actor === copy?.doc.actor.id || (actor === doc.actor.id && counter > own)
   const find: Past['find'] = (container) => counterpart(container, copy?.doc ?? pastDocument(past))
   return {
-    past: { find, written: new Set() },
+    past: { find },
     observed: { sees: (dot) => isOwn(dot) || arrivals.versionOf(dot) <= since, find },
-    seenIds: copy === undefined ? idsIn(past) : (sequence) => idsIn(copy.doc)(sequence),
+    seenIds: idsIn(past, copy),
+    nextParts: () => parts.shift(),
     ...(copy && { copy }),
     ...(past && { split: (op) => splitNewer({ present: doc, past, seen: copy?.doc ?? past }, request.type, op) }),
   }
 }
 
 /** After a migration, a copy would write to fields that nobody reads any more. */
-function copyFor({ type, ops }: Request, present: Doc, past: Doc | undefined): OfflineCopy | undefined {
+function planFor({ type, ops }: Request, present: Doc, past: Doc | undefined): Part[][] {
   const needsCopy = ops.some((op) => setsRecord(op) || overwritesRecord(present, type, op))
   if (needsCopy && hasMigrationBeyond(present, pastDocument(past))) {
     throw new ServerError(
@@ -63,29 +68,20 @@ function copyFor({ type, ops }: Request, present: Doc, past: Doc | undefined): O
       'the document was migrated after the version in "since": read it again',
     )
   }
-  if (past === undefined) return undefined
-  const isNeeded = ops.some(
-    (op) =>
-      writesDifference(past, type, op) ||
-      writesDifference(present, type, op) ||
-      namesDeleted(present, past, type, op) ||
-      namesMoved(present, past, type, op),
-  )
-  return isNeeded && !hasMigrationBeyond(present, past) ? new OfflineCopy(present, past) : undefined
+  return past === undefined || hasMigrationBeyond(present, past) ? [] : plan(present, past, type, ops)
 }
 
-/** The ids of each sequence in an earlier document. */
-function idsIn(past: Doc | undefined): (sequence: Rga | Text) => SeenIds {
-  const seen = new Map<Rga | Text, SeenIds>()
+/** The ids of each sequence as the author sees it. */
+function idsIn(past: Doc | undefined, copy: OfflineCopy | undefined): (sequence: Rga | Text) => SeenIds {
+  const seen = new Map<Rga | Text, { readonly ids: SeenIds; readonly length: number | undefined }>()
   return (sequence) => {
+    // Released programs may count the elements under a key that their request has removed.
+    const found = (copy && counterpart(sequence, copy.doc)) ?? (past && counterpart(sequence, past))
+    const then = isSequence(found) ? found : undefined
     const known = seen.get(sequence)
-    if (known !== undefined) return known
-    const then = past && counterpart(sequence, past)
-    const ids: SeenIds = {
-      ids: past && new IdList(isSequence(then) ? then : []),
-      isNew: past !== undefined && !isSequence(then),
-    }
-    seen.set(sequence, ids)
+    if (known !== undefined && known.length === then?.length) return known.ids
+    const ids: SeenIds = { ids: past && new IdList(then ?? []), isNew: past !== undefined && then === undefined }
+    seen.set(sequence, { ids, length: then?.length })
     return ids
   }
 }

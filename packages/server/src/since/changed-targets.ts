@@ -2,19 +2,23 @@
 import { Container, counterpart, type Doc, isSameJson, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { type Found, isArray, isObject } from '@joinery/core/internal'
 import type { DocumentType, Operation } from '@joinery/sync'
-import { childAt, innermost, setsRecord, stepsOf, targetOf, tokensOf } from './whole-values.ts'
+import { childAt, tokensOf } from '../records/pointers.ts'
+import { holdsTyped } from '../records/typed-values.ts'
+import { withMembers } from './edits.ts'
+import { innermost, setsRecord, stepsOf, targetOf } from './whole-values.ts'
 
-/** Whether an operation edits or moves an element of a list that only the earlier document has. */
+/** Whether an operation names an element or a node that only the earlier document has. */
 export function namesDeleted(present: Doc, past: Doc, type: DocumentType, op: Operation): boolean {
-  const { type: kind, id: moved = null } = innermost(op)
+  const { type: kind, id: named = null } = innermost(op)
   let at: Found = past.find([])
-  for (const step of [...stepsOf(type, op), ...(kind === 'move' ? [moved] : [])]) {
+  for (const step of [...stepsOf(type, op), ...(kind === 'move' || kind === 'delete' ? [named] : [])]) {
     const element = childAt(at, step)
     const id = element instanceof Struct ? element.id : step
     if (at instanceof Rga && typeof id === 'string' && at.indexOf(id) !== undefined) {
       const list = counterpart(at, present)
       if (!(list instanceof Rga) || list.indexOf(id) === undefined) return true
     }
+    if (at instanceof Tree && element !== undefined && !childAt(counterpart(at, present), step)) return true
     at = element
   }
   return false
@@ -46,10 +50,10 @@ export interface Parts {
 }
 
 export function splitNewer(versions: Versions, type: DocumentType, op: Operation): Parts {
-  const { type: kind, key = null, value, patch } = innermost(op)
-  if (kind !== 'set' && kind !== 'merge' && kind !== 'patch') return { rest: op }
+  const { type: kind, id = null, key = null, value, patch } = innermost(op)
   const steps = stepsOf(type, op)
   const isNewer = (...keys: JsonValue[]): boolean => leadsToNewer(versions, [...steps, ...keys])
+  if (kind === 'create' && isNewer(id)) return { newer: op }
   if (kind === 'set')
     return (setsRecord(op) ? isNewer() : isObject(value) && isNewer(key)) ? { newer: op } : { rest: op }
   if (kind === 'merge' && isObject(value)) {
@@ -78,11 +82,7 @@ function split<T>(
   return rest.length === 0 ? { newer: op } : { newer: part(newer), rest: part(rest) }
 }
 
-function withMembers(op: Operation, members: Operation): Operation {
-  return op.type === 'update' && isObject(op.op) ? { ...op, op: withMembers(op.op, members) } : { ...op, ...members }
-}
-
-/** Whether a path leads to or through a record of a collection that only the present document has. */
+/** Whether a path leads to or through a typed value of a collection that only the present document has. */
 function leadsToNewer({ present, past, seen }: Versions, steps: readonly JsonValue[]): boolean {
   let [at, known] = [seen.find([]) as Container, 0]
   for (const step of steps) {
@@ -95,11 +95,12 @@ function leadsToNewer({ present, past, seen }: Versions, steps: readonly JsonVal
   // The request itself has removed what only the earlier document has.
   if (rest.length === 0 || childAt(counterpart(at, past), rest[0] ?? null) !== undefined) return false
   let now = counterpart(at, present)
-  for (const step of rest) {
+  for (const [index, step] of rest.entries()) {
     // An index counts the elements that the author has seen.
     if (now === undefined || typeof step !== 'string') return false
-    const child = childAt(now, step) as Container | undefined
-    if (child instanceof Struct && [OrMap, Rga, Tree].some((type) => now instanceof type)) return true
+    const child = childAt(now, step)
+    const isValue = child instanceof Struct || (index === rest.length - 1 && holdsTyped(child))
+    if (isValue && [OrMap, Rga, Tree].some((type) => now instanceof type)) return true
     now = child
   }
   return false

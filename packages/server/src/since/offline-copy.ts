@@ -6,6 +6,7 @@ import { type ChangeNote, Doc } from '@joinery/core'
 import { partsAt } from '@joinery/core/internal'
 import { OperationError } from '@joinery/sync'
 import { applyOwnChange } from '../documents/revision.ts'
+import { successorOf } from '../documents/successor.ts'
 import { copyActor } from './copy-actor.ts'
 
 export type Attempt<R> =
@@ -17,6 +18,7 @@ export class OfflineCopy {
   /** What the copy is loaded from: the earlier version, and the changes of the request. */
   readonly #parts: Uint8Array[]
   #doc: Doc
+  #twin: Doc | undefined
 
   constructor(present: Doc, past: Doc) {
     this.#present = present
@@ -26,6 +28,12 @@ export class OfflineCopy {
 
   get doc(): Doc {
     return this.#doc
+  }
+
+  /** A second copy, which gets the changes of this one. Its own go nowhere. */
+  get twin(): Doc {
+    this.#twin ??= Doc.load(this.#parts, { actor: successorOf(this.#doc.actor, 'twin') })
+    return this.#twin
   }
 
   /** Makes a change, and merges it into the document. A refused one changes neither. */
@@ -46,6 +54,7 @@ export class OfflineCopy {
     }
     if (change !== undefined) {
       this.#parts.push(change)
+      this.#twin?.apply(change)
       applyOwnChange(this.#present, change)
     }
     return { result: outcome.result, change }

@@ -2,9 +2,12 @@
  * Finds the operations that send a value as a whole and write its difference to what is stored. With `since`, that must
  * be the difference to the author's version. All other operations name what they change.
  */
-import { Container, type Doc, type JsonValue, OrMap, Rga, Struct, Text } from '@joinery/core'
-import { below, childOf, containersIn, type Found, isArray, isObject, type JsonObject } from '@joinery/core/internal'
+import { type Container, type Doc, type JsonValue, OrMap, Rga, Struct, Text } from '@joinery/core'
+import { below, type Found, isArray, isObject, type JsonObject, placeOf } from '@joinery/core/internal'
 import { type DocumentType, type Operation, ROOT_FIELD } from '@joinery/sync'
+import { childAt, tokensOf } from '../records/pointers.ts'
+import type { Shape } from '../records/shape.ts'
+import { isTypedMember, isTypedStep } from '../records/typed-values.ts'
 
 /** The operation that `update` wraps, with the type that it names. */
 export function innermost(op: Operation): Operation {
@@ -26,8 +29,8 @@ export function setsRecord(op: Operation): boolean {
 export const isPatch = (op: Operation): boolean => ['merge', 'patch'].includes(`${innermost(op).type}`)
 
 /** What an operation edits; undefined if the document does not have it. Creates nothing. */
-export function targetOf(doc: Doc, type: DocumentType, op: Operation): Found {
-  return stepsOf(type, op).reduce<Found>(childAt, doc.find([]))
+export function targetOf(doc: Doc, type: DocumentType, op: Operation): Container | undefined {
+  return stepsOf(type, op).reduce<Container | undefined>(childAt, doc.find([]))
 }
 
 export function stepsOf(type: DocumentType, op: Operation): JsonValue[] {
@@ -38,15 +41,25 @@ export function stepsOf(type: DocumentType, op: Operation): JsonValue[] {
   return steps
 }
 
-export function writesDifference(doc: Doc, type: DocumentType, outer: Operation): boolean {
+/** @param root the shape of the document. */
+export function writesDifference(doc: Doc, type: DocumentType, outer: Operation, root: Shape): boolean {
   if (typeNamedBy(outer) === 'record') return true
   const op = innermost(outer)
   if (typeNamedBy(outer) === 'richtext' || !['set', 'merge', 'patch'].includes(`${op.type}`)) return false
   const target = targetOf(doc, type, outer)
   if (!(target instanceof OrMap)) return target instanceof Struct
-  for (const value of containersIn(target)) if (value instanceof Struct) return op.type !== 'set' || isObject(op.value)
-  if (op.type === 'merge') return isObject(op.value) && mergesOver(target, op.value)
-  return isArray(op.patch) && op.patch.some((step) => isObject(step) && writesOver(target, step))
+  const shape = root.at(target)
+  if (op.type === 'patch') {
+    const steps = isArray(op.patch) ? op.patch.filter(isObject) : []
+    return steps.some((step) => writesOver(target, step) || isTypedStep(target, step, shape))
+  }
+  if (!isObject(op.value)) return false
+  if (op.type === 'set') return shape.inner.elementType === 'record'
+  return (
+    isInRecord(target) ||
+    mergesOver(target, op.value) ||
+    Object.entries(op.value).some(([key, value]) => isTypedMember(target, key, value, shape))
+  )
 }
 
 /** Whether an operation writes over an existing record. */
@@ -67,9 +80,12 @@ function writtenKeys({ type, key, value, patch }: Operation): JsonValue[] {
   })
 }
 
-export function tokensOf(pointer: string): string[] {
-  const [, ...tokens] = pointer.split('/')
-  return tokens.map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'))
+/** The root of a document is a struct, but not a record. */
+function isInRecord(container: Container): boolean {
+  const { parent } = placeOf(container)
+  return (
+    parent !== undefined && placeOf(parent).parent !== undefined && (parent instanceof Struct || isInRecord(parent))
+  )
 }
 
 const hasParts = (found: Found): boolean => [OrMap, Rga, Text, Struct].some((type) => found instanceof type)
@@ -89,12 +105,4 @@ function writesOver(map: OrMap, { op, path }: JsonObject): boolean {
     found = childAt(parent, parent instanceof Rga ? Number(token) : token)
   }
   return hasParts(found) && (op === 'replace' || !(parent instanceof Rga))
-}
-
-export function childAt(parent: Found, step: JsonValue): Found {
-  if (!(parent instanceof Container)) return undefined
-  if (!(parent instanceof Rga)) return typeof step === 'string' ? childOf(parent, step) : undefined
-  const index = typeof step === 'string' ? parent.indexOf(step) : step
-  const isInside = typeof index === 'number' && Number.isInteger(index) && index >= 0 && index < parent.length
-  return isInside ? childOf(parent, index) : undefined
 }

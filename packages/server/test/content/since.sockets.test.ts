@@ -50,8 +50,8 @@ test('a back end that reads before it writes keeps one actor, and an outdated on
   const { edit, ops } = await openBoard()
   const actorAt = async (since: number) => {
     await edit(({ views }) => views.increment())
-    const create = { path: ['cards'], of: 'rga', type: 'create' }
-    return (await ops([set(['settings'], { theme: 'dark' }), create], since)).createdIds[0].split('@')[1]
+    const create = { path: ['cards'], of: 'rga', type: 'create', index: 0 }
+    return (await ops([create, set(['cards', 0], { done: true })], since)).createdIds[0].split('@')[1]
   }
   const read = () => edit(({ views }) => views.increment())
   const first = await read()

@@ -1,0 +1,117 @@
+/**
+ * Decides for each edit of a request whether it is applied to the present document or to a copy of the version at
+ * `since`. That depends only on the edit itself, and on those whose scopes overlap with its own.
+ */
+import type { Container, Doc } from '@joinery/core'
+import type { DocumentType, Operation } from '@joinery/sync'
+import { Examples } from '../records/examples.ts'
+import { Shape } from '../records/shape.ts'
+import { namesDeleted, namesMoved } from './changed-targets.ts'
+import { editsOf, joined } from './edits.ts'
+import { ScopeSet } from './scope-set.ts'
+import { type Scope, Scopes } from './scopes.ts'
+import { isOutdated, isTransferred } from './transfers.ts'
+import { undeletedAbove } from './undeleted.ts'
+import { setsRecord, stepsOf, writesDifference } from './whole-values.ts'
+
+/** Edits of one operation that make one change. */
+export interface Part {
+  readonly op: Operation
+  readonly isOnCopy: boolean
+  /** Whether it is a step that moves or copies what others have edited. */
+  readonly isTransfer: boolean
+}
+
+interface Edit extends Part {
+  isOnCopy: boolean
+  readonly scopes: readonly Scope[]
+}
+
+/** Returns the parts of each operation, in the order in which they are applied. */
+export function plan(present: Doc, past: Doc, type: DocumentType, ops: readonly Operation[]): Part[][] {
+  const planner = new Planner(present, past, type)
+  const edits = ops.map((op) => editsOf(op).map((edit) => planner.next(edit)))
+  addPrerequisites(edits.flat())
+  return ops.map((op, index) => partsOf(op, edits[index] as Edit[]))
+}
+
+class Planner {
+  readonly #present: Doc
+  readonly #past: Doc
+  readonly #type: DocumentType
+  readonly #scopes: Scopes
+  readonly #shapes: readonly (readonly [Doc, Shape])[]
+  readonly #onCopy = new ScopeSet()
+  /** The scopes of the edits so far, by the length of the path to their target. */
+  readonly #byDepth = new Map<number, ScopeSet>()
+  readonly #outdated = new Map<Container, boolean>()
+
+  constructor(present: Doc, past: Doc, type: DocumentType) {
+    this.#present = present
+    this.#past = past
+    this.#type = type
+    this.#scopes = new Scopes(past, type)
+    const examples = new Examples(present)
+    this.#shapes = [past, present].map((doc) => [doc, Shape.of(doc.find([]) as Container, { examples })])
+  }
+
+  next(op: Operation): Edit {
+    const scopes = this.#scopes.of(op)
+    const depth = stepsOf(this.#type, op).length
+    const isTransfer = isTransferred(this.#past, this.#type, op) && this.#isOutdated(scopes[0]?.found)
+    const isOnCopy = isTransfer || this.#buildsOnRequest(op, scopes, depth) || this.#needsCopy(op, scopes)
+    if (isOnCopy) this.#onCopy.add(scopes)
+    if (!this.#byDepth.has(depth)) this.#byDepth.set(depth, new ScopeSet())
+    this.#byDepth.get(depth)?.add(scopes)
+    return { op, scopes, isOnCopy, isTransfer }
+  }
+
+  /** Without a copy, the author's view follows only the operations on one and the same list, text or map. */
+  #buildsOnRequest(op: Operation, scopes: readonly Scope[], depth: number): boolean {
+    if (this.#onCopy.overlaps(scopes)) return true
+    return [...this.#byDepth].some(
+      ([other, earlier]) => (other !== depth || setsRecord(op)) && earlier.overlaps(scopes),
+    )
+  }
+
+  #needsCopy(op: Operation, scopes: readonly Scope[]): boolean {
+    const [present, past, type] = [this.#present, this.#past, this.#type]
+    return (
+      this.#shapes.some(([doc, shape]) => writesDifference(doc, type, op, shape)) ||
+      namesDeleted(present, past, type, op) ||
+      namesMoved(present, past, type, op) ||
+      scopes.some(({ path }) => undeletedAbove(present, past, path.slice(0, -1)) !== undefined)
+    )
+  }
+
+  #isOutdated(source: Container | undefined): boolean {
+    if (source === undefined) return false
+    if (!this.#outdated.has(source)) this.#outdated.set(source, isOutdated(source, this.#present))
+    return this.#outdated.get(source) === true
+  }
+}
+
+/** The document merges the changes of the copy, but not the reverse. So the copy also gets what its edits build on. */
+function addPrerequisites(edits: readonly Edit[]): void {
+  const [written, counted] = [new ScopeSet(), new ScopeSet()]
+  for (const edit of edits.toReversed()) {
+    const orders = edit.scopes.flatMap((scope) => scope.counted)
+    edit.isOnCopy ||= written.overlaps([...edit.scopes, ...orders]) || counted.overlaps(edit.scopes)
+    if (!edit.isOnCopy) continue
+    written.add(edit.scopes)
+    counted.add(orders)
+  }
+}
+
+/** The edits of the copy can go first: none of them builds on one of the others. */
+function partsOf(op: Operation, edits: readonly Edit[]): Part[] {
+  const groups: Edit[][] = [[]]
+  for (const edit of edits) {
+    if (edit.isTransfer) groups.push([edit], [])
+    else if (edit.isOnCopy) groups.at(-1)?.push(edit)
+  }
+  return [...groups, edits.filter(({ isOnCopy }) => !isOnCopy)].flatMap((group) => {
+    const ops = group.map((edit) => edit.op)
+    return group[0] === undefined ? [] : [{ ...group[0], op: joined(op, ops) }]
+  })
+}

@@ -1,0 +1,34 @@
+import type { Scope } from './scopes.ts'
+
+interface Branch {
+  isEnd: boolean
+  readonly below: Map<Scope['path'][number], Branch>
+}
+
+const branch = (): Branch => ({ isEnd: false, below: new Map() })
+
+/** A trie of scopes, because a patch can have too many steps to compare them in pairs. */
+export class ScopeSet {
+  readonly #root = branch()
+
+  add(scopes: readonly Scope[]): void {
+    for (const { path } of scopes) {
+      let at = this.#root
+      for (const step of path) {
+        const next = at.below.get(step) ?? branch()
+        at.below.set(step, next)
+        at = next
+      }
+      at.isEnd = true
+    }
+  }
+
+  /** Whether one of these scopes contains one of the set, or is inside one. */
+  overlaps(scopes: readonly Scope[]): boolean {
+    return scopes.some(({ path }) => {
+      let at: Branch | undefined = this.#root
+      for (const step of path) if (!at?.isEnd) at = at?.below.get(step)
+      return at !== undefined
+    })
+  }
+}

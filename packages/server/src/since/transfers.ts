@@ -1,0 +1,72 @@
+/** A `move` or `copy` of a JSON Patch in the copy takes the value at `since`. The edits of others have to follow it. */
+import { type Container, counterpart, Doc, isSameJson, OrMap, Rga, Struct } from '@joinery/core'
+import { childOf, placeOf } from '@joinery/core/internal'
+import { newActor } from '@joinery/core/system'
+import type { DocumentType, Operation } from '@joinery/sync'
+import { refuse, type WriteContext } from '../records/context.ts'
+import { containerAt, tokensOf } from '../records/pointers.ts'
+import { restore } from '../records/restore.ts'
+import { Shape } from '../records/shape.ts'
+import { specFor, takes, typeOf } from '../records/types.ts'
+import { clear, write } from '../records/write.ts'
+import { isTransfer } from '../rich-text/content.ts'
+import { stepOf } from './edits.ts'
+import { targetOf } from './whole-values.ts'
+
+/** Whether an edit writes a value anew at another place. Within its list, an element keeps its identity. */
+export function isTransferred(doc: Doc, type: DocumentType, edit: Operation): boolean {
+  const step = stepOf(edit)
+  if (step === undefined || !isTransfer(step) || step.from === step.path) return false
+  const [from, to] = [tokensOf(step.from).slice(0, -1), tokensOf(step.path).slice(0, -1)]
+  return step.op === 'copy' || !isSameJson(from, to) || !(containerAt(targetOf(doc, type, edit), from) instanceof Rga)
+}
+
+export function isOutdated(source: Container, present: Doc): boolean {
+  const now = counterpart(source, present)
+  return now !== undefined && !isSameJson(now.toJSON(), source.toJSON())
+}
+
+/** Call it before the copy applies the step. Returns what the present document has to write afterwards. */
+export function followTransfer(
+  present: Doc,
+  map: Container | undefined,
+  edit: Operation,
+  context: WriteContext,
+): () => void {
+  const { op, from, path } = stepOf(edit) ?? {}
+  const seen = containerAt(map, tokensOf(from))
+  const source = seen && isOutdated(seen, present) ? counterpart(seen, present) : undefined
+  const saved = source && detached(source, context)
+  return () => {
+    const written = destinationIn(map, tokensOf(path))
+    const target = written && counterpart(written, present)
+    if (written !== undefined && target === undefined) {
+      refuse('PRECONDITION_FAILED', `the parent of "${path}" was deleted after the version in "since"`)
+    }
+    if (source === undefined || saved === undefined || target === undefined) return
+    if (!takes(typeOf(target), saved.toJSON())) return
+    if (op === 'move') removeRest(source, context)
+    if (typeOf(target) === typeOf(saved)) restore(target, saved, context)
+    else write(target, saved.toJSON(), Shape.of(target, context), context)
+  }
+}
+
+/** A list drops the content of an element that is deleted. */
+function detached(source: Container, context: WriteContext): Container {
+  const scratch = new Doc({ actor: newActor('transfer'), incarnation: 'transfer' })
+  const saved = scratch.field('saved', specFor(typeOf(source)))
+  scratch.change(() => restore(saved, source, context))
+  return saved
+}
+
+function destinationIn(map: Container | undefined, tokens: readonly string[]): Container | undefined {
+  const parent = containerAt(map, tokens.slice(0, -1))
+  return parent instanceof Rga && tokens.at(-1) === '-' ? childOf(parent, parent.length - 1) : containerAt(map, tokens)
+}
+
+/** The copy has removed only what the author saw. */
+function removeRest(source: Container, context: WriteContext): void {
+  const { parent, step } = placeOf(source)
+  if (parent instanceof OrMap) parent.remove(`${step}`)
+  else if (parent instanceof Struct) clear(source, context)
+}

@@ -1,0 +1,83 @@
+/**
+ * Undo brings a deleted record of a list back as a new element, which the changes of the copy do not reach. So they are
+ * merged in a second copy, whose record first gets the present content, and the result is written to the new element.
+ */
+import { type Container, counterpart, type Doc, isSameJson, Rga, Struct } from '@joinery/core'
+import { childOf, type Found, fieldsOf, placeOf } from '@joinery/core/internal'
+import type { WriteContext } from '../records/context.ts'
+import { contentOf, isContainer } from '../records/places.ts'
+import { childAt } from '../records/pointers.ts'
+import { restore } from '../records/restore.ts'
+import type { OfflineCopy } from './offline-copy.ts'
+import type { Scope } from './scopes.ts'
+
+function isUndeleted(found: Found, present: Doc): boolean {
+  if (!(found instanceof Struct && placeOf(found).parent instanceof Rga)) return false
+  const now = counterpart(found, present)
+  return now instanceof Struct && now.id !== found.id
+}
+
+/** The outermost record on a path that undo has brought back. */
+export function undeletedAbove(present: Doc, seen: Doc, path: Scope['path']): Container | undefined {
+  let at = seen.find([])
+  for (const step of path) {
+    at = childAt(at, step)
+    if (isUndeleted(at, present)) return at
+  }
+  return undefined
+}
+
+function childrenOf(found: Found): Container[] {
+  return found instanceof Struct ? fieldsOf(found).map(([, field]) => field) : [...contentOf(found)].filter(isContainer)
+}
+
+const withDescendants = (container: Container): Container[] => [
+  container,
+  ...childrenOf(container).flatMap(withDescendants),
+]
+
+/** The outermost lists in a value that have such records. */
+function listsIn(found: Found, present: Doc): Container[] {
+  const content = childrenOf(found)
+  if (content.some((element) => isUndeleted(element, present))) return [found as Rga]
+  return content.flatMap((element) => listsIn(element, present))
+}
+
+/** The containers of the copy that have to be merged in this way for an edit. */
+function affected(present: Doc, seen: Doc, { path }: Scope): Container[] {
+  const record = undeletedAbove(present, seen, path)
+  if (record === undefined) return listsIn(path.reduce<Found>(childAt, seen.find([])), present)
+  const name = path[depthOf(record)]
+  // The record itself may be moved or deleted.
+  if (name === undefined) return [placeOf(record).parent as Rga]
+  return [childOf(record, `${name}`) ?? record]
+}
+
+function depthOf(container: Container): number {
+  const { parent } = placeOf(container)
+  return parent === undefined ? 0 : depthOf(parent) + 1
+}
+
+/** Call it before the copy applies an edit. Returns what the present document has to write afterwards. */
+export function followUndeleted(
+  present: Doc,
+  copy: OfflineCopy,
+  scopes: readonly Scope[],
+  context: WriteContext,
+): () => void {
+  const containers = new Set(scopes.flatMap((scope) => affected(present, copy.doc, scope)))
+  const pairs = () =>
+    [...containers].flatMap((seen) => {
+      const [merged, now] = [counterpart(seen, copy.twin), counterpart(seen, present)]
+      return merged && now ? [{ merged, now }] : []
+    })
+  for (const { merged, now } of pairs()) copy.twin.change(() => restore(merged, now, context))
+  // The twin cannot reproduce everything, such as the conflicts of an `mvreg`, so only what changes is written back.
+  const before = new Map(
+    pairs().flatMap(({ merged }) => withDescendants(merged).map((each) => [each, each.toJSON()] as const)),
+  )
+  const skips = (source: Container): boolean => isSameJson(before.get(source), source.toJSON())
+  return () => {
+    for (const { merged, now } of pairs()) restore(now, merged, { ...context, skips })
+  }
+}
