@@ -22,7 +22,16 @@ export function mayBeRichText(container: Container | undefined): container is St
   if (!(container instanceof Struct)) return false
   if (!fieldsOf(container).every(([name, field]) => PARTS[name] === tagOf(field))) return false
   const formats = formatsOf(container)
-  return formats === undefined || formats.keys().some((key) => isFormat(formats.getLww(key) as JsonValue | undefined))
+  return formats === undefined || hasFormat(formats)
+}
+
+/** The key at which each map last had a format. Every keystroke asks, and listing the keys takes linear time. */
+const formatKeys = new WeakMap<OrMap, string | undefined>()
+
+function hasFormat(map: OrMap): boolean {
+  const isAt = (key: string | undefined): boolean => key !== undefined && isFormat(map.getLww(key) as JsonValue)
+  if (!isAt(formatKeys.get(map))) formatKeys.set(map, map.keys().find(isAt))
+  return formatKeys.get(map) !== undefined
 }
 
 export function isRichText(container: Container | undefined): boolean {
