@@ -1,6 +1,6 @@
 /** What the other packages need of this one beyond its public API. It is not published. */
 
-export { type Difference, difference, isSameJson } from './codec/difference.ts'
+export { type Difference, difference } from './codec/difference.ts'
 export { isArray, isObject, type JsonObject } from './codec/json-shapes.ts'
 export { truncate } from './codec/truncate.ts'
 export { isWellFormed, toWellFormed } from './codec/utf8.ts'

@@ -1,6 +1,6 @@
 /** The attributes of the top node. Each is stored by itself, and those that the schema lacks are left alone. */
-import type { RichText } from '@joinery/core'
-import { documentAttributeKey, isSameJson } from '@joinery/core/internal'
+import { isSameJson, type RichText } from '@joinery/core'
+import { documentAttributeKey } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { Transform } from 'prosemirror-transform'
 

@@ -2,8 +2,8 @@
  * Three-way merges of what is `stored`, what the editor showed `before` an edit, and what it shows `after` it. Only the
  * difference between the last two is applied, so whatever the editor cannot show is kept.
  */
-import { type Attributes, type JsonValue, type NodeHead, type Run, textDifference } from '@joinery/core'
-import { isObject, isSameJson, nodeOfHead } from '@joinery/core/internal'
+import { type Attributes, isSameJson, type JsonValue, type NodeHead, type Run, textDifference } from '@joinery/core'
+import { isObject, nodeOfHead } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import { headOf } from './stored-form.ts'
 

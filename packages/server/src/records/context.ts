@@ -9,6 +9,8 @@ export interface WriteContext extends OperationContext {
   readonly examples: Examples
   /** The document at `since`, if the operation is applied to a later one. */
   readonly past: Past | undefined
+  /** Whether a number, string or boolean under a new key of a map is a plain value, whatever the other keys hold. */
+  readonly addsPlain?: boolean
 }
 
 export interface Past {

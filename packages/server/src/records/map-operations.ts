@@ -18,10 +18,12 @@ import { memberType, removeKey, writeKey, writeMember } from './write.ts'
 export function applyToMap(map: OrMap, op: Operation, context: WriteContext): boolean {
   if (op.type !== 'set' && op.type !== 'merge' && op.type !== 'patch') return false
   const shape = Shape.of(map, context)
-  if (op.type === 'patch') return patch(map, op, shape, context)
+  // Released programs read what their patches add with `getLww`. What is moved or copied has had a type before.
+  const patching = { ...context, addsPlain: op.type !== 'patch' || !array(op, 'patch').some(isTransfer) }
+  if (op.type === 'patch') return patch(map, op, shape, patching)
   if (op.type === 'merge') {
     onlyMembers(op, 'value')
-    if (isObject(op.value)) merge(map, op.value, shape, context)
+    if (isObject(op.value)) merge(map, op.value, shape, patching)
     return isObject(op.value)
   }
   onlyMembers(op, 'key', 'value', 'ts_unix_ns')

@@ -3,6 +3,7 @@
  * differences are written: records and characters that are still there keep their ids.
  */
 import {
+  type Attributes,
   type Block,
   type Container,
   type Doc,
@@ -21,6 +22,7 @@ import {
 import { below, childOf, deletedNodesIn, fieldsOf, idRunsOf, keepPresent, placeOf, tagOf } from '@joinery/core/internal'
 import { OperationError, writeValue } from '@joinery/sync'
 import { arrangeTree, mapErrors } from '@joinery/sync/internal'
+import { mergeDocumentAttributes } from '../rich-text/attributes.ts'
 import { mergeInto } from '../rich-text/merge.ts'
 import { blocksOf, isRichText, mayBeRichText, richTextOf } from '../rich-text/stored.ts'
 import { arrange } from './arrange.ts'
@@ -71,9 +73,10 @@ function restoreStruct(target: Struct, source: Struct, context: RestoreContext):
   }
   // Reading the blocks costs far more than comparing what is stored.
   if (isSameJson(storedIn(target), storedIn(source))) return
-  const [shown, sent] = [blocksIn(target), blocksIn(source)]
-  const now = richTextOf(target, sent)
-  mergeInto(now, { base: now, shown, sent })
+  const [shown, sent] = [contentIn(target), contentIn(source)]
+  const now = richTextOf(target, sent.blocks)
+  mergeInto(now, { base: now, shown: shown.blocks, sent: sent.blocks })
+  mergeDocumentAttributes(now, shown.attrs, sent.attrs)
 }
 
 function storedIn(rich: Struct): JsonValue {
@@ -81,9 +84,10 @@ function storedIn(rich: Struct): JsonValue {
   return [rich.toJSON(), text instanceof Text ? idRunsOf(text) : null]
 }
 
-function blocksIn(stored: Struct): Block[] {
+function contentIn(stored: Struct): { blocks: Block[]; attrs: Attributes | undefined } {
   const rich = richTextOf(stored)
-  return blocksOf(rich.toJSON().content, rich.blocks())
+  const { attrs, content } = rich.toJSON()
+  return { attrs, blocks: blocksOf(content, rich.blocks()) }
 }
 
 /** A deleted node still has its content. Creating it again would write every field, over the edits of others. */

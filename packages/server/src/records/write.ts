@@ -192,8 +192,14 @@ function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteC
  */
 export function writeMember(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   const found = below(map, key)
-  if (shape.isJson && !shape.isTyped && fits(found, value)) new Json(map).set([key], value)
+  const isPlain = context.addsPlain && typeof value !== 'object' && !isContainer(found) && !isInRecord(map)
+  if (isPlain || (shape.isJson && !shape.isTyped && fits(found, value))) new Json(map).set([key], value)
   else writeKey(map, key, { type: memberType(found, value, shape), value, shape }, context)
+}
+
+function isInRecord(container: Container): boolean {
+  const { parent } = placeOf(container)
+  return parent !== undefined && (container instanceof Struct || isInRecord(parent))
 }
 
 export function memberType(found: Found, value: JsonValue, shape: Shape): ContentType {

@@ -1,6 +1,6 @@
 /** Three-way merges of formatting: what the author has changed is applied, and everything else stays as it is. */
-import { type Attributes, isSameJson, type JsonValue, type NodeHead } from '@joinery/core'
-import { isObject } from '@joinery/core/internal'
+import { type Attributes, isSameJson, type JsonValue, type NodeHead, type RichNode, type RichText } from '@joinery/core'
+import { documentAttributeKey, isObject } from '@joinery/core/internal'
 
 /** Also for marks, whose values are `true` or attributes. Returns `current` itself if the author changed nothing. */
 export function mergeAttributes(shown: Attributes, sent: Attributes, current: Attributes): Attributes {
@@ -21,6 +21,22 @@ export function mergeHead<H extends NodeHead>(shown: NodeHead, sent: NodeHead, c
   const attrs = mergeAttributes(shown.attrs ?? {}, sent.attrs ?? {}, present)
   if (shown.type !== sent.type) return { ...current, type: sent.type, attrs }
   return attrs === present ? current : { ...current, attrs }
+}
+
+/** The content of an inline node is one value. */
+export function mergeEmbed(shown: RichNode, sent: RichNode, current: RichNode): RichNode {
+  const merged = mergeHead(shown, sent, current)
+  const { content = [] } = sent
+  return isSameJson((shown.content ?? []) as JsonValue, content as JsonValue) ? merged : { ...merged, content }
+}
+
+/** Writes the attributes of the top node that the author has changed. */
+export function mergeDocumentAttributes({ parts }: RichText, shown: Attributes = {}, sent: Attributes = {}): void {
+  for (const name of Object.keys({ ...shown, ...sent })) {
+    const value = sent[name]
+    if (value === undefined) parts.containers.remove(documentAttributeKey(name))
+    else if (!isSameJson(shown[name], value)) parts.containers.setLww(documentAttributeKey(name), value)
+  }
 }
 
 /** Whether a mark is another one with more attributes, such as a link with a `target`. */

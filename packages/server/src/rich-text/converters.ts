@@ -4,6 +4,7 @@ import { isObject, type JsonObject } from '@joinery/core/internal'
 import { fromHtml } from '@joinery/prosemirror/html'
 import { fromMarkdown, toHtml, toMarkdown } from '@joinery/prosemirror/markdown'
 import { OperationError } from '@joinery/sync'
+import { mergeDocumentAttributes } from './attributes.ts'
 import { withBlockImages } from './block-images.ts'
 import { FORMATS, type Format } from './content.ts'
 import { mergeInto } from './merge.ts'
@@ -32,9 +33,12 @@ export function writeRichText(stored: Struct, seen: Struct | undefined, content:
   const names = namesOf(content.names, blocks)
   const read = (value: JsonValue): Block[] => blocksOf(parse(value, format, names, blocks), blocks)
   const sent = read(content[format] as JsonValue)
-  const shown = base === undefined ? [] : read(render(base.toJSON(), format))
+  const seenJson = base?.toJSON()
+  const shown = seenJson === undefined ? [] : read(render(seenJson, format))
   const writer = richTextOf(stored, sent)
   mergeInto(writer, { base: base === target ? writer : base, shown, sent })
+  const attrs = (content.prosemirror as RichNode | undefined)?.attrs
+  if (attrs !== undefined) mergeDocumentAttributes(writer, seenJson?.attrs, attrs)
 }
 
 function render(document: RichDocument, format: Format): JsonValue {

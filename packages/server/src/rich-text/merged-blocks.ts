@@ -1,6 +1,6 @@
 /** The blocks that the current text has after an author's edits. */
 import { type Block, isSameJson, type Marks, type Run } from '@joinery/core'
-import { extendsMark, mergeAttributes, mergeHead } from './attributes.ts'
+import { extendsMark, mergeAttributes, mergeEmbed, mergeHead } from './attributes.ts'
 import { isLeaf } from './block-kinds.ts'
 import { type Edits, isPassed } from './edits.ts'
 import { contentOf, type Line, NONE } from './flat-text.ts'
@@ -189,7 +189,7 @@ class Builder {
     let { marks, embed } = run
     if (was !== undefined && wanted !== undefined) {
       marks = this.#remembered([wanted, run, was], () => this.#mergedMarks(unit))
-      if (embed && was.embed && wanted.embed) embed = mergeHead(was.embed, wanted.embed, embed)
+      if (embed && was.embed && wanted.embed) embed = mergeEmbed(was.embed, wanted.embed, embed)
     }
     this.#leaveLeaf(unit)
     this.#add(current.text[unit] as string, marks, embed)

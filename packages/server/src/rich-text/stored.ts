@@ -12,7 +12,7 @@ import {
   tags,
   type Wrapper,
 } from '@joinery/core'
-import { childOf, fieldsOf, fromTree, isArray, isObject, tagOf } from '@joinery/core/internal'
+import { childOf, fieldsOf, fromTree, headOfNode, isArray, isObject, tagOf } from '@joinery/core/internal'
 import { TEXT_BLOCKS } from './block-kinds.ts'
 
 const PARTS: Readonly<Record<string, number>> = { text: tags.text, formats: tags.ormap, containers: tags.ormap }
@@ -104,9 +104,9 @@ export function blocksOf(nodes: readonly RichNode[], stored: readonly Block[]): 
     return holdsBlocks || !content.every((child) => inline.has(child.type))
   }
   const flatten = (node: RichNode, inside: readonly Wrapper[]): Block[] => {
-    const { type, attrs = {}, content = [] } = node
+    const { content = [] } = node
     if (isWrapper(node)) {
-      const path = [...inside, { ref: node, type, attrs }]
+      const path = [...inside, { ref: node, ...headOfNode(node) }]
       return content.flatMap((child) => flatten(child, path))
     }
     return fromTree(

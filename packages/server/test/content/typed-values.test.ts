@@ -47,7 +47,7 @@ const PARENTS: Record<string, [(spec: Spec) => Spec, (value: JsonValue) => JsonV
   node: [(v) => tree(struct({ v })), (v) => [{ id: 'n', v, children: [] }], ['n', 'v']],
 }
 
-describe.each(Object.entries(PARENTS))('in a %s', (_, [around, wrap, steps]) => {
+describe.each(Object.entries(PARENTS))('in a %s', (parent, [around, wrap, steps]) => {
   test.each(Object.entries(TYPES))('%s keeps its type', async (_, [spec, make]) => {
     for (let seed = 0; seed < SEEDS; seed += 1) {
       const random = seededRandom(seed)
@@ -74,6 +74,9 @@ describe.each(Object.entries(PARENTS))('in a %s', (_, [around, wrap, steps]) => 
         )) {
           number += 1 + random.below(2)
           const value = make(number)
+          const isPatchedIn = key === 'new0' || key === 'new1'
+          // Such a value is a plain one: see the next test.
+          if (isPatchedIn && path.length === 1 && parent.endsWith('map') && typeof value !== 'object') continue
           await write(key, wrap(value))
           const found = [...path, key, ...steps].reduce<Container | undefined>(
             (parent, step) => parent && childOf(parent, step),
@@ -86,6 +89,14 @@ describe.each(Object.entries(PARENTS))('in a %s', (_, [around, wrap, steps]) => 
       }
     }
   })
+})
+
+test('a number that a patch adds beside a counter is a plain value, as in 0.2.0', async () => {
+  const at = new Requests({ m: orMap(), n: orMap() }, ({ m, n }) => {
+    for (const map of [m, n]) map.open('views', pnCounter()).increment()
+  })
+  await at.send([merge(['m'], { limit: 5 }), patch(['n'], add('/limit', 6))])
+  expect([at.device.root.m.getLww('limit'), at.device.root.n.getLww('limit')]).toEqual([5, 6])
 })
 
 test('a patch lowers a counter in a list that only grows', async () => {
