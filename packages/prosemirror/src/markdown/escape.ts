@@ -18,6 +18,9 @@ export function escapeFirstWord(word: string): string {
 /** As a number, which stands for any character and counts as punctuation. */
 export const escapeCharacter = (character: string): string => `&#${character.codePointAt(0)};`
 
+/** Readers replace the numbers of control characters and noncharacters with U+FFFD. */
+export const canEscape = (character: string): boolean => !/[\p{Cc}\p{Cs}\p{NChar}]/u.test(character)
+
 export function codeSpan(code: string): string {
   const text = code.replace(/\r\n?|\n/g, ' ')
   const ticks = '`'.repeat(longestRun(text, /`+/g) + 1)

@@ -17,14 +17,21 @@ const MARKS: Readonly<Record<string, string>> = { strong: '**', em: '*', strike:
 export function piecesOf(content: readonly RichNode[], hasLines: boolean): Piece[] {
   const pieces = joined(content.flatMap((node) => split(node, hasLines)))
   while (isSpace(pieces.at(-1))) pieces.pop()
-  const shown = pieces.filter((piece, i) => {
-    const [before, after] = [pieces[i - 1], pieces[i + 1]]
-    return piece.kind !== 'blank' || (before !== undefined && before.kind !== 'break' && after?.kind !== 'break')
-  })
+  const shown = withoutIndents(withoutIndents(pieces).reverse()).reverse()
   return shown.map((piece, i) => (isSpace(piece) ? { ...piece, marks: marksOfSpace(shown, i) } : piece))
 }
 
-const isSpace = (piece: Piece | undefined): boolean => piece?.kind === 'blank' || piece?.kind === 'break'
+/** Drops the blanks at the start of each line. */
+function withoutIndents(pieces: readonly Piece[]): Piece[] {
+  const kept: Piece[] = []
+  for (const piece of pieces) {
+    const isFirst = kept.length === 0 || kept.at(-1)?.kind === 'break'
+    if (piece.kind !== 'blank' || !isFirst) kept.push(piece)
+  }
+  return kept
+}
+
+export const isSpace = (piece: Piece | undefined): boolean => piece?.kind === 'blank' || piece?.kind === 'break'
 
 /** Marks cannot begin or end with a space. */
 function marksOfSpace(pieces: readonly Piece[], at: number): Set<string> {
@@ -68,6 +75,12 @@ function image({ attrs }: RichNode, marks: ReadonlySet<string>): Piece {
   const alt = typeof attrs?.alt === 'string' ? escapeText(attrs.alt.replace(/\s+/g, ' ')) : ''
   const address = safeAddress(attrs?.src)
   return { kind: 'object', text: address ? `![${alt}]${destination(address, attrs?.title)}` : alt, marks }
+}
+
+export const isLinkMark = (mark: string): boolean => mark.startsWith(']')
+
+export function withoutEmphasis(pieces: readonly Piece[]): Piece[] {
+  return joined(pieces.map((piece) => ({ ...piece, marks: new Set([...piece.marks].filter(isLinkMark)) })))
 }
 
 /** Neighbours that only differed by marks which Markdown does not know are one. */

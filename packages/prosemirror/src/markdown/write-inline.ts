@@ -3,8 +3,8 @@
  * outside is written as a number, as in `a**(b)**&#99;`.
  */
 import type { RichNode } from '@joinery/core'
-import { escapeCharacter, escapeFirstWord, escapeText } from './escape.ts'
-import { type Piece, piecesOf, plainMarkdown } from './pieces.ts'
+import { canEscape, escapeCharacter, escapeFirstWord, escapeText } from './escape.ts'
+import { isLinkMark, isSpace, type Piece, piecesOf, plainMarkdown, withoutEmphasis } from './pieces.ts'
 
 /** The beginning or end of a mark. */
 interface Edge {
@@ -24,11 +24,28 @@ type Token = Edge | Part
 
 /** @param hasLines whether the block can have several lines, as paragraphs can and headings cannot. */
 export function inlineMarkdown(content: readonly RichNode[], hasLines: boolean): string {
+  const pieces = piecesOf(content, hasLines)
+  const marked = tokensOf(pieces)
+  const tokens = marked.every(isWritable) ? marked : tokensOf(withoutEmphasis(pieces))
+  const text = tokens.map((token, i) => write(token, tokens[i - 1], tokens[i + 1], hasLines)).join('')
+  return hasLines && DEFINITION.test(text) ? `[]()${text}` : text
+}
+
+/** A leading link with `]:` in its code reads as a link definition. Code has no escapes, so an empty link goes first. */
+const DEFINITION = /^\[(?:\\.|[^[\]\\])*\]:/s
+
+function tokensOf(pieces: readonly Piece[]): Token[] {
   const tokens: Token[] = []
-  nest(piecesOf(content, hasLines), new Set(), tokens)
+  nest(pieces, new Set(), tokens)
   separate(tokens)
   while (escapeNeighbours(tokens));
-  return tokens.map((token, i) => write(token, tokens[i - 1], tokens[i + 1], hasLines)).join('')
+  return tokens
+}
+
+function isWritable(token: Token): boolean {
+  if (token.kind !== 'piece') return true
+  const canEscapeAt = (index: number): boolean => canEscape([...token.piece.text].at(index) as string)
+  return (!token.isStartEscaped || canEscapeAt(0)) && (!token.isEndEscaped || canEscapeAt(-1))
 }
 
 /** Marks that overlap become nested ones; the longest is outside. */
@@ -39,8 +56,7 @@ function nest(pieces: readonly Piece[], open: ReadonlySet<string>, tokens: Token
     let [end, outer] = [at, '']
     for (const mark of piece.marks) {
       if (open.has(mark)) continue
-      let markEnd = at + 1
-      while (pieces[markEnd]?.marks.has(mark)) markEnd += 1
+      const markEnd = endOfMark(pieces, at, mark)
       if (markEnd > end) [end, outer] = [markEnd, mark]
     }
     if (outer === '') {
@@ -56,7 +72,17 @@ function nest(pieces: readonly Piece[], open: ReadonlySet<string>, tokens: Token
   }
 }
 
-const isLink = (edge: Edge): boolean => edge.mark.startsWith(']')
+/** Returns `start` if the mark cannot open there: only links can begin or end with a space. */
+function endOfMark(pieces: readonly Piece[], start: number, mark: string): number {
+  const canBeEdge = (at: number): boolean => isLinkMark(mark) || !isSpace(pieces[at])
+  if (!canBeEdge(start)) return start
+  let end = start + 1
+  while (pieces[end]?.marks.has(mark)) end += 1
+  while (!canBeEdge(end - 1)) end -= 1
+  return end
+}
+
+const isLink = (edge: Edge): boolean => isLinkMark(edge.mark)
 
 /** `*` beside `**` could be read in several ways: there it is `_`. */
 function separate(tokens: readonly Token[]): void {
@@ -75,7 +101,7 @@ function escapeNeighbours(tokens: readonly Token[]): boolean {
     const isOpen = token.kind === 'open'
     const [before, after] = [characterOf(tokens[i - 1], true), characterOf(tokens[i + 1], false)]
     const [outside, inside] = isOpen ? [before, after] : [after, before]
-    if (/[\s!-/:-@[-`{-~]/.test(outside)) continue
+    if (/[\t-\r\p{Zs}!-/:-@[-`{-~]/u.test(outside)) continue
     if (token.pair.text !== '_' && !/[\p{P}\p{S}]/u.test(inside)) continue
     const neighbour = tokens[isOpen ? i - 1 : i + 1] as Part
     if (isOpen) neighbour.isEndEscaped = true
@@ -94,24 +120,27 @@ function characterOf(token: Token | undefined, isLast: boolean): string {
   if (piece.kind === 'break') return ' '
   if (isLast ? isEndEscaped : isStartEscaped) return '&'
   const characters = [...piece.text]
+  if (characters.length === 1 && (isStartEscaped || isEndEscaped)) return '&'
   return characters.at(isLast ? -1 : 0) as string
 }
 
 function write(token: Token, before: Token | undefined, after: Token | undefined, hasLines: boolean): string {
   if (token.kind !== 'piece') return isLink(token) && token.kind === 'open' ? '[' : token.pair.text
   const { piece, isStartEscaped, isEndEscaped } = token
-  if (piece.kind !== 'word') return plainMarkdown(piece)
-  if (isStartEscaped || isEndEscaped) return withNumbers(token)
+  const hasNumbers = isStartEscaped || isEndEscaped
+  if (piece.kind !== 'word' && !hasNumbers) return plainMarkdown(piece)
   const isFirst = hasLines && (before === undefined || (before.kind === 'piece' && before.piece.kind === 'break'))
-  const text = isFirst ? escapeFirstWord(piece.text) : escapeText(piece.text)
+  const escapeWord = isFirst ? escapeFirstWord : escapeText
+  const text = hasNumbers ? withNumbers(token, isFirst) : escapeWord(piece.text)
   // Before a link it would make an image of it.
   const isBeforeLink = after?.kind === 'open' && isLink(after)
   return isBeforeLink ? text.replace(/!$/, '\\!') : text
 }
 
-function withNumbers({ piece, isStartEscaped, isEndEscaped }: Part): string {
+function withNumbers({ piece, isStartEscaped, isEndEscaped }: Part, isFirst: boolean): string {
   const characters = [...piece.text]
   const start = isStartEscaped || characters.length === 1 ? escapeCharacter(characters.shift() as string) : ''
   const end = isEndEscaped && characters.length > 0 ? escapeCharacter(characters.pop() as string) : ''
-  return start + escapeText(characters.join('')) + end
+  const text = start + escapeText(characters.join('')) + end
+  return isFirst ? text.replace(/^>/, '\\>') : text
 }
