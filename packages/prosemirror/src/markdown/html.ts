@@ -1,6 +1,7 @@
 /** Elements of HTML as rich text, also as word processors write them. */
 import { type Attributes, CoreError, type RichMark, type RichNode } from '@joinery/core'
 import type { DefaultTreeAdapterTypes as Dom } from 'parse5'
+import { alignmentInStyle, alignmentOf } from './grid.ts'
 import { attributeOf, marksOf } from './html-marks.ts'
 import { addTo, container, node } from './nodes.ts'
 import { safeAddress } from './tokenizer.ts'
@@ -157,8 +158,24 @@ function tableOf(table: Dom.Element, marks: readonly RichMark[], depth: number):
     }
   }
   visit(table)
-  const filled = rows.filter(({ content = [] }) => content.length > 0)
+  const filled = withoutEmptyRows(rows)
   return filled.length > 0 ? [...before, node('table', {}, filled)] : before
+}
+
+/** Cells that span a dropped row get shorter, or they would displace the cells below. */
+function withoutEmptyRows(rows: readonly RichNode[]): RichNode[] {
+  const droppedBefore = [0]
+  for (const { content } of rows) droppedBefore.push((droppedBefore.at(-1) as number) + (content ? 0 : 1))
+  const dropped = (y: number): number => droppedBefore[Math.min(y, rows.length)] as number
+  const shortened = (cell: RichNode, y: number): RichNode => {
+    const { rowspan, ...attrs } = cell.attrs ?? {}
+    if (typeof rowspan !== 'number') return cell
+    const left = rowspan - (dropped(y + rowspan) - dropped(y))
+    return node(cell.type, left > 1 ? { ...attrs, rowspan: left } : attrs, cell.content)
+  }
+  return rows.flatMap(({ type, content }, y) =>
+    content ? [{ type, content: content.map((cell) => shortened(cell, y)) }] : [],
+  )
 }
 
 function rowOf(row: Dom.Element, marks: readonly RichMark[], depth: number): RichNode {
@@ -166,7 +183,9 @@ function rowOf(row: Dom.Element, marks: readonly RichMark[], depth: number): Ric
     const spans = ['colspan', 'rowspan'].map((name) => [name, Number(attributeOf(cell, name) ?? 1)] as const)
     const attrs = Object.fromEntries(spans.filter(([, count]) => Number.isInteger(count) && count > 1))
     const type = cell.tagName === 'th' ? 'table_header' : 'table_cell'
-    return container(type, attrs, readHtml(cell, marksOf(cell, marks), depth))
+    const align =
+      alignmentInStyle(attributeOf(cell, 'style') ?? '') ?? alignmentOf(attributeOf(cell, 'align')?.toLowerCase())
+    return container(type, { ...attrs, ...(align && { align }) }, readHtml(cell, marksOf(cell, marks), depth))
   })
   return node('table_row', {}, cells)
 }

@@ -10,6 +10,11 @@ export function node(type: string, attrs: Attributes, content: readonly RichNode
   return { type, ...(Object.keys(attrs).length > 0 && { attrs }), ...(content.length > 0 && { content }) }
 }
 
+/** An attribute as an integer within bounds. */
+export function whole(value: unknown, otherwise: number, min: number, max: number): number {
+  return Number.isInteger(value) ? Math.min(max, Math.max(min, value as number)) : otherwise
+}
+
 /** A container. Editors want a paragraph first in an item, and something in each container. */
 export function container(type: string, attrs: Attributes, content: readonly RichNode[]): RichNode {
   const wantsText = type.endsWith('_item') ? content[0]?.type !== 'paragraph' : content.length === 0

@@ -1,6 +1,7 @@
 /** Tokens of Markdown as rich text. Attributes that have their usual value are left out, as editors do. */
 import type { Attributes, RichMark, RichNode } from '@joinery/core'
 import type { Token } from 'markdown-it'
+import { alignmentInStyle } from './grid.ts'
 import { addTo, container, holdsBlocks, node } from './nodes.ts'
 
 interface Open {
@@ -51,6 +52,8 @@ function attributes(token: Token): Attributes {
   const level = Number(token.tag.slice(1))
   if (token.type === 'heading_open' && level > 1) return { level }
   if (token.attrGet('checked') !== null) return { checked: true }
+  const align = alignmentInStyle(`${token.attrGet('style') ?? ''}`)
+  if (align !== undefined) return { align }
   const order = token.attrGet('start')
   return token.type === 'ordered_list_open' && order !== null ? { order: Number(order) } : {}
 }

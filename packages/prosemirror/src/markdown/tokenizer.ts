@@ -1,14 +1,30 @@
 /** The dialect: CommonMark with tables and `~~`, without HTML. */
-import Markdown, { type MarkdownIt } from 'markdown-it'
+import { CoreError } from '@joinery/core'
+import Markdown, { type MarkdownIt, type Token } from 'markdown-it'
 
-/** Deeper lists and quotes are refused. The tokenizer would leave them out. */
-export const nestingMax = 100
+export const tokenizer: MarkdownIt = createTokenizer(100)
 
-export const tokenizer: MarkdownIt = new Markdown({ html: false, maxNesting: nestingMax })
+/** For Markdown that was written here. It goes as deep as `fromHtml`. */
+export const exportTokenizer: MarkdownIt = createTokenizer(500)
 
-// Addresses stay as they were written, or each import would change them. Those with blanks and control characters are encoded, as browsers ignore some of these.
-const encode = tokenizer.normalizeLink
-tokenizer.normalizeLink = (url) => (/[\s\p{Cc}]/u.test(url) ? encode(url) : url)
+/** @param maxNesting a quote takes one level and a list two. */
+function createTokenizer(maxNesting: number): MarkdownIt {
+  const created = new Markdown({ html: false, maxNesting })
+  // Addresses stay as they were written, or each import would change them. Those with blanks and control characters are
+  // encoded, as browsers ignore some of these.
+  const encode = created.normalizeLink
+  created.normalizeLink = (url) => (/[\s\p{Cc}]/u.test(url) ? encode(url) : url)
+  return created
+}
+
+/** Throws `CORE_LIMIT_EXCEEDED` at the depth where `markdown-it` would drop the rest of the text. */
+export function tokenize(markdown: string, parser: MarkdownIt = tokenizer): Token[] {
+  const tokens = parser.parse(markdown, {})
+  if (tokens.some(({ level }) => level >= parser.options.maxNesting - 1)) {
+    throw new CoreError('CORE_LIMIT_EXCEEDED', 'lists and quotes in this text are nested too deeply')
+  }
+  return tokens
+}
 
 /** The address as browsers read it; undefined if it could run a program, as `javascript:` does. */
 export function safeAddress(address: unknown): string | undefined {

@@ -1,6 +1,8 @@
 /** Blocks as Markdown. What it does not know shows as its content. */
 import type { RichNode } from '@joinery/core'
 import { longestRun } from './escape.ts'
+import { type Grid, gridOf } from './grid.ts'
+import { whole } from './nodes.ts'
 import { textOf } from './pieces.ts'
 import { inlineMarkdown } from './write-inline.ts'
 
@@ -15,12 +17,20 @@ interface Former {
   readonly marker: string
 }
 
-export function blocksMarkdown(nodes: readonly RichNode[]): string[] {
-  if (isText(nodes)) return blocksMarkdown([{ type: 'paragraph', content: nodes }])
+/** @param grids receives the grid of each table that is written, in order. */
+export function documentMarkdown(nodes: readonly RichNode[], grids: Grid[]): string {
+  const blocks = blocksMarkdown(nodes, grids)
+  return blocks.length === 0 ? '' : `${blocks.join('\n\n')}\n`
+}
+
+function blocksMarkdown(nodes: readonly RichNode[], grids: Grid[]): string[] {
+  if (isText(nodes)) return blocksMarkdown([{ type: 'paragraph', content: nodes }], grids)
   const written: string[] = []
   let former: Former | undefined
   for (const node of nodes.flatMap(withTextApart)) {
-    const { text, ...shown } = LISTS.has(node.type) ? list(node, former) : { text: block(node), type: '', marker: '' }
+    const { text, ...shown } = LISTS.has(node.type)
+      ? list(node, former, grids)
+      : { text: block(node, grids), type: '', marker: '' }
     if (text === '') continue
     written.push(text)
     former = shown
@@ -36,7 +46,7 @@ function withTextApart(node: RichNode): RichNode[] {
   return (LISTS.has(type) || type === 'table') && isText(content) ? [paragraph] : [node]
 }
 
-function block(node: RichNode): string {
+function block(node: RichNode, grids: Grid[]): string {
   const { type, attrs = {}, content = [] } = node
   switch (type) {
     case 'heading':
@@ -44,17 +54,17 @@ function block(node: RichNode): string {
     case 'code_block':
       return codeBlock(textOf({ type, content }), attrs.params)
     case 'blockquote':
-      return quoted(blocksMarkdown(content).join('\n\n'))
+      return quoted(blocksMarkdown(content, grids).join('\n\n'))
     case 'horizontal_rule':
       return '***'
     case 'table':
-      return table(content)
+      return table(content, grids)
     case 'image':
       return inlineMarkdown([node], true)
     default:
       return type === 'paragraph' || isText(content)
         ? inlineMarkdown(content, true)
-        : blocksMarkdown(content).join('\n\n')
+        : blocksMarkdown(content, grids).join('\n\n')
   }
 }
 
@@ -66,18 +76,18 @@ const quoted = (text: string): string =>
 
 const isText = (content: readonly RichNode[]): boolean => content.some(({ type }) => INLINE.has(type))
 
-function whole(value: unknown, otherwise: number, min: number, max: number): number {
-  return Number.isInteger(value) ? Math.min(max, Math.max(min, value as number)) : otherwise
-}
-
 function codeBlock(text: string, language: unknown): string {
   const fence = '`'.repeat(Math.max(3, longestRun(text, /`+/g) + 1))
   const info = typeof language === 'string' ? (/^[^\s`\\&]+/.exec(language)?.[0] ?? '') : ''
   return `${fence}${info}\n${text === '' ? '' : `${text}\n`}${fence}`
 }
 
-function list({ type, attrs = {}, content = [] }: RichNode, former: Former | undefined): Former & { text: string } {
-  const items = content.map((each) => `${box(each)}${item(blocksMarkdown(each.content ?? []))}`.trimEnd())
+function list(
+  { type, attrs = {}, content = [] }: RichNode,
+  former: Former | undefined,
+  grids: Grid[],
+): Former & { text: string } {
+  const items = content.map((each) => item(withBox(each, blocksMarkdown(each.content ?? [], grids))).trimEnd())
   const isBullets = type !== 'ordered_list'
   const kind = isBullets ? 'bullets' : type
   const used = former?.type === kind ? former.marker : undefined
@@ -93,10 +103,15 @@ function list({ type, attrs = {}, content = [] }: RichNode, former: Former | und
   return { type: kind, marker, text: lines.join(items.some((text) => text.includes('\n\n')) ? '\n\n' : '\n') }
 }
 
-/** Of a task whether it is done. */
-function box({ type, attrs }: RichNode): string {
-  if (type !== 'task_item') return ''
-  return attrs?.checked === true ? '[x] ' : '[ ] '
+/** The start of any written block but a paragraph, which would have it escaped. */
+const BLOCK_START = /^(?:(?:[-+*>|]|#+|\d{1,9}[.)])(?:[ \n]|$)|\*\*\*(?:\n|$)|`{3,}[^`\n]*\n)/
+
+/** Puts the box of a task before its blocks. Only a paragraph can share a line with it. */
+function withBox({ type, attrs }: RichNode, blocks: readonly string[]): readonly string[] {
+  if (type !== 'task_item') return blocks
+  const box = attrs?.checked === true ? '[x]' : '[ ]'
+  const [first = '', ...rest] = blocks
+  return BLOCK_START.test(first) ? [box, ...blocks] : [`${box} ${first}`, ...rest]
 }
 
 /** A list below a paragraph needs no empty line between them, if it begins as one that can interrupt it. */
@@ -105,18 +120,21 @@ function item(blocks: readonly string[]): string {
   return rest.reduce((text, next) => `${text}${/^(?:[-+*]|1[.)]) \S/.test(next) ? '\n' : '\n\n'}${next}`, first)
 }
 
-/** The first row is the head: Markdown has no table without one. */
-function table(rows: readonly RichNode[]): string {
-  const cells = rows.map(({ content = [] }) =>
-    isText(content) ? [cell({ type: 'table_cell', content })] : content.map(cell),
-  )
-  const width = Math.max(0, ...cells.map((row) => row.length))
-  if (width === 0) return ''
-  const lines = cells.map((row) => `| ${Array.from({ length: width }, (_, i) => row[i] ?? '').join(' | ')} |`)
-  return [lines[0], `|${' --- |'.repeat(width)}`, ...lines.slice(1)].join('\n')
+const DELIMITERS = { none: '---', left: ':---', center: ':---:', right: '---:' }
+
+/** The first row is the head, as Markdown has no table without one. It also aligns the columns. */
+function table(rows: readonly RichNode[], grids: Grid[]): string {
+  const grid = gridOf(rows.map(({ content = [] }) => (isText(content) ? [{ type: 'table_cell', content }] : content)))
+  const [head = []] = grid
+  if (head.length === 0) return ''
+  grids.push(grid)
+  const lines = grid.map((row) => row.map((slot) => cell(slot?.content ?? [])))
+  const delimiters = head.map((slot) => DELIMITERS[slot?.align ?? 'none'])
+  lines.splice(1, 0, delimiters)
+  return lines.map((line) => `| ${line.join(' | ')} |`).join('\n')
 }
 
-function cell({ content = [] }: RichNode): string {
+function cell(content: readonly RichNode[]): string {
   return inlineMarkdown(lineOf(content), false).replaceAll('|', '\\|')
 }
 
