@@ -1,5 +1,6 @@
 /** Rich text as Markdown and HTML, for pages and Node. It needs `markdown-it`, and no editor. */
 import type { RichDocument, RichNode } from '@joinery/core'
+import { splitFrontMatter } from './markdown/front-matter.ts'
 import { toBasic, toTiptap } from './markdown/names.ts'
 import { readBlocks } from './markdown/read.ts'
 import { findTasks } from './markdown/tasks.ts'
@@ -28,13 +29,15 @@ export function toHtml({ content = [] }: { readonly content?: readonly RichNode[
 }
 
 /**
- * Rich text from Markdown, for `set()` of a field. HTML in it stays text. Throws `CORE_LIMIT_EXCEEDED` if lists and quotes are nested too deeply.
+ * Rich text from Markdown, for `set()` of a field. HTML in it stays text, and front matter becomes a code block.
+ * Throws `CORE_LIMIT_EXCEEDED` if lists and quotes are nested too deeply.
  */
 export function fromMarkdown(markdown: string, { names = 'basic' }: FromMarkdownOptions = {}): RichDocument {
-  const tokens = tokenize(markdown)
+  const { head, body } = splitFrontMatter(markdown.replace(/^\uFEFF/, ''))
+  const tokens = tokenize(body)
   // The usual schema of ProseMirror has no lists of tasks: there a box stays text.
   if (names === 'tiptap') findTasks(tokens)
-  const read = readBlocks(tokens)
+  const read = [...head, ...readBlocks(tokens)]
   const content: RichNode[] = read.length > 0 ? read : [{ type: 'paragraph' }]
   return { type: 'doc', content: names === 'tiptap' ? toTiptap(content) : content }
 }

@@ -3,6 +3,7 @@ import type { Attributes, RichMark, RichNode } from '@joinery/core'
 import type { Token } from 'markdown-it'
 import { alignmentInStyle } from './grid.ts'
 import { addTo, container, holdsBlocks, node } from './nodes.ts'
+import { tokenizer } from './tokenizer.ts'
 
 interface Open {
   readonly type: string
@@ -60,7 +61,7 @@ function attributes(token: Token): Attributes {
 
 function code({ content, info }: Token): RichNode {
   const text = content.replace(/\n$/, '')
-  const [language = ''] = info.split(/\s/, 1)
+  const [language = ''] = tokenizer.utils.unescapeAll(info).trim().split(/\s/, 1)
   return node('code_block', language === '' ? {} : { params: language }, text === '' ? [] : [{ type: 'text', text }])
 }
 
@@ -69,11 +70,14 @@ const MARKS: Readonly<Record<string, string>> = { strong: 'strong', em: 'em', s:
 function readInline(tokens: readonly Token[]): RichNode[] {
   const nodes: RichNode[] = []
   let marks: readonly RichMark[] = []
+  const outer: (readonly RichMark[])[] = []
   const add = (added: RichNode, more = marks): void => addTo(nodes, added, more)
   for (const token of tokens) {
     const mark = MARKS[token.type.replace(/_(?:open|close)$/, '')]
-    if (mark !== undefined && token.nesting > 0) marks = [...marks, { type: mark, ...linkAttributes(token) }]
-    else if (mark !== undefined) marks = marks.filter(({ type }) => type !== mark)
+    if (mark !== undefined && token.nesting > 0) {
+      outer.push(marks)
+      marks = [...marks.filter(({ type }) => type !== mark), { type: mark, ...linkAttributes(token) }]
+    } else if (mark !== undefined) marks = outer.pop() ?? []
     else if (token.type === 'code_inline') add({ type: 'text', text: token.content }, [...marks, { type: 'code' }])
     else if (token.type === 'hardbreak') add({ type: 'hard_break' })
     else if (token.type === 'softbreak') add({ type: 'text', text: ' ' })
@@ -89,7 +93,12 @@ function linkAttributes(token: Token): { attrs?: Attributes } {
   return { attrs: { href: token.attrGet('href') ?? '', ...(title && { title }) } }
 }
 
+function plainText({ type, content, children }: Token): string {
+  if (type === 'softbreak' || type === 'hardbreak') return ' '
+  return children ? children.map(plainText).join('') : content
+}
+
 function image(token: Token): RichNode {
-  const [alt, title] = [(token.children ?? []).map(({ content }) => content).join(''), token.attrGet('title')]
+  const [alt, title] = [plainText(token), token.attrGet('title')]
   return node('image', { src: token.attrGet('src') ?? '', ...(alt && { alt }), ...(title && { title }) })
 }
