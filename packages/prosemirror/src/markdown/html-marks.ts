@@ -24,6 +24,8 @@ const STYLES: readonly (readonly [mark: string, isThere: RegExp, isNot: RegExp])
   ['strike', /text-decoration[a-z-]*:[^;]*line-through/, /text-decoration[a-z-]*:none/],
 ]
 
+export const isElement = (child: Dom.ChildNode): child is Dom.Element => 'tagName' in child
+
 export function attributeOf({ attrs }: Dom.Element, name: string): string | undefined {
   return attrs.find((each) => each.name === name)?.value
 }

@@ -2,7 +2,8 @@
 import { type Attributes, CoreError, type RichMark, type RichNode } from '@joinery/core'
 import type { DefaultTreeAdapterTypes as Dom } from 'parse5'
 import { alignmentInStyle, alignmentOf } from './grid.ts'
-import { attributeOf, marksOf } from './html-marks.ts'
+import { isChecked, withWordLists } from './html-lists.ts'
+import { attributeOf, isElement, marksOf } from './html-marks.ts'
 import { addTo, container, node } from './nodes.ts'
 import { safeAddress } from './tokenizer.ts'
 
@@ -13,8 +14,6 @@ const HIDDEN = /^(?:head|script|style|template|noscript|iframe|object|svg|math|s
 /** They begin a line of their own, and say no more. */
 const LINES =
   /^(?:html|body|p|div|section|article|header|footer|main|nav|aside|address|figure|figcaption|dl|dt|dd|details|summary|form|fieldset|legend|center|caption|tbody|thead|tfoot|tr|td|th|li)$/
-
-const isElement = (child: Dom.ChildNode): child is Dom.Element => 'tagName' in child
 
 /** @param top a document or an element. */
 export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = [], depth = 0): RichNode[] {
@@ -27,7 +26,7 @@ export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = [], d
   }
   const visit = ({ childNodes }: Dom.ParentNode, around: readonly RichMark[], at: number): void => {
     checkDepth(at)
-    for (const child of childNodes) {
+    for (const child of withWordLists(childNodes)) {
       if ('value' in child) addText(line, child.value, around)
       else if (!isElement(child) || HIDDEN.test(child.tagName)) continue
       else if (child.tagName === 'br') addTo(line, { type: 'hard_break' }, [])
@@ -108,24 +107,37 @@ function addImage(line: RichNode[], element: Dom.Element, marks: readonly RichMa
   else if (alt) addText(line, alt, marks)
 }
 
+interface Item {
+  readonly blocks: RichNode[]
+  /** Only tasks have it. */
+  readonly checked?: boolean | undefined
+}
+
+function itemOf(element: Dom.Element, marks: readonly RichMark[], depth: number): Item {
+  return { blocks: readHtml(element, marksOf(element, marks), depth), checked: isChecked(element) }
+}
+
+const itemNode = ({ blocks, checked }: Item): RichNode =>
+  container(checked === undefined ? 'list_item' : 'task_item', checked ? { checked } : {}, blocks)
+
 /** Items, and what stands between them: nested lists, which belong to the item before, and text. */
 function listOf(element: Dom.Element, marks: readonly RichMark[], depth: number): RichNode {
   const around = marksOf(element, marks)
-  const items: RichNode[][] = []
+  const items: Item[] = []
   for (const child of element.childNodes) {
     const tag = isElement(child) ? child.tagName : ''
-    if (tag === 'li') items.push(readHtml(child as Dom.Element, marksOf(child as Dom.Element, around), depth + 1))
+    if (tag === 'li') items.push(itemOf(child as Dom.Element, around, depth + 1))
     else {
       const found = readHtml({ ...element, childNodes: [child] }, around, depth)
       const last = items.at(-1)
-      if (last !== undefined && /^[uo]l$/.test(tag)) last.push(...found)
-      else if (found.length > 0) items.push(found)
+      if (last !== undefined && /^[uo]l$/.test(tag)) last.blocks.push(...found)
+      else if (found.length > 0) items.push({ blocks: found })
     }
   }
   const order = Number(attributeOf(element, 'start') ?? 1)
   const isOrdered = element.tagName === 'ol'
   const attrs: Attributes = isOrdered && Number.isInteger(order) && order !== 1 ? { order } : {}
-  const content = (items.length > 0 ? items : [[]]).map((item) => container('list_item', {}, item))
+  const content = (items.length > 0 ? items : [{ blocks: [] }]).map(itemNode)
   return node(isOrdered ? 'ordered_list' : 'bullet_list', attrs, content)
 }
 

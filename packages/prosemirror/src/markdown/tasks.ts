@@ -1,7 +1,7 @@
 /** Lists of tasks, which editors such as TipTap have: `- [x] done`. */
 import type { RichNode } from '@joinery/core'
 import type { Token } from 'markdown-it'
-import { node } from './nodes.ts'
+import { addTo, node } from './nodes.ts'
 
 const BOX = /^\[([ xX])\](?: |$)/
 
@@ -49,6 +49,28 @@ export function withTasks(nodes: readonly RichNode[]): RichNode[] {
     const tasks = each.type === 'bullet_list' ? content.flatMap(taskOf) : []
     return tasks.length === content.length ? node('task_list', {}, tasks) : { ...each, content }
   })
+}
+
+/**
+ * Makes a task list of each bullet list that has only task items. Other task items show their box as text.
+ * @param hasTaskLists whether the schema has task lists.
+ */
+export function resolveTaskItems(nodes: readonly RichNode[], hasTaskLists: boolean): RichNode[] {
+  return nodes.map((each) => {
+    if (each.content === undefined) return each
+    const content = resolveTaskItems(each.content, hasTaskLists)
+    if (hasTaskLists && each.type === 'bullet_list' && content.every(isTask)) return node('task_list', {}, content)
+    return { ...each, content: content.map((child) => (isTask(child) ? withBoxAsText(child) : child)) }
+  })
+}
+
+const isTask = ({ type }: RichNode): boolean => type === 'task_item'
+
+function withBoxAsText({ attrs, content: [paragraph, ...blocks] = [] }: RichNode): RichNode {
+  const box = attrs?.checked ? '[x]' : '[ ]'
+  const line: RichNode[] = [{ type: 'text', text: paragraph?.content ? `${box} ` : box }]
+  for (const each of paragraph?.content ?? []) addTo(line, each, each.marks ?? [])
+  return node('list_item', {}, [node('paragraph', {}, line), ...blocks])
 }
 
 /** None for an item that does not begin with a box. */
