@@ -7,6 +7,7 @@ import { OperationError } from '@joinery/sync'
 import { mergeDocumentAttributes } from './attributes.ts'
 import { withBlockImages } from './block-images.ts'
 import { FORMATS, type Format } from './content.ts'
+import { hasMergedCells, withFilledCells, withoutCoveredCells } from './covered-cells.ts'
 import { mergeInto } from './merge.ts'
 import { blocksOf, richTextOf } from './stored.ts'
 
@@ -36,7 +37,11 @@ export function writeRichText(stored: Struct, seen: Struct | undefined, content:
   const seenJson = base?.toJSON()
   const shown = seenJson === undefined ? [] : read(render(seenJson, format))
   const writer = richTextOf(stored, sent)
-  mergeInto(writer, { base: base === target ? writer : base, shown, sent })
+  const edited =
+    format === 'markdown' && seenJson && hasMergedCells(seenJson)
+      ? withoutCoveredCells({ shown, sent }, read(toMarkdown(withFilledCells(seenJson))))
+      : { shown, sent }
+  mergeInto(writer, { base: base === target ? writer : base, ...edited })
   const attrs = (content.prosemirror as RichNode | undefined)?.attrs
   if (attrs !== undefined) mergeDocumentAttributes(writer, seenJson?.attrs, attrs)
 }

@@ -30,9 +30,6 @@ const TEXTS = {
   'overlapping marks': '<p><i>w1 <b>w2</b></i><b> w3</b> w4',
 }
 
-/** Known gap: the merge can store the empty cells that Markdown shows for a merged one. */
-const MARKDOWN_GAPS = [TEXTS['a merged head'], TEXTS['empty cells beside merged ones']]
-
 function expectExactEdits(html: string, format: Format): void {
   for (const [word] of html.matchAll(/w\d/g)) {
     const change = (text: string) => text.replace(word, `${word}x`)
@@ -47,10 +44,9 @@ describe.each(['markdown', 'html'] as const)('in %s', (format) => {
     expect(textOf(html).edit(format, (text) => text)).toBeUndefined()
   })
 
-  for (const [name, html] of Object.entries(TEXTS)) {
-    const fails = format === 'markdown' && MARKDOWN_GAPS.includes(html)
-    test(`editing a word in ${name} changes only that word`, { fails }, () => expectExactEdits(html, format))
-  }
+  test.each(Object.entries(TEXTS))('editing a word in %s changes only that word', (_, html) =>
+    expectExactEdits(html, format),
+  )
 })
 
 test('Markdown aligns a column', () => {
@@ -71,8 +67,7 @@ test('Markdown adds a row below merged cells', () => {
   expect(json()).toEqual(textOf(`${TEXTS['merged rows']}<tr><td>a<td>b<td>c`).json())
 })
 
-// Known gap: the merge cannot tell the stored empty cell from the one that Markdown adds.
-test.fails('Markdown fills an empty cell beside a merged one', () => {
+test('Markdown fills an empty cell beside a merged one', () => {
   const { edit, json } = textOf(`${HEAD}<tr><td rowspan=2>a<td>b<td>c<tr><td><td>d`)
   edit('markdown', (text) => text.replace('|  | d', '| new | d'))
   expect(json()).toEqual(textOf(`${HEAD}<tr><td rowspan=2>a<td>b<td>c<tr><td>new<td>d`).json())

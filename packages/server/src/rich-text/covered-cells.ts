@@ -1,0 +1,42 @@
+/** Markdown shows an empty cell in each place that a merged cell covers. These are not stored, so a merge leaves them out. */
+import type { Block, RichNode } from '@joinery/core'
+import { alignStructure } from './align-structure.ts'
+import { FlatText, NONE } from './flat-text.ts'
+
+const isCell = (type = ''): boolean => /^table_?(?:cell|header)$/i.test(type)
+
+const cellsIn = (blocks: readonly Block[]): number[] =>
+  blocks.flatMap(({ inside }, i) => (isCell(inside.at(-1)?.type) ? i : []))
+
+export function hasMergedCells({ attrs, content = [] }: RichNode): boolean {
+  return Number(attrs?.colspan) > 1 || Number(attrs?.rowspan) > 1 || content.some(hasMergedCells)
+}
+
+/** The same tree with text in every cell, so that only the cells which a format adds are empty in it. */
+export function withFilledCells<N extends RichNode>(node: N): N {
+  if (isCell(node.type)) return { ...node, content: [{ type: 'paragraph', content: [{ type: 'text', text: 'x' }] }] }
+  return node.content ? { ...node, content: node.content.map(withFilledCells) } : node
+}
+
+interface Edited {
+  readonly shown: readonly Block[]
+  readonly sent: readonly Block[]
+}
+
+/** A covered place in which the author has written stays, as a new cell. @param filled `shown` with filled cells. */
+export function withoutCoveredCells({ shown, sent }: Edited, filled: readonly Block[]): Edited {
+  const isCovered = filled.map(({ runs, inside }) => runs.length === 0 && isCell(inside.at(-1)?.type))
+  const [before, after] = [new FlatText(shown), new FlatText(sent)]
+  const covered = new Set(before.lines.filter((_, i) => isCovered[i]).map(({ start }) => start))
+  const { origins } = alignStructure(before, after, () => false)
+  // A row whose only text was replaced has no origin. If no cell was added or removed, its place tells.
+  const [old, next] = [cellsIn(shown), cellsIn(sent)]
+  const byPlace = new Set(old.length === next.length ? next.filter((_, cell) => isCovered[old[cell] as number]) : [])
+  const wasCovered = after.lines.map(({ start }, i) =>
+    origins[start] === NONE ? byPlace.has(i) : covered.has(origins[start] as number),
+  )
+  return {
+    shown: shown.filter((_, i) => !isCovered[i]),
+    sent: sent.filter(({ runs }, i) => runs.length > 0 || !wasCovered[i]),
+  }
+}
