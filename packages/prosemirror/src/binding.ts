@@ -1,11 +1,13 @@
 /** Knows which stored blocks an editor's document shows, and carries changes between the two. It needs no view. */
 import type { Block, RichText } from '@joinery/core'
-import { type Difference, difference, type PlannedWrite } from '@joinery/core/internal'
+import type { Difference, PlannedWrite } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import { Transform } from 'prosemirror-transform'
+import { sameEnds } from './diff.ts'
 import { renderAttributes, writeAttributes } from './document-attributes.ts'
 import { Layout } from './layout/layout.ts'
-import { applyUpdate, type Update, updateAll, updateAround, updateLeaf } from './render/render.ts'
+import { updateAround } from './render/around.ts'
+import { applyUpdate, type Update, updateAll, updateLeaf } from './render/render.ts'
 import type { Edit, Replacement } from './write/edit.ts'
 import { planAround } from './write/plan.ts'
 import { UserEdit } from './write/user-edit.ts'
@@ -30,9 +32,13 @@ interface Shown {
   readonly structure: object
 }
 
-/** The innermost container of each version of a block, or null. */
-const containers = new WeakMap<object, unknown>()
-const containerOf = ({ inside }: Block): unknown => inside.at(-1)?.ref ?? null
+/** The containers that each version of a block was shown in. */
+const paths = new WeakMap<object, Block['inside']>()
+/** Versions around which the editor may have another structure than the text. */
+const restructured = new WeakSet<object>()
+
+const isInPlace = (version: object, { inside }: Block): boolean =>
+  !restructured.has(version) && paths.get(version)?.at(-1)?.ref === inside.at(-1)?.ref
 
 /** More changed blocks than this are projected together. */
 const SINGLE_UPDATES_MAX = 20
@@ -67,11 +73,11 @@ export class Binding {
     const tr = new Transform(this.doc)
     let { layout } = this
     if (former !== versions) {
-      const changed = difference(former ?? [], versions, Object.is)
+      const changed = sameEnds(former ?? [], versions)
       const updates = (former && this.#updates(text, former, changed)) ?? [updateAll(layout, text)]
       for (const update of updates.reverse()) layout = applyUpdate(tr, layout, update)
       for (const [i, block] of text.slice(changed.start, versions.length - changed.end).entries()) {
-        containers.set(versions[changed.start + i] as object, containerOf(block))
+        paths.set(versions[changed.start + i] as object, block.inside)
       }
     }
     renderAttributes(tr, text)
@@ -81,7 +87,15 @@ export class Binding {
   #updates(text: RichText, former: readonly object[], changed: Difference): Update[] | undefined {
     const single = this.#singleUpdates(text, former, changed)
     if (single !== undefined) return single
-    const around = updateAround(this.layout, text, changed, former.length)
+    const { layout } = this
+    if (layout.blocksBefore(layout.leafCount) !== former.length) return undefined
+    const added = text.versions.length - former.length
+    let [first, end] = [changed.start, former.length - changed.end]
+    // The neighbours tell in which container blocks were added or removed.
+    if (first === end || first === end + added)
+      [first, end] = [Math.max(0, first - 1), Math.min(former.length, end + 1)]
+    const formerPaths = former.slice(first, end).map((version) => paths.get(version) ?? [])
+    const around = updateAround(layout, text, { first, end, added, paths: formerPaths })
     return around && [around]
   }
 
@@ -93,8 +107,7 @@ export class Binding {
     for (let i = start; i < versions.length - end; i += 1) {
       if (versions[i] === former[i]) continue
       const block = text.slice(i, i + 1)[0] as Block
-      const isInPlace = containers.get(former[i] as object) === containerOf(block)
-      const update = isInPlace ? updateLeaf(this.layout, i, block) : undefined
+      const update = isInPlace(former[i] as object, block) ? updateLeaf(this.layout, i, block) : undefined
       if (update === undefined || updates.push(update) > SINGLE_UPDATES_MAX) return undefined
     }
     return updates
@@ -103,7 +116,8 @@ export class Binding {
   /** Writes an edit of a document that is up to date, and returns the binding of its result. Call it inside a change. */
   write(edit: Edit, text: RichText, writer: BlockWriter): Binding {
     writeAttributes(this.doc, edit.doc, text)
-    if (edit.doc.content.eq(this.doc.content)) return this.withLayout(this.layout.withDoc(edit.doc))
+    if (edit.doc.nodeSize === this.doc.nodeSize && edit.doc.content.eq(this.doc.content))
+      return this.withLayout(this.layout.withDoc(edit.doc))
     const userEdit = new UserEdit(this.layout, edit, text)
     const replacement = userEdit.replacement()
     const { first, end, blocks, layout, kept } = replacement
@@ -132,13 +146,17 @@ export class Binding {
  * really stored. After a deletion that is done for the neighbours.
  */
 function withUnknown({ versions, structure }: Shown, { first, end, blocks }: Replacement): Shown {
-  const written = blocks.map((block) => {
+  const isTyping = blocks.length === 1 && end - first === 1 && isInPlace(versions[first] as object, blocks[0] as Block)
+  const unknown = (path: Block['inside'] = []): object => {
     const version = {}
-    if (blocks.length === 1 && end - first === 1 && containers.get(versions[first] as object) === containerOf(block)) {
-      containers.set(version, containerOf(block))
-    }
+    paths.set(version, path)
+    if (!isTyping) restructured.add(version)
     return version
-  })
-  const next = versions.slice(0, first).concat(written, versions.slice(end))
-  return { versions: written.length > 0 ? next : next.fill({}, Math.max(0, first - 1), first + 1), structure }
+  }
+  const written = blocks.map(({ inside }) => unknown(inside))
+  const next = isTyping
+    ? versions.with(first, written[0] as object)
+    : versions.slice(0, first).concat(written, versions.slice(end))
+  for (const i of blocks.length === 0 ? [first - 1, first] : []) if (next[i]) next[i] = unknown(paths.get(next[i]))
+  return { versions: next, structure }
 }

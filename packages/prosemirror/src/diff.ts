@@ -1,5 +1,5 @@
 /** The differences between two sequences, by Myers's algorithm. */
-import { difference } from '@joinery/core/internal'
+import { type Difference, difference } from '@joinery/core/internal'
 
 /** Elements `from` to `to` of the first sequence become elements `nextFrom` to `nextTo` of the second. */
 export interface Hunk {
@@ -18,6 +18,15 @@ export function diff<E>(a: ArrayLike<E>, b: ArrayLike<E>, isEqual: (a: E, b: E) 
   if (whole.to === start || whole.nextTo === start) return a.length === b.length ? [] : [whole]
   const path = shortestPath(whole, (x, y) => isEqual(a[x] as E, b[y] as E))
   return path === undefined ? [whole] : hunksOf(path)
+}
+
+/** `difference` by identity. It runs over all blocks at every key, where a callback would cost several times as much. */
+export function sameEnds(a: readonly object[], b: readonly object[]): Difference {
+  const most = Math.min(a.length, b.length)
+  let [start, end] = [0, 0]
+  while (start < most && a[start] === b[start]) start += 1
+  while (start + end < most && a[a.length - end - 1] === b[b.length - end - 1]) end += 1
+  return { start, end }
 }
 
 /** One insertion or deletion, and the equal elements behind it, which end at `x` and `y`. */

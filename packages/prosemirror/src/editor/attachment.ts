@@ -162,7 +162,7 @@ export class Attachment {
   /** Writes a document that the application has put into the view without a transaction. */
   #writeState(rendering: Rendering, doc: Node): void {
     const tr = new Transform(this.#binding.doc)
-    for (const step of patch(tr.doc, 0, tr.doc.content.size, doc.content)) tr.step(step)
+    for (const step of patch(tr.doc, 0, tr.doc.content, doc.content)) tr.step(step)
     this.#write([tr], rendering, true)
     this.#binding = Binding.of(doc)
   }

@@ -1,7 +1,7 @@
 /** Which stored block each leaf of an editor shows. Both are in the same order, so only the exceptions are listed. */
 import { firstWhere } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
-import { countLeaves, leafAt, leafOf, type Span } from './leaves.ts'
+import { countLeaves, leafAt, leafOf, recount, type Span } from './leaves.ts'
 import { offsetAfter, unitsBefore } from './units.ts'
 
 /** A leaf that is not stored, such as a paragraph that the schema requires or a plugin appends. */
@@ -59,11 +59,13 @@ export class Layout {
 
   /** The layout of a document with the same leaves. */
   withDoc(doc: Node): Layout {
+    recount(this.doc, doc)
     return new Layout(doc, this.#extras)
   }
 
   /** The layout of a document in which some leaves were replaced. */
   replace(doc: Node, { first, end }: Span, starts: readonly LeafStart[]): Layout {
+    recount(this.doc, doc)
     const shift = starts.length - (end - first)
     return new Layout(doc, [
       ...this.#extras.filter(({ leaf }) => leaf < first),

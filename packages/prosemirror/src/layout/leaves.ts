@@ -1,6 +1,7 @@
 /** The leaves of an editor's document: text blocks, and other blocks without children. Most show one stored block. */
-import { firstWhere } from '@joinery/core/internal'
+import { type Difference, firstWhere } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
+import { sameEnds } from '../diff.ts'
 
 /** A node, and the position before it. */
 export interface Located {
@@ -27,6 +28,8 @@ interface Sums {
   readonly offsets: Uint32Array
 }
 
+const NO_SUMS: Sums = { leaves: new Uint32Array(1), offsets: new Uint32Array(1) }
+
 const knownSums = new WeakMap<Node, Sums>()
 
 export const isLeaf = (node: Node): boolean => node.inlineContent || node.childCount === 0
@@ -37,18 +40,48 @@ export const leavesBefore = (parent: Node, child: number): number => sumsOf(pare
 
 export const offsetOf = (parent: Node, child: number): number => sumsOf(parent).offsets[child] as number
 
-function sumsOf(node: Node): Sums {
-  const known = knownSums.get(node)
-  if (known) return known
-  const { children } = node
-  const [leaves, offsets] = [new Uint32Array(children.length + 1), new Uint32Array(children.length + 1)]
-  for (let i = 0; i < children.length; i += 1) {
-    const child = children[i] as Node
-    leaves[i + 1] = (leaves[i] as number) + countLeaves(child)
-    offsets[i + 1] = (offsets[i] as number) + child.nodeSize
+const sumsOf = (node: Node): Sums => knownSums.get(node) ?? addUp(node, NO_SUMS, { start: 0, end: 0 })
+
+/** @param same how many children at both ends are those of the node with the `former` sums. */
+function addUp(node: Node, former: Sums, same: Difference): Sums {
+  const sums = {
+    leaves: prefixSums(node, countLeaves, former.leaves, same),
+    offsets: prefixSums(node, ({ nodeSize }) => nodeSize, former.offsets, same),
   }
-  knownSums.set(node, { leaves, offsets })
-  return { leaves, offsets }
+  knownSums.set(node, sums)
+  return sums
+}
+
+function prefixSums(
+  { children }: Node,
+  sizeOf: (child: Node) => number,
+  former: Uint32Array,
+  { start, end }: Difference,
+): Uint32Array {
+  const [last, formerLast] = [children.length - end, former.length - 1 - end]
+  let sum = former[start] as number
+  const changed = children.slice(start, last).map((child) => {
+    sum += sizeOf(child)
+    return sum
+  })
+  if (last === formerLast && changed.every((each, i) => each === former[start + 1 + i])) return former
+  const sums = new Uint32Array(children.length + 1)
+  sums.set(former.subarray(0, start + 1))
+  sums.set(changed, start + 1)
+  sums.set(former.subarray(formerLast + 1), last + 1)
+  const shift = sum - (former[formerLast] as number)
+  if (shift !== 0) for (let i = last + 1; i < sums.length; i += 1) sums[i] = (sums[i] as number) + shift
+  return sums
+}
+
+/** Counts the leaves of an edited node from those of its former version, without visiting the unchanged children. */
+export function recount(former: Node, node: Node): void {
+  const sums = knownSums.get(former)
+  if (sums === undefined || knownSums.has(node) || isLeaf(node)) return
+  const same = sameEnds(former.children, node.children)
+  const [old, next] = [former.children[same.start], node.children[same.start]]
+  if (old && next) recount(old, next)
+  addUp(node, sums, same)
 }
 
 const childReaching = (sums: Uint32Array, value: number): number =>
@@ -77,15 +110,20 @@ export function listLeaves(doc: Node, { first, end }: Span): Leaf[] {
 export const leafOf = (doc: Node, index: number): Leaf | undefined =>
   listLeaves(doc, { first: index, end: index + 1 })[0]
 
-/** The leaf that contains a position; undefined between blocks. */
-export function leafAt(doc: Node, position: number): Leaf | undefined {
-  let [node, offset, index] = [doc, position, 0]
-  while (!isLeaf(node)) {
+/** The number of leaves that end at or before a position. */
+export function leavesUpTo(doc: Node, position: number): number {
+  let [node, offset, count] = [doc as Node | undefined, position, 0]
+  while (node !== undefined && !isLeaf(node) && offset >= 0) {
     const child = childReaching(sumsOf(node).offsets, offset)
     offset -= offsetOf(node, child) + 1
-    if (offset < 0 || child === node.childCount) return undefined
-    index += leavesBefore(node, child)
-    node = node.child(child)
+    count += leavesBefore(node, child)
+    node = node.children[child]
   }
-  return leafOf(doc, index)
+  return count
+}
+
+/** The leaf that contains a position; undefined between blocks. */
+export function leafAt(doc: Node, position: number): Leaf | undefined {
+  const leaf = leafOf(doc, leavesUpTo(doc, position))
+  return leaf && leaf.pos < position ? leaf : undefined
 }

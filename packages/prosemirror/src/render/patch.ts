@@ -1,22 +1,28 @@
 /** Small steps from the nodes that an editor shows to others, so that selections and decorations keep their places. */
+import { textDifference } from '@joinery/core'
 import { Fragment, Mark, type Node, Slice } from 'prosemirror-model'
 import { ReplaceStep, type Step, Transform } from 'prosemirror-transform'
 import { diff } from '../diff.ts'
 import { EMBED } from '../layout/units.ts'
 
-/** Returns the steps that replace the siblings between two positions, which must give a valid document. */
-export function patch(doc: Node, from: number, to: number, next: Fragment): readonly Step[] {
-  const old = doc.slice(from, to).content
+/** Returns the steps that replace the siblings at a position, which must give a valid document. */
+export function patch(doc: Node, from: number, old: Fragment, next: Fragment): readonly Step[] {
+  if (old.eq(next)) return []
   for (const attempt of [patchContent, replaceDifference]) {
     const tr = new Transform(doc)
     try {
       attempt(tr, from, old, next)
-      if (tr.doc.slice(from, to + tr.doc.content.size - doc.content.size).content.eq(next)) return tr.steps
+      if (tr.doc.nodeSize - doc.nodeSize === next.size - old.size && hasAt(tr.doc, from, next)) return tr.steps
     } catch {
       // The schema refuses a document between two steps. Larger steps avoid it.
     }
   }
-  return [replacement(from, to, next)]
+  return [replacement(from, from + old.size, next)]
+}
+
+function hasAt(doc: Node, position: number, { content }: Fragment): boolean {
+  const $position = doc.resolve(position)
+  return content.every((node, i) => $position.parent.maybeChild($position.index() + i)?.eq(node))
 }
 
 const replacement = (from: number, to: number, content: Fragment): Step =>
@@ -72,13 +78,19 @@ function replaceDifference(tr: Transform, at: number, old: Fragment, next: Fragm
   tr.step(new ReplaceStep(at + start, at + ends.a + overlap, slice))
 }
 
-/** Code points, and for an inline node a string of its size. */
-const charactersOf = ({ content }: Fragment): string[] =>
-  content.flatMap(({ text, nodeSize }) => (text === undefined ? EMBED.repeat(nodeSize) : [...text]))
+/** Its indices are positions. An inline node is a placeholder, and one padding character for each further position. */
+const textOf = ({ content }: Fragment): string =>
+  content.map(({ text, nodeSize }) => text ?? EMBED.padEnd(nodeSize, '\0')).join('')
+
+/** Code points, each with its padding. */
+const charactersOf = (text: string): string[] => text.match(/.\0*/gsu) ?? []
 
 function patchText(tr: Transform, at: number, old: Fragment, next: Fragment): void {
-  const [before, after] = [charactersOf(old), charactersOf(next)]
-  const offset = (characters: readonly string[], count: number): number => characters.slice(0, count).join('').length
+  const texts = [textOf(old), textOf(next)] as const
+  const { start, end } = texts.some((text) => text.includes('\0')) ? { start: 0, end: 0 } : textDifference(...texts)
+  const [before = [], after = []] = texts.map((text) => charactersOf(text.slice(start, text.length - end)))
+  const offset = (characters: readonly string[], count: number): number =>
+    start + characters.slice(0, count).join('').length
   for (const { from, to, nextFrom, nextTo } of diff(before, after).reverse()) {
     const inserted = next.cut(offset(after, nextFrom), offset(after, nextTo))
     tr.step(replacement(at + offset(before, from), at + offset(before, to), inserted))

@@ -11,7 +11,7 @@ import { Builder } from './builder.ts'
 import { contentFor, emptyNode, nodeOfRun } from './nodes.ts'
 
 /** ProseMirror recurses over the depth of a document. Deeper containers are not shown, but their blocks are. */
-const DEPTH_MAX = 200
+export const DEPTH_MAX = 200
 
 export interface Projection {
   readonly doc: Node

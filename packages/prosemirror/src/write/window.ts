@@ -1,14 +1,16 @@
 /** Finds the leaves that an edit has changed. ProseMirror keeps unchanged nodes, so they are compared by identity. */
-import { type Difference, difference } from '@joinery/core/internal'
+
+import type { Difference } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
+import { sameEnds } from '../diff.ts'
 import { FILLER, type Layout } from '../layout/layout.ts'
-import { countLeaves, isLeaf, leavesBefore, listLeaves, type Span } from '../layout/leaves.ts'
+import { countLeaves, isLeaf, leavesBefore, listLeaves, recount, type Span } from '../layout/leaves.ts'
 import type { Window } from './origins.ts'
 
 /** How many leaves at the start and at the end are the same, in the same containers. */
 function sameLeaves(old: Node, next: Node): Difference {
   if (isLeaf(old) || isLeaf(next)) return { start: 0, end: 0 }
-  const { start, end } = difference(old.children, next.children, Object.is)
+  const { start, end } = sameEnds(old.children, next.children)
   const isOne = old.childCount === next.childCount && start + end + 1 === old.childCount
   const isInside = isOne && old.child(start).sameMarkup(next.child(start))
   const inner = isInside ? sameLeaves(old.child(start), next.child(start)) : { start: 0, end: 0 }
@@ -20,6 +22,7 @@ function sameLeaves(old: Node, next: Node): Difference {
 
 /** The former leaves that have changed, extended to whole blocks. */
 export function changedSpan(layout: Layout, next: Node): Span {
+  recount(layout.doc, next)
   const same = sameLeaves(layout.doc, next)
   let [first, end] = [same.start, layout.leafCount - same.end]
   // What is written behind a filler, such as an empty cell, would otherwise take its place.

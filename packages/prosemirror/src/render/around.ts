@@ -1,0 +1,86 @@
+/** Finds the siblings that have to be projected again after blocks were added, removed or put into other containers. */
+import type { Block, RichText, Wrapper } from '@joinery/core'
+import { difference } from '@joinery/core/internal'
+import { type ContentMatch, Fragment } from 'prosemirror-model'
+import type { Layout } from '../layout/layout.ts'
+import {
+  childWithLeaf,
+  type Located,
+  leavesBefore,
+  leavesUpTo,
+  listLeaves,
+  offsetOf,
+  type Span,
+} from '../layout/leaves.ts'
+import { DEPTH_MAX, project } from './project.ts'
+import { repeatingMatch, type Update } from './render.ts'
+import { isTable } from './tables.ts'
+
+type Path = readonly Wrapper[]
+
+/** The former blocks that have changed. Neither they nor their replacement are empty. */
+export interface BlockChange extends Span {
+  /** How many more blocks there are now. */
+  readonly added: number
+  /** The containers that each of them had. */
+  readonly paths: readonly Path[]
+}
+
+const commonPath = (a: Path, b: Path): Path => a.slice(0, difference(a, b, (x, y) => x.ref === y.ref).start)
+
+/** Tries the innermost container around the change first. Undefined if the whole document has to be projected. */
+export function updateAround(layout: Layout, text: RichText, change: BlockChange): Update | undefined {
+  const { first, end, added, paths } = change
+  const path = [...paths, ...text.slice(first, end + added).map(({ inside }) => inside)].reduce(commonPath)
+  const leaves = listLeaves(layout.doc, { first: layout.leafOf(first), end: layout.leafOf(end - 1) + 1 })
+  const parents: Located[] = [{ node: layout.doc, pos: -1 }]
+  for (const [depth, parent] of leaves[0]?.parents.entries() ?? []) {
+    if (parent !== leaves.at(-1)?.parents[depth] || parent.node.type.name !== path[depth]?.type) break
+    parents.push(parent)
+  }
+  for (const [depth, parent] of [...parents.entries()].reverse()) {
+    // The cells of one row depend on all other rows.
+    const isGrid = parents.slice(Math.max(0, depth - 1), depth + 1).some(({ node }) => isTable(node.type))
+    const update = isGrid ? undefined : updateChildren(layout, text, change, { ...parent, path: path.slice(0, depth) })
+    if (update !== undefined) return update
+  }
+  return undefined
+}
+
+/** A node, and the stored containers that it and its ancestors show. */
+interface Parent extends Located {
+  readonly path: Path
+}
+
+function updateChildren(layout: Layout, text: RichText, change: BlockChange, parent: Parent): Update | undefined {
+  const { node, pos, path } = parent
+  const match = repeatingMatch(node)
+  if (match === undefined) return undefined
+  const before = leavesUpTo(layout.doc, pos)
+  const leafAt = (child: number): number => before + leavesBefore(node, child)
+  const blockAt = (child: number): number => layout.blocksBefore(leafAt(child))
+  const isBorder = (child: number, block: number): boolean =>
+    layout.startOf(leafAt(child)) === 0 &&
+    block > blockAt(0) &&
+    beginsChild(text.slice(block - 1, block + 1), parent, match)
+  let first = childWithLeaf(node, layout.leafOf(change.first) - before)
+  while (first > 0 && !isBorder(first, blockAt(first))) first -= 1
+  let end = first + 1
+  while (end < node.childCount && (blockAt(end) < change.end || !isBorder(end, blockAt(end) + change.added))) end += 1
+  const blocks = text.slice(blockAt(first), blockAt(end) + change.added)
+  if (blocks.some(({ inside }) => commonPath(inside, path).length < path.length)) return undefined
+  const inner = blocks.map((block) => ({ ...block, inside: block.inside.slice(path.length, DEPTH_MAX) }))
+  const { doc: next, starts, isComplete } = project(node, inner, first === 0 ? undefined : match)
+  if (!isComplete || layout.startOf(leafAt(end)) > 0) return undefined
+  const [from, old] = [pos + 1 + offsetOf(node, first), Fragment.from(node.children.slice(first, end))]
+  return { from, old, content: next.content, leaves: { first: leafAt(first), end: leafAt(end) }, starts }
+}
+
+/** Whether a block begins a child of its own, whatever precedes it. */
+function beginsChild([previous, block]: readonly Block[], { node, path }: Parent, match: ContentMatch): boolean {
+  if (block === undefined) return false
+  const outer = block.inside[path.length]
+  const type = node.type.schema.nodes[(outer ?? block).type]
+  if (type === undefined || match.matchType(type) === null) return false
+  return outer === undefined || outer.ref !== previous?.inside[path.length]?.ref
+}
