@@ -1,6 +1,6 @@
 /** Knows which stored blocks an editor's document shows, and carries changes between the two. It needs no view. */
-import type { Block, RichText } from '@joinery/core'
-import type { Difference, PlannedWrite } from '@joinery/core/internal'
+import type { Block, RichText, Wrapper } from '@joinery/core'
+import { type Difference, isSameHead, type PlannedWrite } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import { Transform } from 'prosemirror-transform'
 import { sameEnds } from './diff.ts'
@@ -37,8 +37,13 @@ const paths = new WeakMap<object, Block['inside']>()
 /** Versions around which the editor may have another structure than the text. */
 const restructured = new WeakSet<object>()
 
-const isInPlace = (version: object, { inside }: Block): boolean =>
-  !restructured.has(version) && paths.get(version)?.at(-1)?.ref === inside.at(-1)?.ref
+function isInPlace(version: object, { inside }: Block): boolean {
+  const path = restructured.has(version) ? undefined : paths.get(version)
+  return (
+    path?.length === inside.length &&
+    path.every((each, i) => each.ref === inside[i]?.ref && isSameHead(each, inside[i] as Wrapper))
+  )
+}
 
 /** More changed blocks than this are projected together. */
 const SINGLE_UPDATES_MAX = 20

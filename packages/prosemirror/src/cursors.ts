@@ -34,7 +34,9 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
       return {
         update(_, before) {
           tell()
-          if (isMissing && before.doc !== view.state.doc) queueMicrotask(show)
+          if (before.doc === view.state.doc) return
+          // A step that replaces a block drops the carets in it.
+          if (isMissing || countIn(view.state) < countIn(before)) queueMicrotask(show)
         },
         destroy() {
           end()
@@ -44,6 +46,8 @@ export function cursorsPlugin(presence: CaretPresence, user: CaretUser): Plugin<
     },
   })
 }
+
+const countIn = (state: EditorState): number => key.getState(state)?.find().length ?? 0
 
 /** A selection of cells, of a node or of everything is shown as one of the text in it, or as a caret beside it. */
 function textEndsOf({ selection, doc }: EditorState): number[] {

@@ -7,7 +7,7 @@ import type { EditorView } from 'prosemirror-view'
 import { Binding, type BlockWriter, type Rendering } from '../binding.ts'
 import { patch } from '../render/patch.ts'
 import { asOneEdit, editsOf } from '../write/edit.ts'
-import { reactionTo } from '../write/reaction.ts'
+import { isFormatting, reactionTo } from '../write/reaction.ts'
 import { Rebase } from '../write/rebase.ts'
 import { Caret, moveCaret, textEnds } from './caret.ts'
 import { readCaret } from './read-caret.ts'
@@ -184,29 +184,41 @@ export class Attachment {
     }
     const { first, end, blocks, layout, hasValues } = reactionTo(this.#binding.layout, edit, text)
     this.#binding = this.#binding.withLayout(layout)
-    // An empty text may only be waiting for the server, and opening a document must not create it.
-    if (!hasValues || text.length === 0 || this.#view.editable === false) return
+    if (!hasValues || isBlank(text) || this.#view.editable === false) return
     try {
       this.#change((stored) => stored.replace(first, end, blocks), false)
     } catch (error) {
-      // A reader sees the values, and a writer's editor stores its own.
-      if ((error as { code?: unknown }).code !== 'CLIENT_READ_ONLY') this.#source.onError(error)
+      this.#reportAutomatic(error)
     }
   }
 
+  /** A reader sees what plugins add, and a writer's editor stores its own. */
+  #reportAutomatic(error: unknown): void {
+    if ((error as { code?: unknown }).code !== 'CLIENT_READ_ONLY') this.#source.onError(error)
+  }
+
   #write(transforms: readonly Transform[], { tr: missed, binding: present }: Rendering, undo: boolean): void {
-    const outdated = this.#binding
-    this.#binding = Binding.of((transforms.at(-1) as Transform).doc)
-    this.#showSoon()
+    const [outdated, edit] = [this.#binding, asOneEdit(transforms)]
+    // A plugin that maintains an attribute sets it again whenever it is reverted. So that is never a suggestion, and it
+    // stays in the editor if it is not stored.
+    const isAutomatic = !undo && isFormatting(outdated.doc, edit)
+    const stays = isAutomatic && !missed.docChanged
+    this.#binding = stays ? present.withLayout(present.layout.withDoc(edit.doc)) : Binding.of(edit.doc)
+    if (!stays) this.#showSoon()
+    if (isAutomatic && isBlank(this.text)) return
     try {
       const rebase = missed.docChanged ? this.#rebase(transforms, outdated, present) : undefined
       const ends = textEnds(this.#view.state).map((position) => rebase?.map(position) ?? position)
       this.#change((text) => {
-        const written = this.#store(rebase ? [rebase.tr] : transforms, present, text, ends)
-        if (!rebase) this.#binding = written
+        const suggest = isAutomatic ? undefined : suggesting.get(this.#view)?.(text)
+        const { binding, caret } = this.#store(rebase ? [rebase.tr] : transforms, present, text, suggest)
+        const units = caret === undefined ? ends.map((position) => binding.unitAt(text, position)) : [caret, caret]
+        this.#caret = new Caret(this.#view.state, text, units)
+        if (!rebase) this.#binding = binding
       }, undo)
     } catch (error) {
-      this.#source.onError(error)
+      if (isAutomatic) this.#reportAutomatic(error)
+      else this.#source.onError(error)
     }
   }
 
@@ -219,9 +231,8 @@ export class Attachment {
     return rebase
   }
 
-  /** Returns the binding of the edited document. @param ends of the selection in that. */
-  #store(transforms: readonly Transform[], present: Binding, text: RichText, ends: readonly number[]): Binding {
-    const suggest = suggesting.get(this.#view)?.(text)
+  /** Returns the binding of the edited document, and the caret's position in the text if that has to move. */
+  #store(transforms: readonly Transform[], present: Binding, text: RichText, suggest: Suggester | undefined) {
     let binding = present
     let caret: number | undefined
     if (suggest === undefined) {
@@ -232,9 +243,7 @@ export class Attachment {
         caret = suggest(former, ...edit)
       })
     }
-    const units = caret === undefined ? ends.map((position) => binding.unitAt(text, position)) : [caret, caret]
-    this.#caret = new Caret(this.#view.state, text, units)
-    return binding
+    return { binding, caret }
   }
 
   #change(mutate: (text: RichText) => void, undo: boolean): void {
@@ -246,6 +255,9 @@ export class Attachment {
     }
   }
 }
+
+/** Such a text may only be waiting for the server. An id for its paragraph would overwrite that of the stored one. */
+const isBlank = (text: RichText): boolean => text.length === 0 && text.slice(0, 1)[0]?.type === 'paragraph'
 
 /** Browsers end a composition when its block is changed or drawn again. */
 function touchesCaretBlock({ state }: EditorView, tr: Transform): boolean {

@@ -1,6 +1,7 @@
 /** The user's selection as cursors of the text, which stay at their characters whatever happens to the blocks. */
 import type { RichText } from '@joinery/core'
 import { type EditorState, Selection, TextSelection, type Transaction } from 'prosemirror-state'
+import { ReplaceStep } from 'prosemirror-transform'
 import type { Binding } from '../binding.ts'
 import type { Pin } from '../write/rebase.ts'
 
@@ -51,10 +52,11 @@ export function textEnds({ selection }: EditorState): number[] {
   return isText ? [selection.anchor, selection.head] : []
 }
 
-/** Puts the caret at the end of what a transaction changes. */
+/** Puts the caret at the end of the content that a transaction replaces. */
 export function moveCaret(tr: Transaction): void {
   let end = -1
   for (const [i, map] of tr.mapping.maps.entries()) {
+    if (!(tr.steps[i] instanceof ReplaceStep)) continue
     map.forEach((_from, _to, _start, changed) => {
       end = Math.max(end, tr.mapping.slice(i + 1).map(changed))
     })

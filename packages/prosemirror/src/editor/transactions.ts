@@ -40,8 +40,10 @@ export const bindingAfter = (tr: Transaction): Binding | undefined => bindings.g
 /** The first unhandled transactions that belong together: a remote one with what was appended to it, or the user's. */
 export function nextBatch(state: EditorState): Transaction[] {
   const all = unhandled(state)
-  const isRemote = all[0] !== undefined && bindings.has(all[0])
-  const end = all.findIndex((tr) => (isRemote ? rootOf(tr) !== all[0] : bindings.has(tr)))
+  const [first] = all
+  if (first === undefined) return all
+  const isOther = (tr: Transaction): boolean => bindings.has(tr) || isUndoable(tr) !== isUndoable(first)
+  const end = all.findIndex((tr) => (bindings.has(first) ? rootOf(tr) !== first : isOther(tr)))
   return end < 0 ? all : all.slice(0, end)
 }
 

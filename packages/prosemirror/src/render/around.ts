@@ -1,6 +1,6 @@
 /** Finds the siblings that have to be projected again after blocks were added, removed or put into other containers. */
 import type { Block, RichText, Wrapper } from '@joinery/core'
-import { difference } from '@joinery/core/internal'
+import { difference, isSameHead } from '@joinery/core/internal'
 import { type ContentMatch, Fragment } from 'prosemirror-model'
 import type { Layout } from '../layout/layout.ts'
 import {
@@ -26,7 +26,8 @@ export interface BlockChange extends Span {
   readonly paths: readonly Path[]
 }
 
-const commonPath = (a: Path, b: Path): Path => a.slice(0, difference(a, b, (x, y) => x.ref === y.ref).start)
+const commonPath = (a: Path, b: Path): Path =>
+  a.slice(0, difference(a, b, (x, y) => x.ref === y.ref && isSameHead(x, y)).start)
 
 /** Tries the innermost container around the change first. Undefined if the whole document has to be projected. */
 export function updateAround(layout: Layout, text: RichText, change: BlockChange): Update | undefined {

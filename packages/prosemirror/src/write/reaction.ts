@@ -22,6 +22,10 @@ export function keepsText(before: Node, edit: Edit): boolean {
   return kept.length === old.changed.length
 }
 
+/** Whether an edit changes only the types, attributes or marks of what a document contains. */
+export const isFormatting = (before: Node, edit: Edit): boolean =>
+  before.nodeSize === edit.doc.nodeSize && before.sameMarkup(edit.doc) && keepsText(before, edit)
+
 /** New leaves become fillers. `hasValues` is true if the blocks have new attribute values. */
 export function reactionTo(layout: Layout, edit: Edit, text: RichText): Replacement & { readonly hasValues: boolean } {
   const comparison = new Comparison(layout, edit)

@@ -83,6 +83,39 @@ describe('plugins', () => {
     expect(contentOf(a)).toEqual([heading('Title!?')])
   })
 
+  test('an editor that opens before the text arrives writes no id', async () => {
+    const editor = createEditor(makeDoc('a'), { extensions: [UniqueID.configure({ types: ['paragraph'] })] })
+    await expect.poll(() => editor.state.doc.child(0).attrs.id).toBeTypeOf('string')
+    expect(editor.shared.version().size).toBe(0)
+    type(editor, 'x', 1)
+    expect(contentOf(editor)[0]?.attrs).toEqual({ id: editor.state.doc.child(0).attrs.id })
+    editor.destroy()
+  })
+
+  test.each(['suggests', 'reads'])(
+    'a plugin that maintains an attribute comes to rest while the user %s',
+    async (mode) => {
+      const [a, b] = await pair([node('heading', 'a'), p('end')])
+      let rounds = 0
+      const update = (): void => {
+        const { attrs, content } = a.state.doc.child(0)
+        if (attrs.level === content.size || rounds === 20) return
+        rounds += 1
+        a.view.dispatch(a.state.tr.setNodeAttribute(0, 'level', content.size).setMeta('addToHistory', false))
+      }
+      a.registerPlugin(new Plugin({ view: () => ({ update }) }))
+      if (mode === 'suggests') toggleSuggesting(a.state, a.view.dispatch)
+      else {
+        a.shared.change = () => {
+          throw Object.assign(new Error('read only'), { code: 'CLIENT_READ_ONLY' })
+        }
+      }
+      type(mode === 'suggests' ? a : b, 'b', 'a')
+      await exchange(a, b)
+      expect([rounds, a.getHTML()]).toEqual([1, '<h2>ab</h2><p>end</p>'])
+    },
+  )
+
   test('an edit right after the editor is created is added to the stored text', async () => {
     const shared = makeDoc('a')
     setContent(shared, [p('one'), p('two')])

@@ -42,6 +42,26 @@ export function nameContainers(blocks: readonly Surrounded[], newId: () => strin
   return blocks.map(({ wanted }) => wanted.map(({ ref, type, attrs = {} }) => ({ ref: idOf(ref), type, attrs })))
 }
 
+/**
+ * A suggestion puts blocks into containers, and changes none of those. So one that shall have another type, other
+ * attributes or another parent loses its id, with all below it.
+ */
+export function withoutChangedIds(containers: Containers, paths: readonly (readonly Wrapper[])[]): Wrapper[][] {
+  const renewed = new Map<unknown, Wrapper>()
+  return paths.map((path) => {
+    let isChanged = false
+    return path.map((wrapper, depth) => {
+      const stored = containers.around(typeof wrapper.ref === 'string' ? wrapper.ref : undefined)
+      const own = stored.at(-1)
+      isChanged ||= own === undefined || !isSameHead(own, wrapper) || stored.at(-2)?.ref !== path[depth - 1]?.ref
+      if (own === undefined || !isChanged) return wrapper
+      const fresh = renewed.get(wrapper.ref) ?? { ...wrapper, ref: {} }
+      renewed.set(wrapper.ref, fresh)
+      return fresh
+    })
+  })
+}
+
 export function isSamePath(a: readonly Wrapper[], b: readonly Wrapper[]): boolean {
   return a.length === b.length && a.every(({ ref }, i) => ref === b[i]?.ref)
 }

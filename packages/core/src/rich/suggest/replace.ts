@@ -2,8 +2,9 @@
 import { isSameJson, textDifference } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { type Block, isSameHead, MARKER, type Marks, type NodeHead, type Run, toUnits, unitsOf } from '../blocks.ts'
+import { RichIndex } from '../rich-index.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
-import { isSamePath, type NamedWrapper, nameContainers } from './containers.ts'
+import { isSamePath, type NamedWrapper, nameContainers, withoutChangedIds } from './containers.ts'
 import type { Suggesting, SurroundedBlock } from './suggesting.ts'
 
 export interface ReplaceOptions {
@@ -49,10 +50,14 @@ export function suggestBlocks(
   if (!isInOrder)
     return { caret: undefined, refused: 'Changes of blocks that were moved cannot be suggested together.' }
   const change = compare(present, wanted, options)
+  const insides = withoutChangedIds(
+    RichIndex.of(text.parts).containers,
+    wanted.map(({ inside }) => inside),
+  )
   const paths = nameContainers(
-    wanted.map((shall) => {
+    wanted.map((shall, i) => {
       const present = change.pairs.find((pair) => pair.shall === shall)?.block.inside
-      return { present, wanted: shall.inside }
+      return { present, wanted: insides[i] ?? [] }
     }),
     text.parts.newId,
   )
