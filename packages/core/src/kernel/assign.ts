@@ -65,7 +65,7 @@ function revertAssignment(list: List, inverse: Inverse): void {
   if (index === undefined || isOthersAt(list, index)) return
   const [shown] = list[$.copyContent](index, 1) as [Content]
   // Of a container only the type is compared: the edits in it were undone before.
-  if (shown.length !== written.length || valueKey(shown[0]) !== valueKey(written[0])) return
+  if ((shown.length === 1) !== (written.length === 1) || valueKey(shown[0]) !== valueKey(written[0])) return
   assignElement(list, index, latestReplaced(list, inverse) as Content)
   // So that older steps find the element in a copy of the whole list, too.
   list[$.isCopy](lookUpElementId(list[$.place].site, replaced), list[$.dotAt](index), 1)

@@ -17,6 +17,9 @@ interface Arrived {
 const NONE: Map<number, Container> = new Map()
 const UNTOUCHED: Set<Container> = new Set()
 
+/** Containers with edits that no delta has, because the same change deleted their elements. */
+export const aheadOfLog: WeakSet<Container> = new WeakSet()
+
 export class ElementContainers {
   #live: Map<number, Container> = NONE
   /** Containers of deleted elements, the youngest last, while the user may undo: others may still write in them. */
@@ -47,6 +50,10 @@ export class ElementContainers {
     this.#touched.add(container)
   }
 
+  hasTouched(container: Container): boolean {
+    return this.#touched.has(container)
+  }
+
   values(): IterableIterator<Container> {
     return this.#live.values()
   }
@@ -67,6 +74,7 @@ export class ElementContainers {
     this.#touched.clear()
     for (const [dot, container] of this.#live) {
       container[$.clear]()
+      aheadOfLog.delete(container)
       if (isDropped(dot, container)) this.#live.delete(dot)
     }
   }
@@ -95,6 +103,7 @@ export class ElementContainers {
 
   writePending(out: Encoder, isShown: (container: Container) => boolean): void {
     const touched = [...this.#touched].filter(isShown)
+    if (touched.length < this.#touched.size) for (const each of this.#touched) if (!isShown(each)) aheadOfLog.add(each)
     this.#touched = UNTOUCHED
     write(out, touched, $.writePending)
   }

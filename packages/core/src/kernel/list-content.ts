@@ -9,7 +9,7 @@ import { Aliased } from './aliases.ts'
 import { ChunkedBuffer } from './chunked-buffer.ts'
 import { type Container, type Decoder, type Encoder, emit, isTakenBack, type Parent } from './container.ts'
 import type { Apply } from './contract.ts'
-import { ElementContainers } from './element-containers.ts'
+import { aheadOfLog, ElementContainers } from './element-containers.ts'
 import { formatElementId } from './element-id.ts'
 import { type Item, Moved, Nested, readItems, writeItem } from './items.ts'
 import * as $ from './members.ts'
@@ -34,7 +34,7 @@ const CHUNK_ITEMS = 2048
 const blockOf = (length: number): Item[] => new Array<Item>(length).fill(null)
 
 /** A value, or a container. */
-type CopiedItem = readonly [value: JsonValue] | Readonly<ContainerCopy>
+type CopiedItem = readonly [value: JsonValue] | readonly [...ContainerCopy, isEdited?: true]
 
 /**
  * @typeParam E what the application gets of an element.
@@ -203,7 +203,8 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
       const item = this.#items.get(position + i)
       if (!(item instanceof Nested)) return [item instanceof Moved ? null : item]
       const child = this[$.find](position + i)
-      return child === undefined ? [item.tag, null, false] : copyOf(child)
+      if (child === undefined) return [item.tag, null, false]
+      return this.#children.hasTouched(child) ? [...copyOf(child), true] : copyOf(child)
     })
   }
 
@@ -211,8 +212,11 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   protected override [$.latest](first: number, copied: JsonValue): JsonValue {
     return (copied as CopiedItem[]).map((item, i) => {
       const child = this.#children.find(first + i)
-      return child === undefined || item.length === 1 || child[$.tag] !== item[0] ? item : copyOf(child)
-    })
+      if (child === undefined || item.length === 1 || child[$.tag] !== item[0]) return item
+      // A container that was rebuilt from the log lacks the edits of the change that deleted it.
+      const isComplete = !item[3] || aheadOfLog.has(child)
+      return isComplete ? [...copyOf(child), ...item.slice(3)] : item
+    }) as JsonValue
   }
 
   /** @internal */

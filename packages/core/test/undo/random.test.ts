@@ -2,6 +2,7 @@
 import { historyRuns, historySeed, seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import { Doc, defineSchema, type JsonValue, list, type OrMap, orMap, type UndoManager } from '../../src/index.ts'
+import { partsAt } from '../../src/internal.ts'
 import { testActor } from '../fuzz/actors.ts'
 import { bounded, type Editor, holders, type Kind, leaves } from './kinds.ts'
 import { type IdPath, idPathsIn, placeOf } from './places.ts'
@@ -39,10 +40,11 @@ class User {
     return { schema: defineSchema<Record<string, Kind['spec']>>({ value: this.#kind.spec }), actor }
   }
 
-  /** Starts again from a snapshot and stored steps, as another actor. */
+  /** Starts again from stored steps and, in turn, the log or a snapshot, as another actor. */
   restart(): void {
     const steps = JSON.parse(JSON.stringify(this.undo.steps())) as JsonValue
-    this.doc = Doc.load(this.doc.snapshot(), this.#options())
+    const log = this.#epoch % 2 === 1 && this.doc.version().size > 0 ? partsAt(this.doc, this.doc.version()) : undefined
+    this.doc = Doc.load(log ?? this.doc.snapshot(), this.#options())
     this.undo = this.doc.undoManager({ groupMs: 0, steps })
   }
 
