@@ -12,7 +12,7 @@ import type { OfflineCopy } from '../since/offline-copy.ts'
 import { splitTests } from '../since/patch-tests.ts'
 import type { Part } from '../since/plan.ts'
 import { scopesIn } from '../since/scopes.ts'
-import { followTransfer } from '../since/transfers.ts'
+import { followTransfer, isTransferred } from '../since/transfers.ts'
 import { followUndeleted } from '../since/undeleted.ts'
 import { isPatch, setsRecord, targetOf } from '../since/whole-values.ts'
 import type { Caller, DocumentType, Operation } from '../types.ts'
@@ -114,7 +114,9 @@ function changeBoth(
   const context = contextOf(caller, doc, moment, { converters: view.converters, examples: view.examples })
   const writes = mapErrors(() => [
     followUndeleted(doc, copy, scopesIn(copy.doc, type, op), context),
-    ...(task.isTransfer ? [followTransfer(doc, targetOf(copy.doc, type, op), op, context)] : []),
+    ...(task.isTransfer && isTransferred(copy.doc, type, op)
+      ? [followTransfer(doc, copy, targetOf(copy.doc, type, op), op, context)]
+      : []),
   ])
   const made = changeCopy(caller, doc, copy, task, moment)
   if (made === undefined) return undefined

@@ -2,6 +2,7 @@ import type { Container } from '@joinery/core'
 import { type OperationContext, OperationError, type OperationErrorCode } from '@joinery/sync'
 import type { Converters } from '../rich-text/load.ts'
 import type { Examples } from './examples.ts'
+import type { Lineage } from './lineage.ts'
 
 export interface WriteContext extends OperationContext {
   /** Loaded if the request may contain rich text. */
@@ -11,6 +12,8 @@ export interface WriteContext extends OperationContext {
   readonly past: Past | undefined
   /** Whether a number, string or boolean under a new key of a map is a plain value, whatever the other keys hold. */
   readonly addsPlain?: boolean
+  /** If the value is the result of a JSON Patch. Equal content can then belong to other elements. */
+  readonly lineage?: Lineage
 }
 
 export interface Past {

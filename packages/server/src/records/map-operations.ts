@@ -1,18 +1,20 @@
 /** Operations on the typed values of a map. Those of `@joinery/sync` would write plain JSON in their place. */
-import { Doc, Json, type JsonValue, OrMap, Struct, specOf } from '@joinery/core'
-import { below, childOf, isObject } from '@joinery/core/internal'
+import { Doc, type JsonValue, OrMap, Struct, specOf } from '@joinery/core'
+import { below, childOf, isObject, type JsonObject } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
 import { applyOperation, type Operation, OperationError } from '@joinery/sync'
 import { array, member, onlyMembers, text } from '@joinery/sync/internal'
-import { isTransfer } from '../rich-text/content.ts'
+import { hasContent, isTransfer } from '../rich-text/content.ts'
 import { copiesIn, withCopies } from '../rich-text/copies.ts'
-import { refuse, type WriteContext } from './context.ts'
+import { type Past, refuse, type WriteContext } from './context.ts'
+import { lineageOf } from './lineage.ts'
 import { mergePatch, mergeRecord } from './patch.ts'
-import { tokensOf } from './pointers.ts'
+import { presentPointer, tokensOf } from './pointers.ts'
 import { Shape } from './shape.ts'
 import { holdsTyped, isTypedMember, isTypedStep, pointersOf } from './typed-values.ts'
 import { takes } from './types.ts'
 import { memberType, removeKey, writeKey, writeMember } from './write.ts'
+import { writeJson } from './write-json.ts'
 
 /** Returns false for an operation that needs no types. */
 export function applyToMap(map: OrMap, op: Operation, context: WriteContext): boolean {
@@ -54,7 +56,7 @@ function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, conte
 /** A map of anything but records takes every value: as JSON, if the type does not. */
 function writePatched(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   if (shape.elementType === 'record') writeKey(map, key, { type: 'record', value, shape }, context)
-  else if (!writeTyped(map, key, value, shape, context)) new Json(map).set([key], value)
+  else if (!writeTyped(map, key, value, shape, context)) writeJson(map, [key], value, context)
 }
 
 const MISFITS = ['VALUE_INVALID', 'VALUE_UNREACHABLE', 'OP_INVALID']
@@ -81,16 +83,28 @@ function patch(map: OrMap, op: Operation, shape: Shape, context: WriteContext): 
     steps,
   )
   if (typed.size === 0) return false
-  const pointers = [...typed].flatMap(pointersOf)
-  // A plain copy has the present indices.
-  if (context.past !== undefined && shape.inner.elementType !== 'record') {
-    if (pointers.some((pointer) => /.\/\d+(?:\/|$)/.test(pointer))) return false
-  } else if (context.past !== undefined && pointers.some((pointer) => /^\/[^/]*\/.*\/\d+(?:\/|$)/.test(pointer))) {
-    refuse('OP_INVALID', 'with an earlier "since", a patch cannot have an index within a record: use "path" instead')
-  }
-  patchTyped(map, { ...op, patch: steps.filter((step) => typed.has(step)) }, shape.inner, context)
+  const own = steps.filter((step) => typed.has(step))
+  const present = context.past === undefined ? own : withPresentIndices(map, own, shape, context.past)
+  if (present === undefined) return false
+  patchTyped(map, { ...op, patch: present }, shape.inner, context)
   applyOperation(map, { ...op, patch: steps.filter((step) => !typed.has(step)) }, context)
   return true
+}
+
+const isTest = (step: JsonValue): step is Operation & { path: string } =>
+  isObject(step) && step.op === 'test' && typeof step.path === 'string'
+
+/** A plain copy has the present indices. Undefined for steps whose indices `@joinery/sync` has to translate. */
+function withPresentIndices(map: OrMap, steps: JsonValue[], shape: Shape, past: Past): JsonValue[] | undefined {
+  const pointers = steps.flatMap(pointersOf)
+  if (steps.every(isTest)) return steps.map((step) => ({ ...step, path: presentPointer(map, step.path, past) }))
+  if (shape.inner.elementType !== 'record') {
+    return pointers.some((pointer) => /.\/\d+(?:\/|$)/.test(pointer)) ? undefined : steps
+  }
+  if (pointers.some((pointer) => /^\/[^/]*\/.*\/\d+(?:\/|$)/.test(pointer))) {
+    refuse('OP_INVALID', 'with an earlier "since", a patch cannot have an index within a record: use "path" instead')
+  }
+  return steps
 }
 
 const keyOf = (pointer: string): string => tokensOf(pointer)[0] ?? ''
@@ -114,19 +128,26 @@ function withRelated(some: readonly JsonValue[], all: readonly JsonValue[]): Set
 
 /** Applies a JSON Patch to plain copies of the values that it names, and writes the difference. */
 function patchTyped(map: OrMap, op: Operation, shape: Shape, context: WriteContext): void {
-  const pointers = array(op, 'patch').flatMap(pointersOf)
-  const keys = new Set(pointers.includes('') ? map.keys() : pointers.map(keyOf))
+  const steps = array(op, 'patch')
+  const pointers = steps.flatMap(pointersOf)
+  const keys = pointers.includes('') ? map.keys() : [...new Set(pointers.map(keyOf))].filter((key) => map.has(key))
+  const before = Object.fromEntries(keys.map((key) => [key, childOf(map, key)?.toJSON() ?? null]))
+  const after = patched(before, op, context)
+  if (steps.every(isTest)) return
+  const lineage = lineageOf(map, before, steps.filter(isObject))
+  const copies = hasContent(steps) ? keys.flatMap((key) => copiesIn(childOf(map, key))) : []
+  for (const [key, value] of Object.entries(after)) {
+    writePatched(map, key, withCopies(value, childOf(map, key), copies, lineage), shape, { ...context, lineage })
+  }
+  for (const key of keys) if (!Object.hasOwn(after, key)) removeKey(map, key, context)
+}
+
+function patched(members: JsonObject, op: Operation, { node, nowMicros, driftMsMax }: WriteContext): JsonObject {
   const scratch = new Doc({ actor: newActor('patch'), incarnation: 'patch' })
   const copy = scratch.field('copy', specOf<OrMap>('ormap'))
-  const { node, nowMicros, driftMsMax } = context
   scratch.change(() => {
-    for (const key of keys) if (map.has(key)) copy.setLww(key, childOf(map, key)?.toJSON() ?? null)
+    for (const [key, value] of Object.entries(members)) copy.setLww(key, value)
     applyOperation(copy, op, { node, nowMicros, driftMsMax })
   })
-  const copies = array(op, 'patch').some(isTransfer) ? [...keys].flatMap((key) => copiesIn(childOf(map, key))) : []
-  for (const [key, patched] of Object.entries(copy.toJSON())) {
-    const value = withCopies(patched as JsonValue, childOf(map, key)?.toJSON(), copies)
-    writePatched(map, key, value, shape, context)
-  }
-  for (const key of keys) if (!copy.has(key)) removeKey(map, key, context)
+  return copy.toJSON() as JsonObject
 }

@@ -1,6 +1,7 @@
 /** JSON Pointers (RFC 6901), and the steps of paths, in containers of any type. */
 import { Container, type JsonValue, Rga, Tree } from '@joinery/core'
 import { childOf, type Found } from '@joinery/core/internal'
+import { type Past, refuse } from './context.ts'
 
 export function tokensOf(pointer: JsonValue | undefined): string[] {
   const [, ...tokens] = typeof pointer === 'string' ? pointer.split('/') : []
@@ -19,6 +20,27 @@ export function childAt(parent: Found, step: JsonValue): Container | undefined {
 /** The same for a token of a pointer, which sees a tree as plain arrays. */
 export function childAtToken(parent: Found, token: string): Container | undefined {
   return parent instanceof Tree ? undefined : childAt(parent, parent instanceof Rga ? Number(token) : token)
+}
+
+/** Translates the indices of lists that the author has seen. Throws `PRECONDITION_FAILED` for a deleted element. */
+export function presentPointer(root: Container, pointer: string, past: Past): string {
+  const parts = pointer.split('/')
+  let at: Container | undefined = root
+  for (const [depth, token] of tokensOf(pointer).entries()) {
+    const index: number | undefined = at instanceof Rga ? presentIndex(at, token, pointer, past) : undefined
+    if (index !== undefined) parts[depth + 1] = `${index}`
+    at = childAtToken(at, `${index ?? token}`)
+  }
+  return parts.join('/')
+}
+
+function presentIndex(list: Rga, token: string, pointer: string, past: Past): number | undefined {
+  const seen = /^(?:0|[1-9]\d*)$/.test(token) ? past.find(list) : undefined
+  if (!(seen instanceof Rga)) return undefined
+  if (Number(token) >= seen.length)
+    refuse('POSITION_INVALID', `"${pointer}" is outside an array of length ${seen.length}`)
+  const index = list.indexOf(seen.idAt(Number(token)))
+  return index ?? refuse('PRECONDITION_FAILED', `the element at "${pointer}" was deleted after the version in "since"`)
 }
 
 export function containerAt(root: Container | undefined, tokens: readonly string[]): Container | undefined {

@@ -28,6 +28,7 @@ import { blocksOf, isRichText, mayBeRichText, richTextOf } from '../rich-text/st
 import { arrange } from './arrange.ts'
 import { contentKey } from './content-key.ts'
 import { refuse, type WriteContext } from './context.ts'
+import type { Origins } from './lineage.ts'
 import { specFor, typeOf } from './types.ts'
 import { clear, holds } from './write.ts'
 import { rewriteRange } from './write-text.ts'
@@ -35,6 +36,8 @@ import { rewriteRange } from './write-text.ts'
 interface RestoreContext extends WriteContext {
   /** Whether a container of the source is left out. */
   readonly skips?: (source: Container) => boolean
+  /** Which elements of two lists are the same, where their ids do not say so. */
+  readonly pairs?: (target: Rga, source: Rga) => Origins | undefined
 }
 
 /** Call it inside `doc.change`. Throws `PRECONDITION_FAILED` for a version with other migrations. */
@@ -147,7 +150,7 @@ function restoreMap(target: OrMap, source: OrMap, context: RestoreContext): void
 }
 
 function restoreList(target: Rga, source: Rga, context: RestoreContext): void {
-  const origins = originsOf(target, source)
+  const origins = originsOf(target, source, context.pairs?.(target, source) ?? originsById(target, source))
   for (const [wanted, from] of origins.entries()) {
     const then = childOf(source, wanted)
     if (from !== undefined && then !== undefined) restore(childOf(target, from) as Container, then, context)
@@ -159,10 +162,9 @@ function restoreList(target: Rga, source: Rga, context: RestoreContext): void {
   })
 }
 
-/** The present index of each earlier element: by its id, or that of an equal one, such as an earlier restore made. */
-function originsOf(target: Rga, source: Rga): (number | undefined)[] {
+/** The present index of each earlier element: the known one, or that of an equal one, such as an earlier restore made. */
+function originsOf(target: Rga, source: Rga, origins: Origins): Origins {
   const keyOf = (list: Rga, index: number): string => contentKey(below(list, index))
-  const origins = originsById(target, source)
   if (!origins.includes(undefined)) return origins
   const taken = new Set(origins)
   const free = new Map<string, number[]>()
@@ -175,7 +177,7 @@ function originsOf(target: Rga, source: Rga): (number | undefined)[] {
 }
 
 /** A record that undo has brought back has a new id. The list that has it, which may be either, finds it by the former. */
-function originsById(target: Rga, source: Rga): (number | undefined)[] {
+export function originsById(target: Rga, source: Rga): (number | undefined)[] {
   const [now, then] = [target.ids(), source.ids()]
   const indices = new Map(now.map((id, index) => [id, index]))
   const origins = then.map((id) => indices.get(id))

@@ -2,7 +2,6 @@
 import {
   type Container,
   isSameJson,
-  Json,
   type JsonValue,
   LwwRegister,
   MvRegister,
@@ -34,10 +33,12 @@ import { isContent } from '../rich-text/content.ts'
 import { isRichText, richTextOf } from '../rich-text/stored.ts'
 import { arrange } from './arrange.ts'
 import { convertersOf, misfit, type WriteContext } from './context.ts'
+import type { Origins } from './lineage.ts'
 import { isContainer } from './places.ts'
 import { ID, recordIdOf } from './record-ids.ts'
 import type { Shape } from './shape.ts'
 import { type ContentType, shows, specFor, storedType, takes, typeOf, valuesOf } from './types.ts'
+import { writeJson } from './write-json.ts'
 import { writeText } from './write-text.ts'
 
 /** Writes a value in the form that GET shows. Throws `VALUE_INVALID`, `VALUE_UNREACHABLE`. */
@@ -60,6 +61,10 @@ export function write(target: Container, value: JsonValue, shape: Shape, context
 export function holds(field: Container, value: JsonValue): boolean {
   if (field instanceof LwwRegister) return field.value !== undefined && isSameJson(field.value, value)
   return !isUnwritten(field) && isSameJson(field.toJSON(), value)
+}
+
+function isUnchanged(target: Container, value: JsonValue, { lineage }: WriteContext): boolean {
+  return !lineage?.has(target) && isSameJson(target.toJSON(), value)
 }
 
 /** Adding an element again would override its concurrent removal. */
@@ -107,7 +112,7 @@ export function writeRecord(
   for (const [name, field] of fieldsOf(record)) if (!Object.hasOwn(values, name)) clear(field, context)
   for (const [name, value] of fieldValues(values)) {
     const present = childOf(record, name)
-    if (present !== undefined && holds(present, value)) continue
+    if (present !== undefined && !context.lineage?.has(present) && holds(present, value)) continue
     const type = fieldTypeIn(record, name, shape)
     const isRegister = isLenient && present === undefined && !shape.field(name).declaredType && !takes(type, value)
     writeField(record.field(name, specFor(isRegister ? 'lww' : type)), value, shape.field(name), context)
@@ -134,14 +139,14 @@ export function fieldTypeIn(record: Struct, name: string, shape: Shape): Content
 
 function writeList(list: Rga, values: readonly JsonValue[], shape: Shape, context: WriteContext): void {
   const type = values.some(recordIdOf) ? 'record' : shape.inner.elementType
-  const origins = originsOf(list, values).map((from, wanted) => {
+  const origins = originsOf(list, values, context.lineage?.get(list)).map((from, wanted) => {
     if (from === undefined) return undefined
     const [element, value] = [childOf(list, from), values[wanted] as JsonValue]
     if (element === undefined) return type === undefined && isSameJson(list.get(from), value) ? from : undefined
     if ((type !== undefined && storedType(typeOf(element)) !== storedType(type)) || !takes(typeOf(element), value)) {
       return undefined
     }
-    if (!isSameJson(element.toJSON(), value)) write(element, value, shape.inner, context)
+    if (!isUnchanged(element, value, context)) write(element, value, shape.inner, context)
     return from
   })
   const kept = new Set(origins)
@@ -154,15 +159,16 @@ function writeList(list: Rga, values: readonly JsonValue[], shape: Shape, contex
   })
 }
 
-/** The present index of each value: by its `$id`, or else by its content. */
-function originsOf(list: Rga, values: readonly JsonValue[]): (number | undefined)[] {
-  const taken = new Set<number | undefined>()
-  const origins = values.map((value) => {
+/** The present index of each value: by the steps of a patch, by its `$id`, or else by its content. */
+function originsOf(list: Rga, values: readonly JsonValue[], traced: Origins | undefined): Origins {
+  const taken = new Set(traced)
+  const origins = values.map((value, wanted) => {
+    if (traced?.[wanted] !== undefined) return traced[wanted]
     const index = list.indexOf(recordIdOf(value) ?? '')
     return taken.has(index) ? undefined : taken.add(index) && index
   })
   // Beside records with ids, those without one are new.
-  if (values.some(recordIdOf)) return origins
+  if (traced !== undefined || values.some(recordIdOf)) return origins
   return matchElements(list.toJSON(), values).map((origin) => (origin?.replaces ? undefined : origin?.from))
 }
 
@@ -193,7 +199,7 @@ function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteC
 export function writeMember(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   const found = below(map, key)
   const isPlain = context.addsPlain && typeof value !== 'object' && !isContainer(found) && !isInRecord(map)
-  if (isPlain || (shape.isJson && !shape.isTyped && fits(found, value))) new Json(map).set([key], value)
+  if (isPlain || (shape.isJson && !shape.isTyped && fits(found, value))) writeJson(map, [key], value, context)
   else writeKey(map, key, { type: memberType(found, value, shape), value, shape }, context)
 }
 
@@ -226,7 +232,7 @@ export function writeKey(map: OrMap, key: string, { type, value, shape }: Elemen
   const target = map.open(key, specFor(type))
   // Each look at a flag or an `mvreg` gives another handle.
   const isPresent = present !== undefined && typeOf(present) === typeOf(target)
-  if (isPresent && isSameJson(target.toJSON(), value)) return
+  if (isPresent && isUnchanged(target, value, context)) return
   // A counter that only grows starts again.
   if (!isPresent || (type === 'gcounter' && (value as number) < (target.toJSON() as number))) {
     map.remove(key)

@@ -1,6 +1,7 @@
 /** Rich text as requests have it. */
 import type { JsonValue } from '@joinery/core'
 import { isObject } from '@joinery/core/internal'
+import { isStoredForm } from './stored.ts'
 
 export const FORMATS = ['markdown', 'html', 'prosemirror'] as const
 export type Format = (typeof FORMATS)[number]
@@ -14,7 +15,7 @@ export function isContent(value: JsonValue | undefined): boolean {
 /** Whether there may be rich text anywhere in a value. */
 export function hasContent(value: JsonValue | undefined): boolean {
   if (typeof value !== 'object' || value === null) return false
-  return isContent(value) || isTransfer(value) || Object.values(value).some(hasContent)
+  return isContent(value) || isStoredForm(value) || isTransfer(value) || Object.values(value).some(hasContent)
 }
 
 /** Whether a value is a step of a JSON Patch that takes its value from the document. */

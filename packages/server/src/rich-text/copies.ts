@@ -1,7 +1,9 @@
 /** Stored formats refer to the ids of characters, so a rich text gets to another place as ProseMirror JSON. */
-import { isSameJson, type JsonValue, type RichMark, type RichNode, Struct } from '@joinery/core'
+import { type Container, isSameJson, type JsonValue, type RichMark, type RichNode, Struct } from '@joinery/core'
 import { type Found, fieldsOf, isArray, isObject } from '@joinery/core/internal'
+import type { Lineage } from '../records/lineage.ts'
 import { contentOf } from '../records/places.ts'
+import { childAt } from '../records/pointers.ts'
 import { isStoredForm, mayBeRichText, overlappingIn, richTextOf } from './stored.ts'
 
 interface Copy {
@@ -34,21 +36,27 @@ function documentOf(stored: Struct): JsonValue {
 }
 
 /** Returns a value in which each rich text that is not in its place yet has a form that can be written. */
-export function withCopies(value: JsonValue, present: JsonValue | undefined, copies: readonly Copy[]): JsonValue {
-  if (copies.length === 0 || isSameJson(present, value)) return value
+export function withCopies(
+  value: JsonValue,
+  target: Container | undefined,
+  copies: readonly Copy[],
+  lineage: Lineage,
+): JsonValue {
+  if (copies.length === 0) return value
+  const [present, origins] = [target?.toJSON(), lineage.get(target)]
+  if (!lineage.has(target) && isSameJson(present, value)) return value
+  const at = (step: JsonValue, inner: JsonValue): JsonValue => withCopies(inner, childAt(target, step), copies, lineage)
   if (isArray(value)) {
+    if (origins !== undefined) return value.map((element, index) => at(origins[index] ?? null, element))
     const free = isArray(present) ? [...present] : []
     return value.map((element) => {
       const index = free.findIndex((each) => isSameJson(each, element))
-      return index < 0 ? withCopies(element, undefined, copies) : (free.splice(index, 1)[0] as JsonValue)
+      return index < 0 ? at(null, element) : (free.splice(index, 1)[0] as JsonValue)
     })
   }
   if (!isObject(value)) return value
   const isFormatted = isStoredForm(value) || isStoredForm(present ?? null)
   const copy = isFormatted ? copies.find(({ stored }) => isSameJson(stored, value)) : undefined
   if (copy !== undefined) return { prosemirror: copy.prosemirror }
-  const members = new Map(Object.entries(isObject(present) ? present : {}))
-  return Object.fromEntries(
-    Object.entries(value).map(([name, inner]) => [name, withCopies(inner, members.get(name), copies)]),
-  )
+  return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, at(name, inner)]))
 }

@@ -18,7 +18,7 @@ import { setsRecord, stepsOf, writesDifference } from './whole-values.ts'
 export interface Part {
   readonly op: Operation
   readonly isOnCopy: boolean
-  /** Whether it is a step that moves or copies what others have edited. */
+  /** Whether it is a step that may move or copy what others have edited. */
   readonly isTransfer: boolean
 }
 
@@ -42,6 +42,8 @@ class Planner {
   readonly #scopes: Scopes
   readonly #shapes: readonly (readonly [Doc, Shape])[]
   readonly #onCopy = new ScopeSet()
+  /** Where steps have taken the edits of others. */
+  readonly #transferred = new ScopeSet()
   /** The scopes of the edits so far, by the length of the path to their target. */
   readonly #byDepth = new Map<number, ScopeSet>()
   readonly #outdated = new Map<Container, boolean>()
@@ -58,7 +60,10 @@ class Planner {
   next(op: Operation): Edit {
     const scopes = this.#scopes.of(op)
     const depth = stepsOf(this.#type, op).length
-    const isTransfer = isTransferred(this.#past, this.#type, op) && this.#isOutdated(scopes[0]?.found)
+    const isTransfer =
+      isTransferred(this.#past, this.#type, op) &&
+      (this.#transferred.overlaps(scopes.slice(0, 1)) || this.#isOutdated(scopes[0]?.found))
+    if (isTransfer) this.#transferred.add(scopes)
     const isOnCopy = isTransfer || this.#buildsOnRequest(op, scopes, depth) || this.#needsCopy(op, scopes)
     if (isOnCopy) this.#onCopy.add(scopes)
     if (!this.#byDepth.has(depth)) this.#byDepth.set(depth, new ScopeSet())

@@ -11,6 +11,8 @@ import { specFor, takes, typeOf } from '../records/types.ts'
 import { clear, write } from '../records/write.ts'
 import { isTransfer } from '../rich-text/content.ts'
 import { stepOf } from './edits.ts'
+import type { OfflineCopy } from './offline-copy.ts'
+import { pairsOf, seenIndices } from './transferred-lists.ts'
 import { targetOf } from './whole-values.ts'
 
 /** Whether an edit writes a value anew at another place. Within its list, an element keeps its identity. */
@@ -29,6 +31,7 @@ export function isOutdated(source: Container, present: Doc): boolean {
 /** Call it before the copy applies the step. Returns what the present document has to write afterwards. */
 export function followTransfer(
   present: Doc,
+  copy: OfflineCopy,
   map: Container | undefined,
   edit: Operation,
   context: WriteContext,
@@ -37,6 +40,7 @@ export function followTransfer(
   const seen = containerAt(map, tokensOf(from))
   const source = seen && isOutdated(seen, present) ? counterpart(seen, present) : undefined
   const saved = source && detached(source, context)
+  const indices = new Map(seenIndices(saved, source, seen))
   return () => {
     const written = destinationIn(map, tokensOf(path))
     const target = written && counterpart(written, present)
@@ -46,7 +50,7 @@ export function followTransfer(
     if (source === undefined || saved === undefined || target === undefined) return
     if (!takes(typeOf(target), saved.toJSON())) return
     if (op === 'move') removeRest(source, context)
-    if (typeOf(target) === typeOf(saved)) restore(target, saved, context)
+    if (typeOf(target) === typeOf(saved)) restore(target, saved, { ...context, pairs: pairsOf(indices, copy.doc) })
     else write(target, saved.toJSON(), Shape.of(target, context), context)
   }
 }
