@@ -128,7 +128,8 @@ export class Binding {
     const { first, end, blocks, layout, kept } = replacement
     const plan = planAround(kept, text.slice(first, end), blocks)
     const at = userEdit.position === undefined ? undefined : this.unitAt(text, userEdit.position)
-    if (first < end || blocks.length > 0) writer(first, end, blocks, { at, plan, knows: userEdit.knownTypes() })
+    if (first < end || blocks.length > 0)
+      writer(first, end, blocks, { at, plan, namesContainers: true, knows: userEdit.knownTypes() })
     return new Binding(layout, this.#shown && withUnknown(this.#shown, replacement))
   }
 

@@ -10,7 +10,7 @@ import { formatChanges, type Knows } from './format-changes.ts'
 import type { FormatWriter, Wanted } from './format-writer.ts'
 import { type Gap, gapsBetween, type Plan, withMoves } from './gaps.ts'
 import { INSIDE, PLACE, REMOVED } from './names.ts'
-import { originsOf, ranksOf } from './order.ts'
+import { movedBehind, originsOf, ranksOf } from './order.ts'
 import { addSlot } from './places.ts'
 import type { RichIndex } from './rich-index.ts'
 import type { StoredBlock } from './stored-blocks.ts'
@@ -26,6 +26,8 @@ export interface WriteOptions {
 export interface PlannedWrite extends WriteOptions {
   /** What differs, from a writer who knows which block became which. Otherwise their texts are compared. */
   readonly plan?: Plan
+  /** Whether each container that stays is named by its id. Otherwise new ones are matched with those that are there. */
+  readonly namesContainers?: boolean
 }
 
 interface Surroundings {
@@ -62,13 +64,13 @@ export class BlockWriter {
     first: number,
     end: number,
     wanted: readonly Block[],
-    { at, knows = () => true, plan }: PlannedWrite = {},
+    { at, knows = () => true, plan, namesContainers = false }: PlannedWrite = {},
   ): void {
     const [top] = end === 0 ? this.#index.blocks(0, 1) : []
     if (top?.from === 0 && top.inside === undefined) {
       // What is written before the first block takes its place, as that has no marker of its own.
       const { type, attrs, runs } = top
-      this.write(0, 1, [...wanted, { type, attrs, runs, inside: [] }], { at, knows })
+      this.write(0, 1, [...wanted, { type, attrs, runs, inside: [] }], { at, knows, namesContainers })
       return
     }
     const write = (): void => {
@@ -78,7 +80,7 @@ export class BlockWriter {
       this.#writeText(this.#index.blocks(first, end), wanted.map(unitsOf), { former, following, at }, plan)
       const blocks = this.#index.blocks(first, first + wanted.length)
       this.#formats.writeAll(formatChanges(blocks, wanted, knows))
-      this.#writeContainers(blocks, wanted, [former, following], first < end)
+      this.#writeContainers(blocks, wanted, [former, following], first < end && !namesContainers)
     }
     if (this.#isTyping(first, end, wanted)) write()
     else {
@@ -180,14 +182,22 @@ export class BlockWriter {
     const units = present.map(({ from, to }) => this.#text.slice(from, to))
     const { gaps, moves } = plan ?? withMoves(gapsBetween(units, wanted), units)
     // These change no position.
-    for (const { first, blocks } of moves)
-      this.#move(
-        blocks.map((i) => present[i] as StoredBlock),
-        present[first - 1] ?? around.former,
-      )
+    if (moves.length > 0) this.#moveAll(moves, present, around.former)
     const edits = gaps.flatMap((gap) => this.#editsFor(gap, present, around))
     // From the end on, so that the places before stay. Of two edits at one place, the deletion is first.
     for (const { run } of edits.sort((a, b) => b.at - a.at || b.count - a.count)) run()
+  }
+
+  /** A move passes the lines that share a slot with the one that it goes behind, so the order is checked afterwards. */
+  #moveAll(moves: Plan['moves'], present: readonly StoredBlock[], former: StoredBlock | undefined): void {
+    const lineOf = ({ from }: StoredBlock): number => this.#index.lines.at(from).index
+    let wanted = this.#hasMoves ? this.#index.order : undefined
+    for (const { first, blocks } of moves) {
+      const [moved, before] = [blocks.map((i) => present[i] as StoredBlock), present[first - 1] ?? former]
+      this.#move(moved, before)
+      wanted &&= movedBehind(wanted, new Set(moved.map(lineOf)), before && lineOf(before))
+    }
+    if (wanted) this.#restore(wanted)
   }
 
   #editsFor(gap: Gap, present: readonly StoredBlock[], { former, following, at }: Surroundings): Edit[] {
@@ -212,8 +222,9 @@ export class BlockWriter {
     const beside = (before ?? behind) as StoredBlock
     const position = before?.to ?? beside.from - 1
     const units = wanted.join(MARKER)
-    if (position < 0 && beside.inside === undefined)
-      return { at: 0, count: 0, run: () => this.#text.insert(0, units + MARKER) }
+    // What goes before all is written last, also after what goes behind an empty first block.
+    if (position < 0 && beside.inside === undefined && beside.place === undefined)
+      return { at: position, count: 0, run: () => this.#text.insert(0, units + MARKER) }
     // The first block stays where it is if it begins a list or a table and has no marker of its own, or if it was moved: what goes before it is moved there.
     const isMoved = !before && (position < 0 || beside.place !== undefined)
     const at = isMoved ? beside.to : position
@@ -222,8 +233,7 @@ export class BlockWriter {
       const place = isMoved ? addSlot(this.#index, undefined) : beside.place
       this.#placeBeside(place, at, at + MARKER.length + units.length)
     }
-    // What goes before all is written last.
-    return { at: position < 0 ? 0 : at, count: 0, run: before ? this.#splitting(run) : run }
+    return { at: position < 0 ? position : at, count: 0, run: before ? this.#splitting(run) : run }
   }
 
   /** A new marker can separate a line from the slots in it, which would move the blocks that show there. */
@@ -268,7 +278,13 @@ export class BlockWriter {
     let inserted = wanted.slice(start, wanted.length - end)
     let at = from + start
     // A marker before the text of a block goes before its own, so that the text keeps that. Moved blocks could show between the two.
-    while (count === 0 && inserted.endsWith(MARKER) && this.#text.slice(at - 1, at) === MARKER && !this.#hasMoves) {
+    while (
+      count === 0 &&
+      at >= from &&
+      inserted.endsWith(MARKER) &&
+      this.#text.slice(at - 1, at) === MARKER &&
+      !this.#hasMoves
+    ) {
       inserted = MARKER + inserted.slice(0, -1)
       at -= 1
     }

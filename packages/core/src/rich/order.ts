@@ -50,3 +50,14 @@ export function originsOf(before: readonly number[], after: readonly number[]): 
     return origin
   })
 }
+
+/** An order with some lines behind another one, or at the start. */
+export function movedBehind(
+  order: readonly number[],
+  moved: ReadonlySet<number>,
+  before: number | undefined,
+): number[] {
+  const end = order.indexOf(before ?? -1) + 1
+  const stays = (line: number): boolean => !moved.has(line)
+  return [...order.slice(0, end).filter(stays), ...moved, ...order.slice(end).filter(stays)]
+}

@@ -243,9 +243,11 @@ export class RichText extends Handle {
       const from = Math.max(0, start)
       this.#text.delete(from, Math.min(end, this.#text.length) - from)
     }
+    const embedded = this.#index.blocks().flatMap(({ runs }) => runs.flatMap(({ embed }) => embed?.type ?? []))
+    const inline = new Set([...INLINE, ...(this.#options.inline ?? []), ...embedded])
     const blocks = fromTree(
       content,
-      (type) => INLINE.includes(type) || this.#options.inline?.includes(type) === true,
+      (type) => inline.has(type),
       (type) => this.isOverlapping(type),
     )
     this.#blocks.write(0, this.#index.size, blocks)

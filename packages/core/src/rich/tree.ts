@@ -35,8 +35,12 @@ export function nodeOfHead({ type, attrs: { [MARKS]: marks, ...attrs } = {} }: N
   return Array.isArray(marks) ? { ...head, marks } : head
 }
 
+/** Editors give an attribute without a value as undefined. */
+const defined = (attrs: Attributes = {}): Attributes =>
+  Object.fromEntries(Object.entries(attrs).filter(([, value]) => value !== undefined))
+
 export function headOfNode({ type, attrs, marks = [] }: RichNode): Required<NodeHead> {
-  return { type, attrs: { ...attrs, ...(marks.length > 0 && { [MARKS]: marks as JsonValue }) } }
+  return { type, attrs: { ...defined(attrs), ...(marks.length > 0 && { [MARKS]: marks as JsonValue }) } }
 }
 
 /** Neighbours in the same container stand in one node. */
@@ -106,13 +110,13 @@ function runOf({ type, attrs, text, marks: list = [], content }: RichNode, isOve
     list.map((mark) => [isOverlapping(mark.type) ? ownName(mark) : mark.type, markValue(mark)]),
   )
   if (type === 'text') return { text: text ?? '', marks }
-  const embed = { type, ...(attrs && { attrs }), ...(content && { content }) }
+  const embed = { type, ...(attrs && { attrs: defined(attrs) }), ...(content && { content }) }
   return { text: EMBED, marks, embed }
 }
 
-function markValue({ attrs = {} }: RichMark): JsonValue {
-  const set = Object.entries(attrs).filter(([, value]) => value !== undefined)
-  return set.length === 0 ? true : (Object.fromEntries(set) as JsonValue)
+function markValue({ attrs }: RichMark): JsonValue {
+  const set = defined(attrs)
+  return Object.keys(set).length === 0 ? true : set
 }
 
 /** Equal marks over two stretches are one. */

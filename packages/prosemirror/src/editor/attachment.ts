@@ -92,7 +92,9 @@ export class Attachment {
       const { state } = view
       const { tr } = state
       for (const step of rendered.steps) tr.step(step)
-      this.#caret?.restore(state, tr, binding, text)
+      // Text that undo restores at the caret goes before it.
+      if (!isOwn || tr.mapping.mapResult(state.selection.head).deletedAcross)
+        this.#caret?.restore(state, tr, binding, text)
       if (isOwn && view.hasFocus?.()) moveCaret(tr)
       else if (state.storedMarks) tr.setStoredMarks(state.storedMarks)
       dispatchRemote(view, tr, binding)

@@ -243,6 +243,22 @@ describe('any schema', () => {
     expect(contentOf(a)).toEqual([image('a.png'), p('one')])
   })
 
+  test('set() keeps an inline node that is alone in its block, and takes attributes that are undefined', async () => {
+    const [a] = await pair([], setup)
+    a.commands.insertContentAt(1, { type: 'footnote' })
+    const content = contentOf(a).map((block) => ({ ...block, attrs: { width: undefined as never } }))
+    expect(a.shared.change(({ body }) => body.set({ content }))).toBeUndefined()
+  })
+
+  test('the caret is behind the text that undo restores', async () => {
+    const [a] = await pair([p('one')])
+    const undo = a.shared.undoManager()
+    a.chain().setTextSelection(4).deleteRange({ from: 3, to: 4 }).run()
+    undo.undo()
+    type(a, '!')
+    expect(textOf(a)).toBe('one!')
+  })
+
   test('a required title is stored as one', async () => {
     const [a] = await pair([], withTop({ content: 'heading block*' }))
     type(a, 'Title', 1)
