@@ -1,5 +1,5 @@
 /** Listens to a part of a document: by path, or by what a function reads. */
-import type { FieldSpecs, JsonValue, Path, Rga, RootFields, SchemaDoc } from '@joinery/core'
+import type { FieldSpecs, JsonValue, OrMap, Path, Rga, RootFields, SchemaDoc } from '@joinery/core'
 import { isPlain } from '@joinery/core/internal'
 import { Reader, type Readers } from './readers.ts'
 
@@ -68,6 +68,7 @@ export function shownIn(value: unknown): readonly unknown[] {
 
 /** The value at a path of field names, map keys and list indices; undefined where there is none. */
 export function valueAt<S extends FieldSpecs>(doc: SchemaDoc<S, JsonValue>, path: Path): JsonValue | undefined {
+  if (path.some((step, i) => isHiddenKey(doc.find(path.slice(0, i)), step))) return undefined
   const found = path.length === 0 ? doc : doc.find(path)
   if (found !== undefined) return found.toJSON()
   const parent = path.length === 1 ? doc.toJSON() : valueAt(doc, path.slice(0, -1))
@@ -75,6 +76,10 @@ export function valueAt<S extends FieldSpecs>(doc: SchemaDoc<S, JsonValue>, path
   if (parent === null || typeof parent !== 'object' || !Object.hasOwn(parent, last)) return undefined
   return (parent as { readonly [key: string | number]: JsonValue })[last]
 }
+
+/** `find` also reaches the rest of a deleted record, which a map hides if it lacks a required field. */
+const isHiddenKey = (parent: object | undefined, key: string | number): boolean =>
+  parent !== undefined && 'getLww' in parent && !(parent as OrMap).has(`${key}`)
 
 /** Whether two values are equal. What is not plain data, such as a container, equals only itself. */
 export function isEqual(a: unknown, b: unknown): boolean {

@@ -326,3 +326,24 @@ it('a path follows the record of a list by its id', () => {
   doc.change(({ cards }) => cards.deleteById(id))
   expect(heard).toEqual(['new', undefined])
 })
+
+it('a path does not lead into the hidden rest of a deleted record', () => {
+  const { doc, readers } = filled()
+  doc.change(({ strict }) => strict.set('s', { name: 'one', size: 1 }))
+  const other = newDoc('b')
+  other.apply(doc.snapshot())
+  const seen: unknown[] = []
+  for (const path of [
+    ['strict', 's'],
+    ['strict', 's', 'size'],
+  ])
+    selectPath(
+      readers,
+      () => doc,
+      path,
+      (value) => seen.push(value),
+    )
+  doc.change(({ strict }) => strict.open('s').size.set(2))
+  doc.apply(other.change(({ strict }) => strict.delete('s')) as Uint8Array)
+  expect(seen.slice(2)).toEqual([undefined, undefined])
+})

@@ -27,6 +27,8 @@ const ID_KEYS = ['id', '_id', 'uuid']
 /** Pairs of elements that are compared between two neighbours. With more, only near ones are compared. */
 const COMPARISONS_MAX = 10_000
 const DISTANCE_MIN = 4
+/** A matrix of four by four. */
+const VECTOR_LENGTH_MAX = 16
 
 /** The id of a record as text; undefined for a value without one. */
 function idOf(value: JsonValue): string | undefined {
@@ -75,12 +77,15 @@ export function unmoved(origins: readonly (Origin | undefined)[]): number[] {
 /**
  * Whether values were assigned in a point, a colour or a row of cells, where a value may equal that of another position
  * by chance: assigning takes no more steps than deleting and inserting would. Distinct strings are names, not cells.
+ * A few numbers of which some are equal are not ids, so they are always cells.
  */
 function isTupleEdit(before: JsonArray, after: JsonArray): boolean {
   if (before.length !== after.length || !before.every(isScalar) || !after.every(isScalar)) return false
   const counts = new Map<JsonValue, number>()
   for (const value of before) counts.set(value, (counts.get(value) ?? 0) + 1)
   if (counts.size === before.length && before.every((value) => typeof value === 'string')) return false
+  const isVector = before.length <= VECTOR_LENGTH_MAX && before.every((value) => typeof value === 'number')
+  if (isVector && (counts.size < before.length || new Set(after).size < after.length)) return true
   let added = 0
   for (const value of after) {
     const count = counts.get(value) ?? 0

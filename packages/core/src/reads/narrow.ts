@@ -24,7 +24,7 @@ export function byRecord(tools: ReadTools): ReadTracker {
   return {
     read(root, selector, keys) {
       const reads = new Reads(tools, names, keys)
-      if (typeof selector !== 'function') return reads.note(CONTENT, ...names.partAt(root, selector)) as never
+      if (typeof selector !== 'function') return reads.notePath(...names.partAt(root, selector)) as never
       return tools.observe(
         root,
         () => reads.unwrap(selector(root)) as never,
@@ -63,6 +63,15 @@ class Reads {
     const way = this.#names.of(container, step)
     this.#keys.add(way[0] + aspect)
     for (const key of way) this.#keys.add(key + SHAPE)
+  }
+
+  /** A part also shows and hides with the required fields of the records around it. */
+  notePath(...[container, step]: Part): void {
+    this.note(CONTENT, container, step)
+    for (let at: Container | undefined = container; at !== undefined; at = this.#tools.placeOf(at).parent) {
+      const map = this.#tools.placeOf(at).parent as { readonly values?: object } | undefined
+      if ('required' in Object(map?.values)) this.note(CONTENT, at)
+    }
   }
 
   /** What the selector gets for the handle of a container. */
