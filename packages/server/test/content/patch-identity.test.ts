@@ -1,3 +1,4 @@
+// Release test: its random histories are slow.
 /** The steps of a JSON Patch say which element is which, whatever their content. */
 import { type JsonValue, json, list, lww, orMap, richText, struct, text, tree } from '@joinery/core'
 import { fromMarkdown, toMarkdown } from '@joinery/prosemirror/markdown'

@@ -1,3 +1,4 @@
+// Release test: its random histories are slow.
 /** What an operation does depends neither on unrelated operations of its request, nor on unrelated edits of others. */
 import { type JsonValue, json, list, lww, orMap, orSet, pnCounter, richText, struct, text, tree } from '@joinery/core'
 import { fromMarkdown } from '@joinery/prosemirror/markdown'
