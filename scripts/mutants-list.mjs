@@ -51,7 +51,7 @@ export const mutants = [
   {
     name: 'nested-counter-without-cut',
     file: `${core}/kernel/removable-counter-state.ts`,
-    find: 'if (observed <= this.#cut(actor)) continue',
+    find: 'if (observed > this.#cut(actor)) this.#cutTo(actor, observed)',
     replace: 'continue',
     tests: [...lattice, ...named],
     only: 'lattice ormap of gcounter|removal takes away the increments',
