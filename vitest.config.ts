@@ -3,6 +3,7 @@ import { mutantPlugin } from './scripts/mutants-plugin.mjs'
 import { failedTests } from './scripts/vitest/failed-tests.ts'
 import { lineCoverage } from './scripts/vitest/line-coverage.ts'
 import { patienceMs } from './scripts/vitest/patience.ts'
+import { plainExports } from './scripts/vitest/plain-exports.ts'
 import { slowestFiles } from './scripts/vitest/slowest-files.ts'
 import { findTestFiles, type Kind, kinds } from './scripts/vitest/test-files.ts'
 
@@ -19,7 +20,7 @@ const mockingFiles = files.filter((file) => file.mocksModules && !file.isRelease
 function project(name: string, selection: Pick<TestUserConfig, 'include' | 'exclude' | 'isolate'>) {
   return {
     // Only set by scripts/mutants.mjs, which shows that the tests notice wrong merges.
-    plugins: [mutantPlugin(process.env.JOINERY_MUTANT)],
+    plugins: [mutantPlugin(process.env.JOINERY_MUTANT), plainExports],
     resolve: { conditions },
     ssr: { resolve: { conditions } },
     test: {
