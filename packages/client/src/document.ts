@@ -102,7 +102,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
         // What listeners change in response is undone with the change.
         if (event.origin === 'local') this.#undoHistory?.as('joined', () => this.#events.tell(event))
         else this.#events.tell(event)
-        this.#undoHistory?.repair(this)
+        this.#undoHistory?.repair(this, this.#replica)
       },
       onStatus: () => this.touch(),
       onPeers: (peers) => this.#presence.heard(peers),
@@ -316,6 +316,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
     this.#replica.touch?.()
     this.#presence.live(this.#replica.isLive)
     this.#migrator?.touch()
+    this.#undoHistory?.repair(this, this.#replica)
     this.#status.touch()
     this.#access.touch()
     this.#lookForServer()

@@ -160,11 +160,14 @@ export class UndoHistory {
     this.#cancel ??= this.#options.host.setTimer(this.#options.limits.markDelayMs, () => void this.flush())
   }
 
-  /** Corrects counters that this user and another have both restored, after the changes that are being applied. */
-  repair(doc: { change(mutate: () => void): unknown }): void {
+  /**
+   * Corrects counters that this user and another have both restored, after the changes that are being applied. It waits
+   * until no edit is pending: if this user's restoration were discarded, the correction would remove the only total.
+   */
+  repair(doc: { change(mutate: () => void): unknown }, replica: { readonly pending: number }): void {
     if (!this.#manager?.needsRepair) return
     Promise.resolve()
-      .then(() => doc.change(() => this.#manager?.repair()))
+      .then(() => replica.pending === 0 && doc.change(() => this.#manager?.repair()))
       .catch(() => {
         // The document takes no edits now. The next change retries, and the other user makes the same correction.
       })
