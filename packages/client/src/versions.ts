@@ -46,7 +46,7 @@ export interface KeptVersion {
 
 type WireVersion = Omit<KeptVersion, 'storedAtMs' | 'namedAtMs'> & { readonly time: string; readonly namedAt?: string }
 type DocumentRequests = typeof import('@joinery/http-client/document-requests')
-type Document = Pick<OpenDoc<FieldSpecs>, 'id' | 'status' | 'saved'>
+type Document = Pick<OpenDoc<FieldSpecs>, 'id' | 'status' | 'onStatus' | 'saved'>
 
 /** Returns the named versions and checkpoints of a document, the newest first. Rejects as `doc.history()` does. */
 export async function listVersions(doc: Document): Promise<readonly KeptVersion[]> {
@@ -74,9 +74,22 @@ export async function nameVersion(
   { version, replace }: { readonly version?: number; readonly replace?: boolean } = {},
 ): Promise<KeptVersion> {
   if (version !== undefined) checkVersion(version)
-  else if (doc.status.connection !== 'offline') await doc.saved()
-  else refuse('CLIENT_OFFLINE', 'naming the latest version needs a connection to the server')
+  else await savedWhileOnline(doc)
   return fromWire(await send(doc, { method: 'POST', body: JSON.stringify({ name, version, replace }) }))
+}
+
+/** Does not wait through an outage, after which the latest version would have all that was edited meanwhile. */
+async function savedWhileOnline(doc: Document): Promise<void> {
+  let stop: (() => void) | undefined
+  await new Promise((resolve, reject) => {
+    const check = (): void => {
+      if (doc.status.connection !== 'offline') return
+      reject(new ClientError('CLIENT_OFFLINE', 'naming the latest version needs a connection to the server'))
+    }
+    check()
+    stop = doc.onStatus(check)
+    doc.saved().then(resolve, reject)
+  }).finally(() => stop?.())
 }
 
 /** Deletes a named version, if there is one. Rejects as `nameVersion` does. */

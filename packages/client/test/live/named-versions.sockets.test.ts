@@ -1,8 +1,9 @@
 /** Named versions, as an application and a back end use them. */
 import { deleteVersion, listVersions, nameVersion, readVersion } from '@joinery/client'
 import { defineSchema, text } from '@joinery/core'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test } from 'vitest'
 import { startPeople } from '../../../server/test/live/people.ts'
+import { startProxy } from '../support/proxy.ts'
 
 const schema = defineSchema({ body: text() })
 
@@ -59,6 +60,18 @@ test('naming the latest version is refused while offline', async () => {
   await at.sync.close()
   await expect.poll(() => doc.status.connection).toBe('offline')
   doc.change(({ body }) => body.insert(0, 'Draft'))
+  await expect(nameVersion(doc, 'Approved')).rejects.toMatchObject({ code: 'CLIENT_OFFLINE' })
+})
+
+test('naming the latest version is refused if the connection drops before the edits are saved', async () => {
+  const at = await startPeople()
+  const line = await startProxy(Number(new URL(at.url).port))
+  onTestFinished(() => line.close())
+  const doc = at.client('ann', { url: line.url }).open('plan', schema)
+  await doc.loaded
+  line.cut()
+  doc.change(({ body }) => body.insert(0, 'Draft'))
+  expect(doc.status.connection).toBe('live')
   await expect(nameVersion(doc, 'Approved')).rejects.toMatchObject({ code: 'CLIENT_OFFLINE' })
 })
 
