@@ -71,10 +71,15 @@ export function valueAt<S extends FieldSpecs>(doc: SchemaDoc<S, JsonValue>, path
   if (path.some((step, i) => isHiddenKey(doc.find(path.slice(0, i)), step))) return undefined
   const found = path.length === 0 ? doc : doc.find(path)
   if (found !== undefined) return found.toJSON()
-  const parent = path.length === 1 ? doc.toJSON() : valueAt(doc, path.slice(0, -1))
-  const last = path[path.length - 1] as string | number
-  if (parent === null || typeof parent !== 'object' || !Object.hasOwn(parent, last)) return undefined
-  return (parent as { readonly [key: string | number]: JsonValue })[last]
+  const [above, last] = [path.slice(0, -1), path.at(-1) as string | number]
+  // Only the JSON of a tree has the children of a node.
+  const node = last === 'children' ? doc.find(above) : undefined
+  return memberOf(node ? node.path().reduce(memberOf, doc.toJSON()) : valueAt(doc, above), last)
+}
+
+function memberOf(value: JsonValue | undefined, key: string | number): JsonValue | undefined {
+  if (value === null || typeof value !== 'object' || !Object.hasOwn(value, key)) return undefined
+  return (value as { readonly [key: string | number]: JsonValue })[key]
 }
 
 /** `find` also reaches the rest of a deleted record, which a map hides if it lacks a required field. */

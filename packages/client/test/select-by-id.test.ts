@@ -347,3 +347,18 @@ it('a path does not lead into the hidden rest of a deleted record', () => {
   doc.apply(other.change(({ strict }) => strict.delete('s')) as Uint8Array)
   expect(seen.slice(2)).toEqual([undefined, undefined])
 })
+
+it.each(['b', 1])('a path selects the children of node %s', (node) => {
+  const { doc, readers } = filled()
+  const seen: unknown[] = []
+  selectPath(
+    readers,
+    () => doc,
+    ['pages', node, 'children'],
+    (children) => seen.push(children),
+  )
+  doc.change(({ pages }) => pages.get('c')?.name.set('renamed'))
+  doc.change(({ pages }) => pages.get('a')?.name.set('elsewhere'))
+  doc.change(({ pages }) => pages.delete('c'))
+  expect(seen).toMatchObject([[{ id: 'c', name: 'renamed' }], []])
+})

@@ -16,7 +16,7 @@ export function parseElementId(site: Site, id: string): number {
 
 /** Undefined for an id of an unknown actor. Throws `CORE_POSITION_INVALID` for a malformed id. */
 export function findElementId(site: Site, id: string): number | undefined {
-  const split = typeof id === 'string' ? id.indexOf('@') : -1
+  const split = typeof id === 'string' ? id.indexOf('@') : malformed(id)
   const counter = Number(id.slice(0, Math.max(0, split)))
   if (!Number.isInteger(counter) || counter < 1 || counter > limits.dotCounterMax) malformed(id)
   const actor = findAuthor(site, actorOf(id, split))

@@ -27,12 +27,14 @@ import * as tags from './tag-numbers.ts'
 import { depthOf, ROOT, type TreeNode } from './tree-shape.ts'
 import { TreeState } from './tree-state.ts'
 
-/** Where a node stands, or shall stand. */
+/** The position of a node. Without a sibling, it is the last child. */
 export interface NodePlace {
-  /** The id of its parent. Without it, the node stands at the top, or beside `before`. */
+  /** The id of the parent. The default is the parent of the sibling, or the top level. */
   readonly parent?: string | undefined
-  /** The id of the sibling that it stands before. Without it, it is the last child. */
+  /** The id of the next sibling. */
   readonly before?: string | undefined
+  /** The id of the previous sibling. It is ignored if `before` is given. */
+  readonly after?: string | undefined
 }
 
 /** Where a new node shall stand, and its id where the application has one. */
@@ -121,16 +123,18 @@ export class Tree<N = Struct> extends TreeState {
 
   /** A parent, and the child that a node shall stand before, if any. */
   #target(
-    { parent: id, before }: NodePlace,
+    { parent: id, before, after }: NodePlace,
     moved?: TreeNode,
   ): { readonly parent: TreeNode; readonly before: TreeNode | undefined } {
-    const sibling = before === undefined ? undefined : this.#node(before)
+    const beside = before === undefined ? (after ?? undefined) : before
+    const sibling = beside === undefined ? undefined : this.#node(beside)
     const parent = id === undefined ? (sibling?.parent ?? this[$.shape].root) : this.#node(id)
     if (sibling !== undefined && sibling.parent !== parent) {
-      refuse('CORE_POSITION_INVALID', `"${before}" has another parent`)
+      refuse('CORE_POSITION_INVALID', `"${beside}" has another parent`)
     }
     this.#checkAbove(parent, moved)
-    return { parent, before: sibling }
+    const isAfter = sibling !== undefined && before === undefined
+    return { parent, before: isAfter ? parent.children[parent.children.indexOf(sibling) + 1] : sibling }
   }
 
   /** Refuses a parent that is too deep, or below the node that is being moved there. */
@@ -159,8 +163,9 @@ export class Tree<N = Struct> extends TreeState {
   move(id: string, to: NodePlace | string = {}): void {
     const place = placeFrom(to)
     const node = this.#node(id)
-    if (place.before === id) return
+    if ((place.before ?? place.after) === id) return
     const { parent, before } = this.#target(place, node)
+    if (before === node) return
     this[$.edits].move(node, parent, before)
     this[$.nodes].recordFor(id)[$.touch]()
   }
@@ -179,12 +184,14 @@ export class Tree<N = Struct> extends TreeState {
     for (const { id } of this[$.shape].root.children.toReversed()) this.delete(id)
   }
 
-  /** Deleted nodes, without those that were deleted with one above them. `restore` brings them back. O(n). */
+  /** Deleted nodes, without those that `restore` brings back with a deleted one above them. O(n). */
   deleted(): N[] {
     // No patch reports what happens to deleted nodes, so a selector must run after every change.
     this[$.place].site.onRead?.(rootOf(this))
     return Array.from(this[$.shape].all())
-      .filter((node) => !node.shows && this[$.isDeletedItself](node.id))
+      .filter(
+        (node) => !node.shows && (this[$.isDeletedItself](node.id) || node.parent?.id === ROOT || node.parent?.shows),
+      )
       .map((node) => this.#handle(node))
   }
 

@@ -83,6 +83,27 @@ test('list.at finds nothing without an index', () => {
   expect(filled().doc.root.list.at(none)).toBeUndefined()
 })
 
+test('list.deleteById names a missing id', () => {
+  expect(() => filled().doc.change(({ list }) => list.deleteById(none))).toThrow('"undefined" is not an element id')
+})
+
+test.each([
+  ['x', 'y', 'yxz'],
+  ['x', 'z', 'yzx'],
+  ['z', 'x', 'xzy'],
+  ['y', 'x', 'xyz'],
+  ['y', 'y', 'xyz'],
+  ['b', 'y', 'xybz'],
+])('node %s moved after %s gives %s', (id, after, order) => {
+  const { doc } = filled()
+  doc.change(({ tree }) => {
+    tree.create({}, { id: 'x', parent: 'a' })
+    for (const each of 'zy') tree.create({}, { id: each, after: 'x' })
+    tree.move(id, { after })
+  })
+  expect(doc.root.tree.children('a').map((child) => child.id)).toEqual([...order])
+})
+
 test('a node in place of its id is the parent', () => {
   const { doc } = filled()
   doc.change(({ tree }) => [tree.move('b', tree.get('a') as never), tree.create({}, tree.get('a') as never)])
