@@ -1,11 +1,13 @@
 /** Where one request finds examples of a field, beyond the records next to the one that it writes. */
 import { type Container, counterpart, type Doc, LwwRegister, OrMap, Struct, Tree } from '@joinery/core'
 import { deletedNodesIn, type Found, fieldsOf, placeOf, removedValuesIn } from '@joinery/core/internal'
+import { FieldTypes } from './field-types.ts'
 import { contentOf, fieldPlace, innerPlace, placeName } from './places.ts'
 import { RemovedTypes } from './removed-types.ts'
 
 export class Examples {
   readonly removed: RemovedTypes = new RemovedTypes()
+  readonly fieldTypes: FieldTypes = new FieldTypes()
   readonly #present: Doc
   /** By place. Made when a search first ends at its limit, because that reads the whole document. */
   #fields: Map<string, Container> | undefined
@@ -30,6 +32,7 @@ export class Examples {
 
   /** Makes a field that the request writes an example for its later operations. */
   add(field: Container): void {
+    this.fieldTypes.written(field)
     if (!(field instanceof LwwRegister)) this.#fields?.set(placeName(field), field)
   }
 

@@ -1,6 +1,6 @@
 /** Operations on the typed values of a map. Those of `@joinery/sync` would write plain JSON in their place. */
 import { Doc, type JsonValue, OrMap, Struct, specOf } from '@joinery/core'
-import { below, childOf, isObject, type JsonObject } from '@joinery/core/internal'
+import { below, childOf, fits, isObject, type JsonObject } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
 import { applyOperation, type Operation, OperationError } from '@joinery/sync'
 import { array, member, onlyMembers, text } from '@joinery/sync/internal'
@@ -11,8 +11,8 @@ import { lineageOf } from './lineage.ts'
 import { mergePatch, mergeRecord } from './patch.ts'
 import { presentPointer, tokensOf } from './pointers.ts'
 import { Shape } from './shape.ts'
-import { holdsTyped, isTypedMember, isTypedStep, pointersOf } from './typed-values.ts'
-import { takes } from './types.ts'
+import { holdsTyped, isTypedMember, isTypedStep, pointersOf, setsContainer, setsRecords } from './typed-values.ts'
+import { specFor, takes } from './types.ts'
 import { memberType, removeKey, writeKey, writeMember } from './write.ts'
 import { writeJson } from './write-json.ts'
 
@@ -28,11 +28,24 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
     if (isObject(op.value)) merge(map, op.value, shape, patching)
     return isObject(op.value)
   }
+  return set(map, op, shape, context)
+}
+
+/** A register beside another value would show only until the next edit of that value. */
+function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): boolean {
   onlyMembers(op, 'key', 'value', 'ts_unix_ns')
   const [key, value] = [text(op, 'key'), member(op, 'value')]
-  if (!isObject(value) || shape.inner.elementType !== 'record') return false
-  writeKey(map, key, { type: 'record', value, shape: shape.inner }, context)
-  return true
+  if (setsRecords(op, shape)) {
+    writePatched(map, key, value, shape.inner, context)
+    return true
+  }
+  if (!setsContainer(map, op)) return false
+  if (map.getLww(key) !== undefined) map.open(key, specFor('lww')).observedReset()
+  if (writeTyped(map, key, value, shape.inner, context)) return true
+  const isJson = fits(below(map, key), value)
+  if (isJson) writeJson(map, [key], value, context)
+  else removeKey(map, key, context)
+  return isJson
 }
 
 function merge(map: OrMap, members: Operation, shape: Shape, context: WriteContext): void {

@@ -17,11 +17,12 @@ export interface Kind {
 
 export function kindOf(found: Found): Kind {
   const struct = found instanceof Struct ? found : undefined
+  const mayBeRich = mayBeRichText(struct)
   return {
     type: isContainer(found) ? typeOf(found) : undefined,
     isPlainObject: !isContainer(found) && isObject(found),
-    isRichText: isRichText(struct),
-    mayBeRichText: mayBeRichText(struct),
+    isRichText: mayBeRich && isRichText(struct),
+    mayBeRichText: mayBeRich,
     hasText: struct !== undefined && childOf(struct, 'text') !== undefined,
   }
 }

@@ -3,7 +3,7 @@
  * request, and otherwise by the values that the same place has in other records.
  */
 import { type Container, type JsonValue, Struct } from '@joinery/core'
-import { childOf, type Found, isArray, isObject, placeOf } from '@joinery/core/internal'
+import { childOf, type Found, isArray, isObject, isUnwritten, placeOf } from '@joinery/core/internal'
 import { isContent } from '../rich-text/content.ts'
 import { isStoredForm } from '../rich-text/stored.ts'
 import { refuse, type WriteContext } from './context.ts'
@@ -19,14 +19,19 @@ const SEARCHED_MAX = 1000
 
 interface Search {
   readonly examples: Examples
+  /** Where it begins. The records of a collection share their examples, so for them it is the collection. */
+  readonly origin: Container
   /** Whether it has left out elements of a collection. */
   isPartial: boolean
 }
 
+/** @param isWide whether the collections that are in the same list or map count as alike. */
+type Source = (isWide: boolean) => Iterable<Found>
+
 export class Shape {
   readonly #search: Search
   readonly #place: string
-  readonly #examples: () => Iterable<Found>
+  readonly #examples: Source
   /** The name of a type, an object with the types of fields, or `[collection type, type of its elements]`. */
   readonly #declared: JsonValue | undefined
   readonly #fields = new Map<string, Shape>()
@@ -34,7 +39,7 @@ export class Shape {
   #inner: Shape | undefined
   #sampled: readonly Kind[] | undefined
 
-  private constructor(search: Search, place: string, examples: () => Iterable<Found>, declared?: JsonValue) {
+  private constructor(search: Search, place: string, examples: Source, declared?: JsonValue) {
     this.#search = search
     this.#place = place
     this.#examples = examples
@@ -43,35 +48,42 @@ export class Shape {
 
   /** The shape of a container's own place. */
   static of(container: Container, { examples }: Pick<WriteContext, 'examples'>, declared?: JsonValue): Shape {
-    return Shape.#of({ examples, isPartial: false }, container, declared)
+    return Shape.#of({ examples, origin: collectionOf(container), isPartial: false }, container, declared)
   }
 
   static #of(search: Search, container: Container, declared?: JsonValue): Shape {
-    const examples = function* (): Iterable<Found> {
+    const examples = function* (isWide: boolean): Iterable<Found> {
       yield search.examples.later(container)
       yield container
       const { parent, step } = placeOf(container)
       // Only records are alike: a map can have a list of records beside a list of numbers.
-      if (parent instanceof Struct) yield* Shape.#of(search, parent).field(`${step}`).#examples()
-      else if (parent !== undefined && container instanceof Struct) yield* Shape.#of(search, parent).inner.#examples()
+      if (parent instanceof Struct) yield* Shape.#of(search, parent).field(`${step}`).#examples(isWide)
+      else if (parent !== undefined && (isWide || container instanceof Struct)) {
+        yield* Shape.#of(search, parent).inner.#examples(isWide)
+      }
     }
     return new Shape(search, placeName(container), examples, declared)
   }
 
   /** The shape of one container below, for where that need not be like its siblings. */
   at(container: Container): Shape {
-    const shape = this.#containers.get(container) ?? Shape.#of(this.#search, container)
+    const shape = this.#containers.get(container) ?? Shape.of(container, this.#search)
     this.#containers.set(container, shape)
     return shape
   }
 
-  /** The shape of a field of the records here. */
+  /** The shape of a field of the records here. If none has it, those of the collections beside theirs count. */
   field(name: string): Shape {
     const known = this.#fields.get(name)
     if (known !== undefined) return known
     const [search, records, place] = [this.#search, this.#examples, fieldPlace(this.#place, name)]
-    const examples = function* (): Iterable<Found> {
-      for (const found of records()) if (found instanceof Struct) yield childOf(found, name)
+    const examples = function* (isWide: boolean): Iterable<Found> {
+      let isKnown = false
+      for (const field of fieldsNamed(name, records(isWide))) {
+        isKnown ||= !isUnwritten(field)
+        yield field
+      }
+      if (!isKnown && !isWide && !search.isPartial) yield* fieldsNamed(name, records(true))
       if (search.isPartial) yield search.examples.anywhere(place)
     }
     const types = this.#declared
@@ -84,9 +96,9 @@ export class Shape {
   /** The shape of what the lists, maps or trees here hold. */
   get inner(): Shape {
     const [search, collections] = [this.#search, this.#examples]
-    const examples = function* (): Iterable<Found> {
+    const examples = function* (isWide: boolean): Iterable<Found> {
       let left = SEARCHED_MAX
-      for (const collection of collections()) {
+      for (const collection of collections(isWide)) {
         for (const found of examplesIn(collection)) {
           if (left === 0) {
             search.isPartial = true
@@ -104,7 +116,7 @@ export class Shape {
 
   get #sample(): readonly Kind[] {
     if (this.#sampled === undefined) {
-      const kinds = Array.from(take(this.#examples(), SAMPLE_SIZE), kindOf)
+      const kinds = Array.from(take(this.#examples(false), SAMPLE_SIZE), kindOf)
       const isTyped = kinds.some(({ type }) => type !== undefined && type !== 'lww')
       this.#sampled = isTyped ? kinds : [...kinds, ...this.#search.examples.removed.at(this.#place)]
     }
@@ -129,7 +141,9 @@ export class Shape {
 
   /** The type of a field. A register counts least, because that is what a field of unknown type is written as. */
   get fieldType(): ContentType {
-    return this.declaredType ?? this.#types.find((type) => type !== 'lww') ?? 'lww'
+    const { examples, origin } = this.#search
+    const infer = (): ContentType => this.#types.find((type) => type !== 'lww') ?? 'lww'
+    return this.declaredType ?? examples.fieldTypes.get(this.#place, origin, infer)
   }
 
   /** The type of all elements; undefined if they are plain or mixed. Plain objects among records do not count. */
@@ -144,6 +158,12 @@ export class Shape {
   get isTyped(): boolean {
     const type = this.elementType
     return type === 'ormap' || type === 'rga' ? this.inner.isTyped : type !== undefined
+  }
+
+  /** Whether the elements here are records, or lists or maps that lead to records. */
+  get hasRecords(): boolean {
+    const type = this.elementType
+    return type === 'ormap' || type === 'rga' ? this.inner.hasRecords : type === 'record'
   }
 
   /** Whether only records can be meant here. */
@@ -172,6 +192,18 @@ export class Shape {
 }
 
 const JSON_TYPES: readonly ContentType[] = ['ormap', 'rga', 'text']
+
+function collectionOf(container: Container): Container {
+  const { parent } = placeOf(container)
+  return parent !== undefined && container instanceof Struct ? collectionOf(parent) : container
+}
+
+function* fieldsNamed(name: string, records: Iterable<Found>): Iterable<Container> {
+  for (const found of records) {
+    const field = found instanceof Struct ? childOf(found, name) : undefined
+    if (field !== undefined) yield field
+  }
+}
 
 /** Skips what is undefined. */
 function* take(all: Iterable<Found>, count: number): Iterable<Found> {

@@ -1,11 +1,13 @@
 /** Finds the parts of a patch that concern values which would lose their type if they were written as JSON. */
 import { Container, type JsonValue, LwwRegister, OrMap, Rga } from '@joinery/core'
-import { childOf, containersIn, type Found, isObject } from '@joinery/core/internal'
-import { contentOf } from './places.ts'
+import { below, childOf, containersIn, type Found, isObject } from '@joinery/core/internal'
+import type { Operation } from '@joinery/sync'
+import { contentOf, isContainer } from './places.ts'
 import { childAtToken, tokensOf } from './pointers.ts'
 import type { Shape } from './shape.ts'
+import { takes } from './types.ts'
 
-const isCollection = (found: Found): found is OrMap | Rga => found instanceof OrMap || found instanceof Rga
+export const isCollection = (found: Found): found is OrMap | Rga => found instanceof OrMap || found instanceof Rga
 
 /** Whether a value has anything but maps, lists and plain values in it. */
 export function holdsTyped(found: Found): boolean {
@@ -14,6 +16,20 @@ export function holdsTyped(found: Found): boolean {
     if (holdsTyped(inner)) return true
   }
   return false
+}
+
+/** Whether an operation is a `set` of a key that has more than a register. */
+export function setsContainer(map: Found, { type, key }: Operation): boolean {
+  if (!(map instanceof OrMap) || type !== 'set' || typeof key !== 'string') return false
+  return isContainer(below(map, key)) || map.conflicts(key).length > 0
+}
+
+/**
+ * Whether the `set` of a key writes records. Released programs read other values under new keys with `getLww`.
+ * @param shape of the map.
+ */
+export function setsRecords({ value = null }: Operation, { inner }: Shape): boolean {
+  return typeof value === 'object' && inner.hasRecords && takes(inner.elementType ?? 'lww', value)
 }
 
 /** @param shape of the map. */

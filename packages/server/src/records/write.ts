@@ -37,6 +37,7 @@ import type { Origins } from './lineage.ts'
 import { isContainer } from './places.ts'
 import { ID, recordIdOf } from './record-ids.ts'
 import type { Shape } from './shape.ts'
+import { holdsTyped, isCollection } from './typed-values.ts'
 import { type ContentType, shows, specFor, storedType, takes, typeOf, valuesOf } from './types.ts'
 import { writeJson } from './write-json.ts'
 import { writeText } from './write-text.ts'
@@ -200,7 +201,12 @@ export function writeMember(map: OrMap, key: string, value: JsonValue, shape: Sh
   const found = below(map, key)
   const isPlain = context.addsPlain && typeof value !== 'object' && !isContainer(found) && !isInRecord(map)
   if (isPlain || (shape.isJson && !shape.isTyped && fits(found, value))) writeJson(map, [key], value, context)
-  else writeKey(map, key, { type: memberType(found, value, shape), value, shape }, context)
+  else writeKey(map, key, { type: memberType(found, value, shape), value, shape: shapeOf(found, shape) }, context)
+}
+
+/** In a mixed map, a list or map goes by its own content. */
+function shapeOf(member: Found, all: Shape): Shape {
+  return isCollection(member) && !all.declaredType && !all.isTyped && holdsTyped(member) ? all.at(member) : all
 }
 
 function isInRecord(container: Container): boolean {

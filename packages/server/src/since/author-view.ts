@@ -9,11 +9,12 @@ import type { PastStates } from '../documents/past-states.ts'
 import { ServerError } from '../errors.ts'
 import type { Past } from '../records/context.ts'
 import { hasMigrationBeyond } from '../records/restore.ts'
+import { setsContainer } from '../records/typed-values.ts'
 import type { DocumentType, Operation } from '../types.ts'
 import { type Parts, splitNewer } from './changed-targets.ts'
 import { OfflineCopy } from './offline-copy.ts'
 import { type Part, plan } from './plan.ts'
-import { overwritesRecord, setsRecord } from './whole-values.ts'
+import { innermost, overwritesRecord, setsRecord, targetOf } from './whole-values.ts'
 
 export interface AuthorView {
   readonly observed: Observed | undefined
@@ -42,7 +43,8 @@ export async function authorView(
   request: Request,
 ): Promise<AuthorView> {
   if (since === 0 || since >= head.version) return PRESENT
-  const past = needsPast(request) ? (await pasts.at(head, since))?.doc : undefined
+  const setsValue = (op: Operation): boolean => setsContainer(targetOf(doc, request.type, op), innermost(op))
+  const past = needsPast(request) || request.ops.some(setsValue) ? (await pasts.at(head, since))?.doc : undefined
   const parts = planFor(request, doc, past)
   const copy = past && parts.flat().some(({ isOnCopy }) => isOnCopy) ? new OfflineCopy(doc, past) : undefined
   const own = doc.version().get(doc.actor.id)
@@ -55,7 +57,10 @@ export async function authorView(
     seenIds: idsIn(past, copy),
     nextParts: () => parts.shift(),
     ...(copy && { copy }),
-    ...(past && { split: (op) => splitNewer({ present: doc, past, seen: copy?.doc ?? past }, request.type, op) }),
+    split(op) {
+      if (past === undefined) return setsValue(op) ? { newer: op } : { rest: op }
+      return splitNewer({ present: doc, past, seen: copy?.doc ?? past }, request.type, op)
+    },
   }
 }
 

@@ -3,7 +3,7 @@ import { Container, counterpart, type Doc, isSameJson, type JsonValue, OrMap, Rg
 import { type Found, isArray, isObject } from '@joinery/core/internal'
 import type { DocumentType, Operation } from '@joinery/sync'
 import { childAt, tokensOf } from '../records/pointers.ts'
-import { holdsTyped } from '../records/typed-values.ts'
+import { holdsTyped, setsContainer } from '../records/typed-values.ts'
 import { withMembers } from './edits.ts'
 import { innermost, setsRecord, stepsOf, targetOf } from './whole-values.ts'
 
@@ -54,6 +54,7 @@ export function splitNewer(versions: Versions, type: DocumentType, op: Operation
   const steps = stepsOf(type, op)
   const isNewer = (...keys: JsonValue[]): boolean => leadsToNewer(versions, [...steps, ...keys])
   if (kind === 'create' && isNewer(id)) return { newer: op }
+  if (kind === 'set' && setsNewerContainer(versions, type, op)) return { newer: op }
   if (kind === 'set')
     return (setsRecord(op) ? isNewer() : isObject(value) && isNewer(key)) ? { newer: op } : { rest: op }
   if (kind === 'merge' && isObject(value)) {
@@ -68,6 +69,13 @@ export function splitNewer(versions: Versions, type: DocumentType, op: Operation
   const keys = new Set(added.map(keyOf).filter((name) => isNewer(name)))
   const part = (some: Operation[]): Operation => withMembers(op, { patch: some })
   return split(op, patch, (step) => keys.has(keyOf(step)), part)
+}
+
+function setsNewerContainer({ present, past, seen }: Versions, type: DocumentType, op: Operation): boolean {
+  const map = targetOf(seen, type, op)
+  const isIn = (doc: Doc): boolean =>
+    setsContainer(map ? counterpart(map, doc) : targetOf(doc, type, op), innermost(op))
+  return isIn(present) && !isIn(seen) && !isIn(past)
 }
 
 function split<T>(

@@ -7,7 +7,7 @@ import { below, type Found, isArray, isObject, type JsonObject, placeOf } from '
 import { type DocumentType, type Operation, ROOT_FIELD } from '@joinery/sync'
 import { childAt, tokensOf } from '../records/pointers.ts'
 import type { Shape } from '../records/shape.ts'
-import { isTypedMember, isTypedStep } from '../records/typed-values.ts'
+import { isTypedMember, isTypedStep, setsContainer, setsRecords } from '../records/typed-values.ts'
 
 /** The operation that `update` wraps, with the type that it names. */
 export function innermost(op: Operation): Operation {
@@ -53,8 +53,8 @@ export function writesDifference(doc: Doc, type: DocumentType, outer: Operation,
     const steps = isArray(op.patch) ? op.patch.filter(isObject) : []
     return steps.some((step) => writesOver(target, step) || isTypedStep(target, step, shape))
   }
+  if (op.type === 'set') return setsContainer(target, op) || setsRecords(op, shape)
   if (!isObject(op.value)) return false
-  if (op.type === 'set') return shape.inner.elementType === 'record'
   return (
     isInRecord(target) ||
     mergesOver(target, op.value) ||

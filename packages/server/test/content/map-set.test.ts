@@ -1,0 +1,95 @@
+import { ewFlag, type JsonValue, list, orMap, orSet, pnCounter, type Spec, struct, text } from '@joinery/core'
+import { describe, expect, test } from 'vitest'
+import { testApp } from '../http/harness.ts'
+import { merge, op, patch, Requests, replace } from './requests.ts'
+
+const card = struct({ title: text() })
+const setKey = (key: string, value: JsonValue) => op(['map'], 'ormap', 'set', { key, value })
+const increment = { type: 'update', key: 'a', of: 'pncounter', op: { type: 'increment' } }
+const holding = (spec: Spec<unknown>, value: JsonValue) =>
+  new Requests({ map: orMap(spec) }, ({ map }) => map.set('a', value as never))
+
+const VALUES: [string, Spec<unknown>, JsonValue, JsonValue][] = [
+  ['text', text(), 'one', 'two'],
+  ['counter', pnCounter(), 5, 2],
+  ['flag', ewFlag(), false, true],
+  ['set', orSet(), [1], [2]],
+  ['list', list(), [1], [2, 3]],
+  ['map', orMap(), { x: 1 }, { x: 2 }],
+  ['record', card, { title: 'one' }, { title: 'two' }],
+  ['list of records', list(card), [{ title: 'one' }], [{ title: 'one' }, { title: 'two' }]],
+  ['map of records', orMap(card), { x: { title: 'one' } }, { x: { title: 'two' }, y: { title: 'three' } }],
+]
+
+type Write = (requests: Pick<ReturnType<typeof holding>, 'send' | 'put'>, value: JsonValue) => unknown
+
+describe.each<[string, Write]>([
+  ['set', (requests, value) => requests.send([setKey('a', value)])],
+  ['merge', (requests, a) => requests.send([merge(['map'], { a })])],
+  ['patch', (requests, value) => requests.send([patch(['map'], replace('/a', value))])],
+  ['PUT', (requests, a) => requests.put({ map: { type: 'ormap', value: { a, other: [1] } } })],
+])('%s', (_, write) => {
+  test.each(VALUES)('writes into a %s', async (_, spec, before, after) => {
+    const requests = holding(spec, before)
+    await write(requests, after)
+    const { map } = requests.device.root
+    expect([map.toJSON().a, map.getLww('a'), map.conflicts('a')]).toEqual([after, undefined, []])
+  })
+
+  test.each(VALUES)('replaces a %s by a value that it does not take', async (_, spec, before) => {
+    const requests = holding(spec, before)
+    await write(requests, 0.5)
+    const { map } = requests.device.root
+    expect([map.getLww('a'), map.conflicts('a')]).toEqual([0.5, []])
+  })
+
+  test('adds records to a list that is beside a list of numbers', async () => {
+    const requests = new Requests({ map: orMap(list(card)) }, ({ map }) => map.set('a', [{ title: 'one' }]))
+    await requests.send([op(['map', 'other'], 'rga', 'insert', { index: 0, values: [1] })])
+    await write(requests, [{ title: 'one' }, { title: 'two' }])
+    requests.edit(({ map }) => map.open('a').get(1)?.title.insert(3, '!'))
+    expect(requests.device.root.map.toJSON().a).toEqual([{ title: 'one' }, { title: 'two!' }])
+  })
+})
+
+test.each(VALUES.slice(0, 6))('set writes a register under a new key beside a %s', async (_, spec, before, after) => {
+  const requests = holding(spec, before)
+  await requests.send([setKey('b', before), setKey('b', after)])
+  expect(requests.device.root.map.getLww('b')).toEqual(after)
+})
+
+test('set reaches a value that a register hides', async () => {
+  const requests = new Requests({ map: orMap(pnCounter()) }, ({ map }) => map.set('a', 1))
+  await requests.send([op(['map', 'a'], 'lww', 'set', { set: 5 }), setKey('a', 10)])
+  requests.edit(({ map }) => map.open('a').increment())
+  expect(requests.server.toJSON()).toEqual({ map: { a: 11 } })
+})
+
+test('set writes into a counter with a timestamp too, which the HTTP client always sends', async () => {
+  const { call } = await testApp()
+  const ops = [increment, { type: 'set', key: 'a', value: 10, ts_unix_ns: 1000 }, increment]
+  const { json } = await call('POST', '/v1/docs/map/ops', { body: { type: 'ormap', ops } })
+  expect(json.snapshot).toEqual({ a: 11 })
+})
+
+test('set with since keeps the increments of others in a document that is a map', async () => {
+  const { call } = await testApp()
+  const send = (ops: object[], since = 0) => call('POST', '/v1/docs/map/ops', { body: { type: 'ormap', ops, since } })
+  await send([increment, increment])
+  expect((await send([{ type: 'set', key: 'a', value: 10 }], 1)).json.snapshot).toEqual({ a: 11 })
+})
+
+test('set with since keeps what others have typed', async () => {
+  const requests = new Requests({ map: orMap(text()) }, ({ map }) => map.set('a', 'red car'))
+  requests.edit(({ map }) => map.open('a').insert(7, ' sold'))
+  await requests.send([setKey('a', 'blue car')], 1)
+  expect(requests.server.toJSON()).toEqual({ map: { a: 'blue car sold' } })
+})
+
+test.each(VALUES)('set with since writes into a %s that others have added', async (_, spec, before, after) => {
+  const requests = holding(spec, before)
+  requests.edit(({ map }) => map.set('b', before as never))
+  await requests.send([setKey('b', after)], 1)
+  const { map } = requests.device.root
+  expect([map.toJSON().b, map.getLww('b'), map.conflicts('b')]).toEqual([after, undefined, []])
+})
