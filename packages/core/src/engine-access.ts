@@ -1,4 +1,6 @@
 /** What other packages need of containers beyond their public members. Only `keepPresent` changes one. */
+import { replicaOf } from './causality/actor.ts'
+import { dotActor } from './causality/dot.ts'
 import type { VersionVector } from './causality/version-vector.ts'
 import type { SchemaDoc } from './document/doc.ts'
 import type { FieldSpecs } from './document/schema.ts'
@@ -6,6 +8,7 @@ import type { Container, Place } from './kernel/container.ts'
 import * as $ from './kernel/members.ts'
 import type { Path } from './kernel/patch.ts'
 import { UNWRITTEN } from './kernel/register.ts'
+import { SELF } from './kernel/site.ts'
 import type { RichText } from './rich/rich-text.ts'
 import type { LwwRegister } from './types/lww-register.ts'
 import type { OrMap } from './types/or-map.ts'
@@ -55,6 +58,13 @@ export function* containersIn(map: OrMap): Iterable<Container> {
 /** What a map still has of the containers under removed keys: their counters and sequences, without content. */
 export function* removedValuesIn(map: OrMap): Iterable<Container> {
   for (const { key, child } of map.slots.all()) if (child && !map.has(key) && !child.isBottom()) yield child
+}
+
+/** Whether another replica has made the last edit of a key, and after a given time. */
+export function isEditedElsewhereAfter(map: OrMap, key: string, timeMicros: number): boolean {
+  const last = map.presence(key)
+  const nameOf = (actor: number): string => replicaOf(map[$.place].site.actors.id(actor))
+  return last !== undefined && last.time > timeMicros && nameOf(dotActor(last.dot)) !== nameOf(SELF)
 }
 
 /** The deleted nodes of a tree that still have content, at any depth. */

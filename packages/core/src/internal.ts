@@ -19,6 +19,7 @@ export {
   deletedNodesIn,
   fieldsOf,
   idRunsOf,
+  isEditedElsewhereAfter,
   isUnwritten,
   keepPresent,
   partsAt,

@@ -1,9 +1,9 @@
 /** Operations on the typed values of a map. Those of `@joinery/sync` would write plain JSON in their place. */
 import { Doc, type JsonValue, OrMap, Struct, specOf } from '@joinery/core'
-import { below, childOf, fits, isObject, type JsonObject } from '@joinery/core/internal'
+import { below, childOf, fits, isEditedElsewhereAfter, isObject, type JsonObject } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
 import { applyOperation, type Operation, OperationError } from '@joinery/sync'
-import { array, member, onlyMembers, text } from '@joinery/sync/internal'
+import { array, member, onlyMembers, stampOf, text } from '@joinery/sync/internal'
 import { hasContent, isTransfer } from '../rich-text/content.ts'
 import { copiesIn, withCopies } from '../rich-text/copies.ts'
 import { type Past, refuse, type WriteContext } from './context.ts'
@@ -35,6 +35,9 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
 function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): boolean {
   onlyMembers(op, 'key', 'value', 'ts_unix_ns')
   const [key, value] = [text(op, 'key'), member(op, 'value')]
+  const { timeMicros } = stampOf(op, context)
+  // Edits over HTTP carry the time of their arrival, so the first of a queue would beat all that follow it.
+  if (timeMicros !== undefined && setsContainer(map, op) && isEditedElsewhereAfter(map, key, timeMicros)) return true
   if (setsRecords(op, shape)) {
     writePatched(map, key, value, shape.inner, context)
     return true

@@ -8,7 +8,7 @@ let micros = 0
 const clock = new HybridClock(() => ++micros)
 export const actor = (name: string) => ({ id: actorId(replicaId(name), new Uint8Array(12)), clock })
 export const caller = { node: 'backend' } as Caller
-export const moment = { nowMs: 0, driftMsMax: 0 }
+export const moment = { nowMs: 0, driftMsMax: 1000 }
 
 /** Returns the change that a request makes. */
 export const request = (server: Doc, write: (context: WriteContext) => void): Uint8Array =>

@@ -72,6 +72,12 @@ test('set writes into a counter with a timestamp too, which the HTTP client alwa
   expect(json.snapshot).toEqual({ a: 11 })
 })
 
+test('set with an earlier timestamp loses to the edit of a device', async () => {
+  const requests = holding(text(), 'newer')
+  await requests.send([{ ...setKey('a', 'older'), ts_unix_ns: 1000 }])
+  expect(requests.server.toJSON()).toEqual({ map: { a: 'newer' } })
+})
+
 test('set with since keeps the increments of others in a document that is a map', async () => {
   const { call } = await testApp()
   const send = (ops: object[], since = 0) => call('POST', '/v1/docs/map/ops', { body: { type: 'ormap', ops, since } })
