@@ -10,7 +10,12 @@ import { findProgram, type Opened, startProgram } from './programs.ts'
 const advice =
   'Firefox. Debian: apt-get install --no-install-recommends firefox-esr; macOS: brew install firefox. Elsewhere set JOINERY_FIREFOX to the program.'
 
-export async function openFirefox(profile: string): Promise<Opened> {
+export interface Firefox extends Opened {
+  /** Like `run`, in the browser's own window, where input methods attach. Needs `hasWindowAccess`. */
+  runInWindow(expression: string): Promise<string>
+}
+
+export async function openFirefox(profile: string, { hasWindowAccess = false } = {}): Promise<Firefox> {
   const { JOINERY_FIREFOX: named } = process.env
   const mac = '/Applications/Firefox.app/Contents/MacOS/firefox'
   const program = findProgram([...(named ? [named] : []), 'firefox-esr', 'firefox', mac], advice)
@@ -20,6 +25,7 @@ export async function openFirefox(profile: string): Promise<Opened> {
   const firefox = startProgram(program, [
     '--headless',
     '--remote-debugging-port=0',
+    ...(hasWindowAccess ? ['--remote-allow-system-access'] : []),
     '--profile',
     profile,
     'about:blank',
@@ -27,16 +33,12 @@ export async function openFirefox(profile: string): Promise<Opened> {
   try {
     const send = await connect(await endpoint(firefox.said))
     await send('session.new', { capabilities: {} })
-    const { contexts } = await send('browsingContext.getTree', {})
-    const { context } = (contexts as { context: string }[])[0]!
+    const context = await firstContext(send, {})
     return {
       goto: async (url) => void (await send('browsingContext.navigate', { context, url, wait: 'complete' })),
-      async run(expression) {
-        const given = { expression, target: { context }, awaitPromise: true }
-        const answer = (await send('script.evaluate', given)) as { result?: { value: string } }
-        if (answer.result === undefined) throw new Error(`Firefox: ${JSON.stringify(answer)}`)
-        return answer.result.value
-      },
+      run: (expression) => evaluate(send, context, expression),
+      runInWindow: async (expression) =>
+        evaluate(send, await firstContext(send, { 'moz:scope': 'chrome' }), expression),
       async end() {
         const exit = once(firefox.child, 'exit')
         // In order, so that everything is on the disk. The answer may be lost with the connection.
@@ -49,6 +51,18 @@ export async function openFirefox(profile: string): Promise<Opened> {
     await firefox.end()
     throw error
   }
+}
+
+async function firstContext(send: Send, filter: object): Promise<string> {
+  const { contexts } = await send('browsingContext.getTree', filter)
+  return (contexts as { context: string }[])[0]!.context
+}
+
+async function evaluate(send: Send, context: string, expression: string): Promise<string> {
+  const given = { expression, target: { context }, awaitPromise: true }
+  const answer = (await send('script.evaluate', given)) as { result?: { value: string } }
+  if (answer.result === undefined) throw new Error(`Firefox: ${JSON.stringify(answer)}`)
+  return answer.result.value
 }
 
 async function endpoint(said: () => string): Promise<string> {

@@ -107,25 +107,6 @@ test('others see the caret with its name', async () => {
   await expect.poll(() => ben.locator('.joinery-caret-name').allTextContents()).toEqual(['Ada'])
 })
 
-test('a composition goes on while others write in the same paragraph, and both texts are there', async () => {
-  await click(ada, 'end')
-  await ada.keyboard.type('ab')
-  await shows(ben, 'P(ab)')
-  await ada.bringToFront()
-  const ime = await ada.context().newCDPSession(ada)
-  await ime.send('Input.imeSetComposition', { text: 'に', selectionStart: 1, selectionEnd: 1 })
-  await shows(ben, 'P(abに)')
-  await ben.evaluate(async () => {
-    view.dispatch(view.state.tr.insertText('X', 1))
-    await doc.saved()
-  })
-  await shows(ben, 'P(Xabに)')
-  await ime.send('Input.imeSetComposition', { text: 'にほ', selectionStart: 2, selectionEnd: 2 })
-  await ime.send('Input.insertText', { text: '日本' })
-  await shows(ada, 'P(Xab日本)')
-  await shows(ben, 'P(Xab日本)')
-})
-
 test('what is composed while suggesting is an insertion, and replaces selected text', async () => {
   await click(ada, 'end')
   await ada.keyboard.type('one two')

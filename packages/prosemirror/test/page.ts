@@ -3,7 +3,7 @@ import { defineSchema, richText } from '@joinery/core'
 import { baseKeymap } from 'prosemirror-commands'
 import { keymap } from 'prosemirror-keymap'
 import { schema as basic } from 'prosemirror-schema-basic'
-import { EditorState } from 'prosemirror-state'
+import { EditorState, TextSelection } from 'prosemirror-state'
 import { EditorView } from 'prosemirror-view'
 import { createClient } from '../../client/src/index.ts'
 import { cursorsPlugin, redoCommand, richTextPlugin, undoCommand } from '../src/index.ts'
@@ -27,7 +27,16 @@ async function open(url: string, id: string, name: string, color: string): Promi
       ],
     }),
   })
-  Object.assign(globalThis, { view, doc, suggest: () => toggleSuggesting(view.state, view.dispatch.bind(view)) })
+  const placeCaret = (position: number): void => {
+    view.dispatch(view.state.tr.setSelection(TextSelection.create(view.state.doc, position)))
+    view.focus()
+  }
+  Object.assign(globalThis, {
+    view,
+    doc,
+    placeCaret,
+    suggest: () => toggleSuggesting(view.state, view.dispatch.bind(view)),
+  })
 }
 
 Object.assign(globalThis, { openEditor: open })
