@@ -12,6 +12,11 @@ test('a byte order mark is not text', () => {
   expect(fromHtml('\uFEFF<!doctype html><p>a</p>').content).toEqual([p('a')])
 })
 
+test("Word's styles for other scripts neither set nor unset a mark", () => {
+  const marked = `<b style='mso-bidi-font-weight:\nnormal'>a</b> <i style='mso-bidi-font-style:normal'>b</i>`
+  expect(read(`${marked} <span style='color:red;mso-bidi-font-weight:bold'>c</span>`)).toBe('**a** *b* c')
+})
+
 test.each([
   ['levels', [word('·', 'a'), word('o', '<b>b</b>', 2), word('·', 'c')], '- a\n  - **b**\n- c'],
   ['numbers', [word('1.', 'a'), word('a)', 'b', 2), '<p>c</p>', word('2.', 'd')], '1. a\n   1. b\n\nc\n\n2. d'],

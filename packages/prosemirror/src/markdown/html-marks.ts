@@ -17,11 +17,11 @@ const TAGS: Readonly<Record<string, string>> = {
   tt: 'code',
 }
 
-/** What styles say of a mark: that it is there or not, in this order. */
+/** The styles that set and unset a mark. The semicolon excludes Word's own, such as `mso-bidi-font-weight`. */
 const STYLES: readonly (readonly [mark: string, isThere: RegExp, isNot: RegExp])[] = [
-  ['strong', /font-weight:(?:bold|[6-9]00)/, /font-weight:(?:normal|[1-5]00)/],
-  ['em', /font-style:(?:italic|oblique)/, /font-style:normal/],
-  ['strike', /text-decoration[a-z-]*:[^;]*line-through/, /text-decoration[a-z-]*:none/],
+  ['strong', /;font-weight:(?:bold|[6-9]00)/, /;font-weight:(?:normal|[1-5]00)/],
+  ['em', /;font-style:(?:italic|oblique)/, /;font-style:normal/],
+  ['strike', /;text-decoration[a-z-]*:[^;]*line-through/, /;text-decoration[a-z-]*:none/],
 ]
 
 export const isElement = (child: Dom.ChildNode): child is Dom.Element => 'tagName' in child
@@ -35,8 +35,8 @@ export function marksOf(element: Dom.Element, around: readonly RichMark[]): read
   const marks = new Map(around.map((mark) => [mark.type, mark]))
   const tag = Object.hasOwn(TAGS, element.tagName) ? TAGS[element.tagName] : undefined
   if (tag !== undefined) marks.set(tag, { type: tag })
-  const style = (attributeOf(element, 'style') ?? '').toLowerCase().replace(/\s+/g, '')
-  for (const [type, isThere, isNot] of style === '' ? [] : STYLES) {
+  const style = `;${attributeOf(element, 'style') ?? ''}`.toLowerCase().replace(/\s+/g, '')
+  for (const [type, isThere, isNot] of style === ';' ? [] : STYLES) {
     if (isThere.test(style)) marks.set(type, { type })
     else if (isNot.test(style)) marks.delete(type)
   }
