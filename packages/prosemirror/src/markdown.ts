@@ -4,13 +4,15 @@ import { splitFrontMatter } from './markdown/front-matter.ts'
 import { toBasic, toTiptap } from './markdown/names.ts'
 import { readBlocks } from './markdown/read.ts'
 import { findTasks } from './markdown/tasks.ts'
-import { tokenize } from './markdown/tokenizer.ts'
+import { linkingTokenizer, tokenize, tokenizer } from './markdown/tokenizer.ts'
 import { documentMarkdown } from './markdown/write-blocks.ts'
 import { documentHtml } from './markdown/write-html.ts'
 
 export interface FromMarkdownOptions {
   /** How nodes and marks are called: as in `prosemirror-schema-basic`, the default, or as in TipTap. */
   readonly names?: 'basic' | 'tiptap'
+  /** Whether bare web and email addresses become links, as on GitHub. By default they stay text. */
+  readonly autolinks?: boolean
 }
 
 /**
@@ -32,9 +34,9 @@ export function toHtml({ content = [] }: { readonly content?: readonly RichNode[
  * Rich text from Markdown, for `set()` of a field. HTML in it stays text, and front matter becomes a code block.
  * Throws `CORE_LIMIT_EXCEEDED` if lists and quotes are nested too deeply.
  */
-export function fromMarkdown(markdown: string, { names = 'basic' }: FromMarkdownOptions = {}): RichDocument {
+export function fromMarkdown(markdown: string, { names = 'basic', autolinks }: FromMarkdownOptions = {}): RichDocument {
   const { head, body } = splitFrontMatter(markdown.replace(/^\uFEFF/, ''))
-  const tokens = tokenize(body)
+  const tokens = tokenize(body, autolinks ? linkingTokenizer : tokenizer)
   // The usual schema of ProseMirror has no lists of tasks: there a box stays text.
   if (names === 'tiptap') findTasks(tokens)
   const read = [...head, ...readBlocks(tokens)]

@@ -28,3 +28,13 @@ test('exported text is not taken for front matter', () => {
   const content = [p('+++'), p('a = 1'), p('+++')]
   expect(fromMarkdown(toMarkdown({ content })).content).toEqual(content)
 })
+
+test.each([
+  ['See https://example.com/a%20b.', 'See [https://example.com/a%20b](https://example.com/a%20b).'],
+  ['(www.example.com/a)', '([www.example.com/a](http://www.example.com/a))'],
+  ['ann@example.com', '[ann@example.com](mailto:ann@example.com)'],
+  ['README.md, //example.com, www. and `www.example.com`', 'README.md, //example.com, www. and `www.example.com`'],
+])('finds the addresses in %s only on request', (markdown, linked) => {
+  expect(toMarkdown(fromMarkdown(markdown, { autolinks: true }))).toBe(`${linked}\n`)
+  expect(toMarkdown(fromMarkdown(markdown))).toBe(`${markdown}\n`)
+})

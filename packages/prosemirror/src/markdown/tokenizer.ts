@@ -4,6 +4,16 @@ import Markdown, { type MarkdownIt, type Token } from 'markdown-it'
 
 export const tokenizer: MarkdownIt = createTokenizer(100)
 
+/** Also finds bare addresses. Of those without a scheme it takes only `www.`, since `README.md` is a domain, too. */
+export const linkingTokenizer: MarkdownIt = createTokenizer(100).set({ linkify: true })
+linkingTokenizer.normalizeLinkText = (url) => url
+linkingTokenizer.linkify.add('//', null).add('www.', {
+  validate: (text, at, self) => Math.max(0, self.testSchemaAt(`//${text.slice(at, at + 2048)}`, 'http:', 0) - 2),
+  normalize(match) {
+    match.url = `http://${match.url}`
+  },
+})
+
 /** For Markdown that was written here. It goes as deep as `fromHtml`. */
 export const exportTokenizer: MarkdownIt = createTokenizer(500)
 
