@@ -120,9 +120,10 @@ export abstract class Container extends RetiredMembers implements Encodable {
 
   constructor(at: Actor | Place) {
     super()
-    this[$.place] = 'site' in at ? at : rootPlace(new ContainerSite(at, true))
-    this[$.born] = this[$.place].site.made++
-    if (this[$.place].depth > limits.containerDepthMax) {
+    const place = 'site' in at ? at : rootPlace(new ContainerSite(at, true))
+    this[$.place] = place
+    this[$.born] = place.site.made++
+    if (place.depth > limits.containerDepthMax) {
       refuse('CORE_LIMIT_EXCEEDED', 'above limits.containerDepthMax')
     }
   }

@@ -34,18 +34,22 @@ export abstract class Counter extends Container {
   /** @param directions 1 for a counter that only goes up, 2 for one that also goes down. */
   constructor(at: Actor | Place, directions: 1 | 2) {
     super(at)
-    this[$.up] = newState(this[$.place])
-    this[$.down] = directions === 1 ? this[$.up] : newState(this[$.place])
-    this.#states = directions === 1 ? [this[$.up]] : [this[$.up], this[$.down]]
+    const up = newState(this[$.place])
+    const down = directions === 1 ? up : newState(this[$.place])
+    this[$.up] = up
+    this[$.down] = down
+    this.#states = directions === 1 ? [up] : [up, down]
   }
 
   /** @internal */
   protected [$.count](state: State, by: number): void {
+    const { site, parent } = this[$.place]
     state.requireRoom(by)
-    this[$.touch]()
-    if (this[$.place].site.inverses !== undefined) noteInverse(this, state === this[$.up] ? 'up' : 'down', by)
+    // A stand-alone counter is always open, and has no keys above it.
+    if (parent !== undefined) this[$.touch]()
+    if (site.inverses !== undefined) noteInverse(this, state === this[$.up] ? 'up' : 'down', by)
     state.raise(by)
-    if (this[$.place].site.patches !== undefined) emitValue(this)
+    if (site.patches !== undefined) emitValue(this)
   }
 
   /** Undoes counting by counting as much in the other direction, where there is one. @internal */
