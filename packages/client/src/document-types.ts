@@ -208,7 +208,7 @@ export interface RefusedEdits {
   /**
    * Drops parked edits, and the first edit that the server refused. Edits made after it are kept and sent, except what they changed in items that
    * it had added. One of them that is refused is listed in turn. Resolves when that is durable here.
-   * @param id of one edit in the list, to drop only that.
+   * @param id of one edit in the list, to drop only that; or `'all'`, to drop the whole list.
    */
   discard(id?: string): Promise<void>
   /** All of them, to be saved elsewhere. */

@@ -30,6 +30,7 @@ export {
   unwrite,
 } from './engine-access.ts'
 export { matchElements, unmoved } from './kernel/match-elements.ts'
+export { anchoringIn } from './kernel/spec.ts'
 export { dotCounterMax } from './limits.ts'
 export { pushTo } from './lists.ts'
 export { isPlain } from './reads/is-plain.ts'

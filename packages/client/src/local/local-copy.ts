@@ -127,6 +127,10 @@ export class LocalCopy<S extends FieldSpecs> {
     return id === undefined ? actor : { ...actor, id }
   }
 
+  get schema(): Schema<S> {
+    return this.#options.schema
+  }
+
   drawName(): string {
     return randomName(this.#options.context.randomBytes)
   }
@@ -356,7 +360,9 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Throws `CLIENT_READ_ONLY`, `CLIENT_QUEUE_FULL`. */
   requireRoom(pending: number): void {
-    if (this.#access !== undefined && !mayWrite(this.#access)) refuseReadOnly(this.#access.reason)
+    if (this.#access !== undefined && !mayWrite(this.#access)) {
+      refuseReadOnly(`the role is ${this.#access.role}: ${this.#access.reason}`)
+    }
     const { pendingChangesMax } = this.#options.context.limits
     if (pending < pendingChangesMax) return
     refuse('CLIENT_QUEUE_FULL', `${pendingChangesMax} changes of this document wait for the server`)

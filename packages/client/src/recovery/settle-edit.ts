@@ -19,12 +19,13 @@ export function withoutEdit<S extends FieldSpecs>(
   index: number,
   tools: SettleTools,
 ): RebuiltState<S> | undefined {
-  const { stored, isPossible, base, edits } = new Rebuilding(copy, tools)
+  const trial = new Rebuilding(copy, tools, true)
+  const { stored, isPossible, base, edits } = trial
   if (!isPossible) return undefined
   if (edits.length === 1) return stored
-  const building = new Set(tools.buildingOn(copy, base, edits, new Set([index])))
+  const building = new Set([...tools.buildingOn(copy, base, edits, new Set([index])), ...trial.dependentOn(index)])
   for (;;) {
-    const rebuilding = new Rebuilding(copy, tools)
+    const rebuilding = new Rebuilding(copy, tools, true)
     const changed = rebuilding.replay((i) => i === index, building)
     if (changed.length === 0) return rebuilding.state
     for (const each of changed) building.add(each)
@@ -37,7 +38,7 @@ export function withEditFirst<S extends FieldSpecs>(
   index: number,
   tools: SettleTools,
 ): RebuiltState<S> | undefined {
-  const rebuilding = new Rebuilding(copy, tools)
+  const rebuilding = new Rebuilding(copy, tools, false)
   if (!rebuilding.isPossible) return undefined
   rebuilding.replay((i) => i !== index)
   if (!rebuilding.isComplete || rebuilding.state.pending.length === rebuilding.seed.length) return undefined
@@ -62,15 +63,17 @@ class Rebuilding<S extends FieldSpecs> {
   readonly #copy: LocalCopy<S>
   readonly #tools: SettleTools
   readonly #now: Replay<S>
-  readonly #again = new RepeatedEdits()
+  readonly #again: RepeatedEdits
+  readonly #dependent = new Set<LocalChange>()
   readonly #pending: LocalChange[] = []
   #lastMicros = 0
   #hasFailed = false
 
-  constructor(copy: LocalCopy<S>, tools: SettleTools) {
+  constructor(copy: LocalCopy<S>, tools: SettleTools, isDiscarding: boolean) {
     const { splitSeed, storedState, storedVersion } = tools
     this.#copy = copy
     this.#tools = tools
+    this.#again = new RepeatedEdits({ isDiscarding, anchoring: tools.anchoringIn(copy.schema) })
     const [seed, edits] = splitSeed(copy.state.pending)
     this.seed = seed
     this.edits = edits
@@ -95,6 +98,19 @@ class Rebuilding<S extends FieldSpecs> {
   /** Whether everything could be made again. */
   get isComplete(): boolean {
     return this.#again.isComplete && !this.#hasFailed
+  }
+
+  /**
+   * Finds the edits that apply without another one, but wrongly: its undo would insert a second copy of what it has
+   * deleted. It tries making all later edits of the same fields again, after which this object is used up.
+   */
+  dependentOn(index: number): number[] {
+    const fields = this.edits.map((edit) => fieldsOf(edit, this.#tools))
+    const related = [...fields.keys()].filter(
+      (i) => i >= index && fields[i]?.some((name) => fields[index]?.includes(name)),
+    )
+    if (related.length > 1) this.replay((i) => i === index, new Set(related))
+    return related.filter((i) => this.#dependent.has(this.edits[i] as LocalChange))
   }
 
   /**
@@ -162,6 +178,7 @@ class Rebuilding<S extends FieldSpecs> {
     try {
       const bytes = this.#again.repeat(this.#now.doc, { ...difference, fields }, options)
       if (bytes !== undefined) this.#pending.push(localChange(bytes, order, 'made'))
+      if (this.#again.isDependent) for (const edit of edits) this.#dependent.add(edit)
     } catch (error) {
       // Such as a counter that cannot go below zero.
       if (!(error instanceof CoreError)) throw error

@@ -3,7 +3,7 @@
  * (see "Code that loads on demand" in docs/architecture.md).
  */
 import { CoreError, openChange } from '@joinery/core'
-import { writtenFields } from '@joinery/core/internal'
+import { anchoringIn, writtenFields } from '@joinery/core/internal'
 import { editIdOf, localChange, splitSeed } from '../local/pending-changes.ts'
 import { storedVersion } from '../local/replica-state.ts'
 import { buildingOn, countedIn, leaveOut, placeOf, replayOn } from './building-on.ts'
@@ -11,6 +11,7 @@ import { storedState } from './rebuild.ts'
 
 export interface SettleTools {
   readonly CoreError: typeof CoreError
+  readonly anchoringIn: typeof anchoringIn
   readonly buildingOn: typeof buildingOn
   readonly countedIn: typeof countedIn
   readonly editIdOf: typeof editIdOf
@@ -27,6 +28,7 @@ export interface SettleTools {
 
 export const settleTools: SettleTools = {
   CoreError,
+  anchoringIn,
   buildingOn,
   countedIn,
   editIdOf,

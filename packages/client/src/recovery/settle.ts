@@ -17,15 +17,16 @@ export interface Refused<S extends FieldSpecs> {
   readonly tools: SettleTools
 }
 
-/** @param id of one edit; by default all parked edits and the first one that waits. */
-export async function discard<S extends FieldSpecs>(refused: Refused<S>, id?: string): Promise<void> {
+/** @param which the id of one edit, or `all`; by default all parked edits and the first one that waits. */
+export async function discard<S extends FieldSpecs>(refused: Refused<S>, which?: string): Promise<void> {
   const { copy, parked, subscription, onStatus } = refused
   const { refusal } = copy.state
+  const id = which === 'all' ? undefined : which
   const hadParked = parked.remove(id)
   const index = id === undefined ? 0 : placeOf(refused, id)
   const isWaiting = refusal !== undefined && copy.state.pending.length > 0 && index >= 0
   if (id !== undefined && !hadParked && !isWaiting) refuse('CLIENT_ARGUMENT', `no refused edit has the id "${id}"`)
-  const replaced = isWaiting ? subscription.replace(without(refused, index, refusal, id)) : undefined
+  const replaced = isWaiting ? subscription.replace(without(refused, index, refusal, which)) : undefined
   onStatus()
   await replaced
   if (hadParked) await copy.log?.dropParked(copy.drawName(), parked.parked)
@@ -39,7 +40,7 @@ function without<S extends FieldSpecs>(
 ): RebuiltState<S> {
   // Where the document itself is refused, so is everything that was changed in it.
   const isWhole = !copy.state.remote?.followable || copy.access?.role === 'none'
-  if (id === undefined && isWhole) return tools.storedState(copy)
+  if (id === 'all' || (id === undefined && isWhole)) return tools.storedState(copy)
   const rebuilt = withoutEdit(copy, index, tools)
   if (rebuilt !== undefined) return rebuilt
   const edits = parked.take(refusal)

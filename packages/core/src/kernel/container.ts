@@ -71,7 +71,7 @@ export type Effect = readonly [Container, Inverse]
 /** Makes the types that arrive from elsewhere, by number; undefined for a number this build does not know. */
 export type TypeTable = (tag: number, place: Place) => Container | undefined
 
-/** How undo keeps values right that name units of a text by their ids, as the formats of a rich text do. @internal */
+/** How undo keeps values right that name units of a text by their ids, as the formats of a rich text do. */
 export interface Anchoring {
   /** Whether values may name its units. Its copy then has the deleted ones, too. */
   isAnchored(sequence: Container): boolean
@@ -79,6 +79,17 @@ export interface Anchoring {
   copied(text: Container): void
   /** The same inverse, naming the units by their present ids. */
   rewrite(container: Container, inverse: Inverse): Inverse
+  /** The same value of a map for another document, where units have other ids or are missing. */
+  transfer(transfer: Transfer, value: JsonValue): JsonValue
+}
+
+/** A key of a map in two documents. */
+export interface Transfer {
+  readonly from: Container
+  readonly to: Container
+  readonly key: string
+  /** The index in a text of the second document for the id of a unit in the first. */
+  locate(text: Container, id: string): number | undefined
 }
 
 /** A site, with what its containers need of each other. The names of its members are part of released types and stay. */

@@ -44,7 +44,7 @@ export interface AnchoredSpec extends Spec {
   readonly anchoring: Anchoring
 }
 
-/** What undo needs to know of the types in a schema, if anything. @internal */
+/** What undo needs to know of the types in a schema, if anything. */
 export function anchoringIn(spec: Spec | undefined): Anchoring | undefined {
   return (spec as Partial<AnchoredSpec> | undefined)?.anchoring ?? spec?.inner?.map(anchoringIn).find(Boolean)
 }

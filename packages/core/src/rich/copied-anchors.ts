@@ -4,7 +4,7 @@
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
-import type { Anchoring, Container } from '../kernel/container.ts'
+import type { Anchoring, Container, Transfer } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { type CopiedWrites, withTime } from '../kernel/register.ts'
 import type { OrMap } from '../types/or-map.ts'
@@ -12,6 +12,7 @@ import * as tags from '../types/tag-numbers.ts'
 import type { Text } from '../types/text.ts'
 import { Anchors } from './formats.ts'
 import { PLACE } from './names.ts'
+import { sideOf, unitAt } from './units.ts'
 
 const anchorsByText = new WeakMap<Text, Anchors>()
 
@@ -43,6 +44,8 @@ export const anchoring: Anchoring = {
     const copied = withTime(third as CopiedWrites)
     return [does, first, second, { ...copied, values: all(`${first}`, copied.values) }, ...rest]
   },
+
+  transfer: (transfer, value) => withAnchors(value, (anchor) => transferred(transfer, anchor)),
 }
 
 /** The text that a map has the formats of; undefined for other containers. */
@@ -53,15 +56,24 @@ function textOf(formats: Container | undefined): Text | undefined {
 
 /** The same format, with the ids that its units have in this text. Returns its argument if nothing differs. */
 function rewritten(text: Text, key: string, format: JsonValue): JsonValue {
+  return withAnchors(format, (anchor) => anchorOfCopy(text, key, anchor))
+}
+
+function withAnchors(format: JsonValue, replace: (anchor: JsonValue) => string | undefined): JsonValue {
   if (!Array.isArray(format)) return format
   const firstAnchor = format[0] === PLACE ? 1 : 2
-  const now = format.map((part, i) => (i < firstAnchor ? part : (anchorOfCopy(text, key, part) ?? part)))
+  const now = format.map((part, i) => (i < firstAnchor ? part : (replace(part) ?? part)))
   return now.some((part, i) => part !== format[i]) ? now : format
 }
 
-function anchorOfCopy(text: Text, key: string, written: JsonValue): string | undefined {
+function anchorsOf(text: Text): Anchors {
   const anchors = anchorsByText.get(text) ?? new Anchors(text)
   anchorsByText.set(text, anchors)
+  return anchors
+}
+
+function anchorOfCopy(text: Text, key: string, written: JsonValue): string | undefined {
+  const anchors = anchorsOf(text)
   const anchor = anchors.read(written, key)
   const { sequence } = text.units
   let unit = anchor?.unit
@@ -71,4 +83,19 @@ function anchorOfCopy(text: Text, key: string, written: JsonValue): string | und
   return anchor === undefined || unit === undefined || unit === anchor.unit
     ? undefined
     : anchors.name(unit, anchor.isEnd)
+}
+
+/** The anchor at the same unit in the other text, or else at the next one on its side; undefined if it can stay. */
+function transferred({ from, to, key, locate }: Transfer, written: JsonValue): string | undefined {
+  const [source, target] = [textOf(from), textOf(to)]
+  if (source === undefined || !target?.length) return undefined
+  const [anchor, known] = [source, target].map((text) => anchorsOf(text).read(written, key))
+  const position = anchor && sideOf(source, anchor.unit, anchor.isEnd)
+  if (!anchor || position === undefined || (known && sideOf(target, known.unit, false) !== undefined)) return undefined
+  const { isEnd } = anchor
+  for (let at = isEnd ? position - 1 : position; at >= 0 && at < source.length; at += isEnd ? -1 : 1) {
+    const index = locate(target, source.idAt(at))
+    if (index !== undefined) return anchorsOf(target).name(unitAt(target, index), isEnd)
+  }
+  return anchorsOf(target).name(unitAt(target, isEnd ? 0 : target.length - 1), !isEnd)
 }

@@ -1,0 +1,176 @@
+/**
+ * Makes edits again on a document that lacks other edits, after which they were made. What a change refers to may be missing there: a list element that
+ * was inserted after a missing one has no place, and a counter sends sums that contain missing ones. So what an edit has done is read from the difference
+ * that it made.
+ */
+import type { JsonValue } from '../codec/json.ts'
+import type { SchemaDoc } from '../document/doc.ts'
+import type { ChangeOptions } from '../document/doc-types.ts'
+import type { Anchoring } from '../kernel/container.ts'
+import type { Spec } from '../kernel/spec.ts'
+import { specIn } from '../kernel/spec-in.ts'
+import * as tags from '../types/tag-numbers.ts'
+import type { Tree } from '../types/tree.ts'
+import { RepeatedElements } from './elements.ts'
+import * as $ from './keys.ts'
+import { RepeatedNodes } from './nodes.ts'
+import { isSame, type Repetition, type Target } from './target.ts'
+
+type AnyDoc = Pick<SchemaDoc, 'find'>
+
+export interface Difference {
+  readonly before: AnyDoc
+  readonly after: AnyDoc
+  /** The root fields to look at. */
+  readonly fields: Iterable<string>
+  /** What `stepsIn` answers. By default everything in the fields is compared. */
+  readonly steps?: ReadonlySet<string> | undefined
+}
+
+export interface RepeatOptions {
+  /** Whether the missing edits are gone for good, and do not follow later. Then what reverts them is left out. */
+  readonly isDiscarding?: boolean
+  /** Of the schema, if it has a rich text. */
+  readonly anchoring?: Anchoring | undefined
+}
+
+export class RepeatedEdits {
+  /** False once a part of an edit was left out. */
+  isComplete = true
+  /** Whether the last edit depends on the missing ones, even if its original change applies without them. */
+  isDependent = false
+  readonly #options: RepeatOptions
+  readonly #edit = {
+    steps: undefined as Repetition['steps'],
+    repeat: this.#repeat.bind(this),
+    skip: (): void => {
+      this.isComplete = false
+      this.isDependent = true
+    },
+    adapt: (): void => {
+      this.isDependent = true
+    },
+  }
+  readonly #elements = new RepeatedElements(this.#edit)
+  readonly #nodes = new RepeatedNodes(this.#edit)
+
+  constructor(options: RepeatOptions = {}) {
+    this.#options = options
+  }
+
+  /** Returns the change; undefined where nothing is left to do, or nothing can be done. Throws what the types throw, such as `CORE_PRECONDITION_FAILED`. */
+  repeat(
+    doc: Pick<SchemaDoc, 'find' | 'change'>,
+    { before, after, fields, steps }: Difference,
+    options?: ChangeOptions,
+  ): Uint8Array | undefined {
+    const [was, is, to] = [before, after, doc].map((each) => each.find([]) as Target) as [Target, Target, Target]
+    this.#edit.steps = steps
+    this.isDependent = false
+    return doc.change(() => {
+      for (const name of fields) this.#field(was, is, to, name)
+    }, options)
+  }
+
+  #field(was: Target | undefined, is: Target, to: Target, name: string): void {
+    // A field that is empty now may have had something.
+    const tag = (is[$.find](name) ?? was?.[$.find](name))?.[$.tag]
+    const field = tag && is[$.childAt](name, tag)
+    if (field) this.#repeat(was?.[$.find](name, field[$.tag]), field, to[$.childAt](name, field[$.tag]))
+  }
+
+  #repeat(was: Target | undefined, is: Target, to: Target | undefined): void {
+    const tag = is[$.tag]
+    if (to === undefined) {
+      if (!isSame(was, is)) this.#edit.skip()
+    } else if (tag === tags.tree) this.#nodes.repeat(...([was, is, to] as unknown as [Tree | undefined, Tree, Tree]))
+    else if (tag === tags.ormap) this.#keys(was, is, to)
+    else if (tag === tags.rga || tag === tags.text) this.#elements.repeat(was, is, to)
+    else if (tag === tags.struct) this.#fields(was, is, to)
+    else if (!isSame(was, is) && !this.#reverts(is, to)) this.#write(was?.toJSON(), is, to)
+  }
+
+  /** Whether an edit only returns a value to what it is without the discarded edits. */
+  #reverts(is: Target, to: Target | undefined): boolean {
+    return this.#options.isDiscarding === true && to?.isBottom() === false && isSame(is, to)
+  }
+
+  #fields(was: Target | undefined, is: Target, to: Target): void {
+    const names = Object.keys({ ...(was?.toJSON() as object), ...(is.toJSON() as object) })
+    // In a rich text, `text` must precede the `formats` that name its units.
+    for (const name of names.sort().reverse()) this.#field(was, is, to, name)
+  }
+
+  #write(before: JsonValue | undefined, is: Target, to: Target): void {
+    const now = is.toJSON()
+    switch (is[$.tag]) {
+      case tags.ewflag:
+      case tags.dwflag:
+        if (now) to.enable()
+        else to.disable()
+        break
+      case tags.lww:
+        if (is.value !== undefined) to.set(now)
+        else if (to[$.place].removable) to.observedReset()
+        else if (to.value !== undefined) to.set(null)
+        break
+      case tags.mvreg:
+        // One edit writes one value.
+        to.set((now as JsonValue[])[0] ?? null)
+        break
+      default:
+        if (is[$.tag] <= tags.bcounter) this.#count(to, Number(now), Number(before ?? 0))
+        else this.#members((before ?? []) as JsonValue[], now as JsonValue[], to)
+    }
+  }
+
+  #count(to: Target, now: number, before: number): void {
+    if (now > before) to.increment(now - before)
+    else if (now < before && to[$.tag] !== tags.gcounter) to.decrement(before - now)
+    else if (now < before) {
+      // Its key was removed and is there again.
+      to[$.reset]()
+      if (now > 0) to.increment(now)
+    }
+  }
+
+  #members(before: readonly JsonValue[], now: readonly JsonValue[], to: Target): void {
+    const [old, all] = [before, now].map((elems) => new Set(elems.map((elem) => JSON.stringify(elem)))) as [
+      Set<string>,
+      Set<string>,
+    ]
+    for (const elem of before) if (!all.has(JSON.stringify(elem)) && to.has(elem)) to.remove(elem)
+    for (const elem of now) if (!old.has(JSON.stringify(elem)) && !to.has(elem)) to.add(elem)
+  }
+
+  #keys(was: Target | undefined, is: Target, to: Target): void {
+    const keys = new Set(is.keys())
+    for (const key of was?.keys() ?? []) if (!keys.has(key)) to.remove(key)
+    for (const key of keys) if (was === undefined || this.#edit.steps?.has(key) !== false) this.#key(was, is, to, key)
+  }
+
+  #key(was: Target | undefined, is: Target, to: Target, key: string): void {
+    const value = is[$.find](key) as Target
+    const tag = value[$.tag]
+    const [former, present] = [was?.[$.find](key, tag), to[$.find](key)]
+    // One key may have values of several types, of which the one that was written last shows.
+    const hasShown = former !== undefined && was?.[$.find](key)?.[$.tag] === tag
+    if (hasShown && isSame(former, value)) return
+    if (tag === tags.lww) to.setLww(key, this.#anchored(is, to, key, value.toJSON()))
+    else if (hasShown ? tag === tags.struct && present === undefined : this.#reverts(value, present)) this.#edit.skip()
+    else {
+      const made = to.open(key, specIn(to[$.place].site.types, tag) as Spec<Target>)
+      // So that the key is there even if the value has no content.
+      if (!hasShown) made[$.touch]()
+      this.#repeat(former, value, made)
+    }
+  }
+
+  /** A value of a map. If it is a format of a rich text, it names the units that were made again. */
+  #anchored(is: Target, to: Target, key: string, value: JsonValue): JsonValue {
+    const locate = (text: object, id: string) => this.#elements.indexIn(text as Target, id)
+    const moved = this.#options.anchoring?.transfer({ from: is, to, key, locate }, value) ?? value
+    if (moved !== value) this.#edit.adapt()
+    return moved
+  }
+}

@@ -1,0 +1,137 @@
+/** Makes edits of a list or text again. */
+import type { Spec } from '../kernel/spec.ts'
+import { specIn } from '../kernel/spec-in.ts'
+import * as tags from '../types/tag-numbers.ts'
+import * as $ from './keys.ts'
+import { isSame, type Repetition, type Target } from './target.ts'
+
+/** By index, the id of the same element in the written sequence; undefined where that has none. */
+type Counterparts = (string | undefined)[]
+
+export class RepeatedElements {
+  readonly #edit: Repetition
+  /** By their original ids, the elements that have another id in the written document, and the reverse. */
+  readonly #written = new Map<string, string>()
+  readonly #originals = new Map<string, string>()
+
+  constructor(edit: Repetition) {
+    this.#edit = edit
+  }
+
+  /** The index in a written sequence of the element with an original id. */
+  indexIn(to: Target, id: string): number | undefined {
+    return indexOf(to, this.#written.get(id) ?? id)
+  }
+
+  repeat(was: Target | undefined, is: Target, to: Target): void {
+    const [before, now] = [was?.ids() ?? [], is.ids()]
+    const isList = is[$.tag] === tags.rga
+    if (!isList && isSame(before, now)) return
+    const present = to.ids()
+    // Undo copies the texts in a list element without recording their former ids.
+    if (!isList && isSame(was, to) && before.every((id) => this.indexIn(to, id) === undefined))
+      this.#pair(before, present)
+    const [old, next] = [this.#counterparts(was, before, present), this.#counterparts(is, now, present)]
+    const former = new Map(old.map((id, index) => [id, index]))
+    const known = new Set(before)
+    for (const [at, id] of next.entries()) {
+      if (id === undefined || known.has(now[at] as string)) continue
+      // A copy: of what a missing edit has deleted, or with another value that was assigned.
+      if (!former.has(id)) this.#edit.skip()
+      else if (isList && !isSame(is.get(at), to.get(to.indexOf(id) as number))) next[at] = undefined
+    }
+    const kept = new Set(next)
+    for (const id of old) if (id !== undefined && !kept.has(id)) to.deleteById(id)
+    const stays = (id: string | undefined): id is string => id !== undefined && former.has(id) && kept.has(id)
+    if (isList) move(old.filter(stays), next.filter(stays), to)
+    this.#insertNew(
+      is,
+      to,
+      next,
+      now.map((id) => (known.has(id) ? undefined : id)),
+    )
+    if (!isList) return
+    for (const [at, id] of now.entries()) {
+      const child = known.has(id) && this.#edit.steps?.has(id) !== false && is[$.find](at)
+      if (child) this.#edit.repeat(childOf(was, id), child, childOf(to, next[at]))
+    }
+  }
+
+  #pair(originals: readonly string[], written: readonly string[]): void {
+    for (const [i, id] of originals.entries()) {
+      this.#written.set(id, written[i] as string)
+      this.#originals.set(written[i] as string, id)
+    }
+  }
+
+  #counterparts(source: Target | undefined, ids: readonly string[], present: readonly string[]): Counterparts {
+    const indices = new Map(ids.map((id, index) => [id, index]))
+    const found: Counterparts = ids.map(() => undefined)
+    for (const id of present) {
+      const original = this.#originals.get(id) ?? id
+      const index = indices.get(original) ?? (source && indexOf(source, original))
+      if (index === undefined) continue
+      found[index] = id
+      if (ids[index] !== original) this.#written.set(ids[index] as string, id)
+    }
+    return found
+  }
+
+  /** Inserts each element after the one before it. @param added by index, the ids that the edit has made. */
+  #insertNew(is: Target, to: Target, counterparts: Counterparts, added: readonly (string | undefined)[]): void {
+    const isNew = (at: number): boolean => added[at] !== undefined && counterparts[at] === undefined
+    // What was appended to a list stays last, even if a missing edit had moved the element before it.
+    const appended = is[$.tag] === tags.rga ? added.findLastIndex((_, at) => !isNew(at)) + 1 : -1
+    let last: string | undefined
+    for (let at = 0; at < added.length; at += 1) {
+      last = counterparts[at] ?? last
+      if (!isNew(at)) continue
+      if (at === appended && to.length > 0) last = to.idAt(to.length - 1)
+      const from = at
+      while (is[$.tag] === tags.text && isNew(at + 1)) at += 1
+      const made = this.#insert(is, to, last, from, at + 1)
+      this.#pair(added.slice(from, at + 1) as string[], made)
+      last = made.at(-1)
+    }
+  }
+
+  /** Inserts a range of a text or one element of a list, and returns the new ids. */
+  #insert(is: Target, to: Target, last: string | undefined, from: number, end: number): string[] {
+    if (is[$.tag] === tags.text) return to.insertAfter(last, `${is.toJSON()}`.slice(from, end))
+    const child = is[$.find](from)
+    if (child === undefined) return to.insertAfter(last, is.get(from))
+    const index = last === undefined ? 0 : (to.indexOf(last) as number) + 1
+    this.#edit.repeat(undefined, child, to.create(index, specIn(to[$.place].site.types, child[$.tag]) as Spec<Target>))
+    return [to.idAt(index)]
+  }
+}
+
+function childOf(list: Target | undefined, id: string | undefined): Target | undefined {
+  return id === undefined ? undefined : list?.[$.find](list.indexOf(id) ?? -1)
+}
+
+/** The index of an element, or of the copy that undo or an assignment has put in its place. */
+function indexOf(sequence: Target, id: string): number | undefined {
+  try {
+    return sequence[$.shownAt](sequence[$.standIn](sequence[$.known](id)))
+  } catch {
+    // The sequence has never had this id.
+    return undefined
+  }
+}
+
+/** Moves elements, most often one, to where they were moved. */
+function move(before: readonly string[], now: readonly string[], to: Target): void {
+  const order = [...before]
+  for (let [from, end] = [0, now.length]; ; ) {
+    while (from < end && order[from] === now[from]) from += 1
+    while (from < end && order[end - 1] === now[end - 1]) end -= 1
+    if (from === end) return
+    const isDown = order[from] === now[end - 1]
+    const moved = (isDown ? now[end - 1] : now[from]) as string
+    const next = isDown ? now[end] : order[from]
+    to.moveBefore(moved, next)
+    order.splice(order.indexOf(moved), 1)
+    order.splice(next === undefined ? order.length : order.indexOf(next), 0, moved)
+  }
+}

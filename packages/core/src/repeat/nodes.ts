@@ -1,0 +1,95 @@
+/** Makes edits of a tree again. A node gets a new slot whenever it is placed, so slots tell which nodes were moved. */
+import type { Tree } from '../types/tree.ts'
+import type { TreeNode } from '../types/tree-shape.ts'
+import * as $ from './keys.ts'
+import type { Repetition, Target } from './target.ts'
+
+type Trees = readonly [was: Tree | undefined, is: Tree, to: Tree]
+
+export class RepeatedNodes {
+  readonly #edit: Repetition
+  /** Nodes that were placed again. */
+  readonly #placed = new Set<string>()
+  /** Nodes that were created below a missing one. They are made once they leave it. */
+  readonly #orphans = new Set<string>()
+
+  constructor(edit: Repetition) {
+    this.#edit = edit
+  }
+
+  repeat(...trees: Trees): void {
+    const [was, is, to] = trees
+    const { steps } = this.#edit
+    if (was?.[$.shape].root.children.length && is[$.shape].root.children.length && steps) {
+      for (const id of steps) if (is.has(id)) this.#content(trees, id)
+      return
+    }
+    if (was && differ(was, is) && differ(was, to)) this.#edit.adapt()
+    const parents = [is[$.shape].root]
+    for (const parent of parents) {
+      this.#children(trees, parent)
+      for (const child of parent.children) parents.push(child)
+    }
+    if (was) removeNodes(was, is, to)
+  }
+
+  #children(trees: Trees, { id: parent, parent: above, children }: TreeNode): void {
+    const [was, is, to] = trees
+    /** The last sibling that is in the same place in both trees. */
+    let after: string | undefined
+    for (const node of children) {
+      const { id, slot } = node
+      const [former, isKnown] = [was?.[$.shape].get(id), to[$.shape].get(id) !== undefined]
+      if (!former?.shows && !to.restore(id) && isKnown) this.#edit.skip()
+      if (!isKnown && !former?.shows && former?.slot !== slot) this.#orphans.add(id)
+      if (isKnown ? former?.slot !== slot : this.#orphans.has(id)) this.#place(to, node, above && parent, after)
+      this.#content(isKnown || !to.has(id) ? trees : [undefined, is, to], id)
+      const present = to[$.shape].get(id)
+      if (to.has(id) && present?.parent?.id === parent && (present.slot === slot || this.#placed.has(id))) after = id
+    }
+  }
+
+  #place(to: Tree, node: TreeNode, parent: string | undefined, after: string | undefined): void {
+    const { id } = node
+    const shape = to[$.shape]
+    const [present, above] = [shape.get(id), parent === undefined ? shape.root : shape.get(parent)]
+    if (
+      !above ||
+      (parent !== undefined && !above.shows) ||
+      (present && (!present.shows || shape.isAbove(present, above)))
+    ) {
+      this.#edit.skip()
+      return
+    }
+    const isLast = node.parent?.children.at(-1) === node
+    const place = { parent, ...(!isLast && (after === undefined ? { before: above.children[0]?.id } : { after })) }
+    if (present) to.move(id, place)
+    else to.create(undefined, { id, ...place })
+    this.#placed.add(id)
+  }
+
+  #content([was, is, to]: Trees, id: string): void {
+    const [before, now, present] = [was, is, to.has(id) ? to : undefined].map(
+      (tree) => tree?.[$.childAt](id) as Target | undefined,
+    )
+    if (now !== undefined) this.#edit.repeat(before, now, present)
+  }
+}
+
+/** Whether the structures differ. */
+function differ(one: Tree, other: Tree): boolean {
+  const [a, b] = [one, other].map((tree) =>
+    Array.from(tree[$.shape].all(), ({ id, slot, shows }) => `${id}/${slot}/${shows}`).sort(),
+  )
+  return `${a}` !== `${b}`
+}
+
+/** Repeats deletions and purges. A folder stays if it has a node that a missing edit had moved out of it. */
+function removeNodes(was: Tree, is: Tree, to: Tree): void {
+  const nodes = [...to[$.shape].root.children]
+  for (const node of nodes) for (const child of node.children) nodes.push(child)
+  const kept = new Set<TreeNode | undefined>()
+  for (const node of nodes.toReversed()) if (is.has(node.id) || kept.has(node)) kept.add(node).add(node.parent)
+  for (const node of nodes) if (!kept.has(node) && was.has(node.id)) to.delete(node.id)
+  for (const { id } of was[$.shape].all()) if (is[$.shape].get(id) === undefined) to.purge(id)
+}

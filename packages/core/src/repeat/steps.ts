@@ -1,0 +1,33 @@
+import type { SchemaDoc } from '../document/doc.ts'
+import type { Patch } from '../kernel/patch.ts'
+import * as tags from '../types/tag-numbers.ts'
+import * as $ from './keys.ts'
+import type { Target } from './target.ts'
+
+/**
+ * The field names, keys and ids on the paths that an edit has just changed. Undefined if the patches do not tell: when
+ * elements have shifted afterwards, the structure of a tree has changed, or nothing visible has.
+ */
+export function stepsIn(after: Pick<SchemaDoc, 'find'>, patches: readonly Patch[]): ReadonlySet<string> | undefined {
+  const steps = new Set<string>()
+  const lists = new Set<string>()
+  for (const { type, path } of patches) {
+    if (type === 'insert' || type === 'delete') {
+      const isTree = (after.find(path)?.[$.tag] ?? tags.tree) === tags.tree
+      if (isTree || lists.has(JSON.stringify(path))) return undefined
+    }
+    for (const [i, step] of path.entries()) {
+      const name = typeof step === 'string' ? step : idOf(after.find(path.slice(0, i + 1)) as Target | undefined, step)
+      if (name === undefined) return undefined
+      if (name !== step) lists.add(JSON.stringify(path.slice(0, i)))
+      steps.add(name)
+    }
+  }
+  return steps.size > 0 ? steps : undefined
+}
+
+/** The id of a node of a tree, or of the element at an index of a list. */
+function idOf(element: Target | undefined, index: number): string | undefined {
+  const { parent, step } = element?.[$.place] ?? {}
+  return typeof step === 'number' ? (parent as unknown as Target).idAt(index) : step
+}
