@@ -158,7 +158,8 @@ class Rebuilding<S extends FieldSpecs> {
         this.#pending.push(tools.localChange(bytes, edit.order, 'made'))
         // Sums of a counter contain what was counted before.
         const isCounted = counted.some((place) => counters.has(place))
-        if (shown !== undefined && effectOf(shown, tools) === effectOf(patches, tools) && !isCounted) continue
+        const isSame = shown !== undefined && effectOf(shown, tools) === effectOf(patches, tools)
+        if (isSame && !isCounted && !this.#again.namesRepeated(patches)) continue
         changed.push(i)
       }
       for (const place of counted) counters.add(place)

@@ -102,6 +102,25 @@ test.each<[string, Edit[], Edit[]]>([
   await (await start())(edits, equivalent)
 })
 
+test('a stored id follows a list element that is made again', async () => {
+  const { server } = await startServer({
+    policy: (request) => request.action !== 'write' || !request.fields.includes('tree') || 'no trees',
+  })
+  const doc = client(server.url, 'ann').open('board', schema) as Doc
+  await doc.loaded
+  doc.change(({ list }) => list.push({ x: 0 }))
+  await doc.saved()
+  perform(doc, [
+    ({ list, tree }) => [list.push({ x: 1 }), tree.create()],
+    ({ list }) => list.push({ x: 2 }),
+    ({ list, data }) => data.set(['arrow'], { to: list.idAt(2), [list.idAt(2)]: [list.idAt(2)] }),
+  ])
+  await until(() => doc.status.refused > 0, 'refused')
+  await doc.refused.discard()
+  const id = doc.root.list.idAt(1)
+  expect(doc.toJSON()).toEqual({ list: [{ x: 0 }, { x: 2 }], data: { arrow: { to: id, [id]: [id] } } })
+})
+
 test('all edits are discarded at once', async () => {
   await (await start())([assign(7), assign(8), createZ], [], 'all')
 })

@@ -7,6 +7,7 @@ import type { JsonValue } from '../codec/json.ts'
 import type { SchemaDoc } from '../document/doc.ts'
 import type { ChangeOptions } from '../document/doc-types.ts'
 import type { Anchoring } from '../kernel/container.ts'
+import type { Patch } from '../kernel/patch.ts'
 import type { Spec } from '../kernel/spec.ts'
 import { specIn } from '../kernel/spec-in.ts'
 import * as tags from '../types/tag-numbers.ts'
@@ -72,6 +73,11 @@ export class RepeatedEdits {
     }, options)
   }
 
+  /** Whether patches refer to a list element that was made again with another id. */
+  namesRepeated(patches: readonly Patch[]): boolean {
+    return !isSame(patches, this.#elements.renamed(patches))
+  }
+
   #field(was: Target | undefined, is: Target, to: Target, name: string): void {
     // A field that is empty now may have had something.
     const tag = (is[$.find](name) ?? was?.[$.find](name))?.[$.tag]
@@ -102,7 +108,7 @@ export class RepeatedEdits {
   }
 
   #write(before: JsonValue | undefined, is: Target, to: Target): void {
-    const now = is.toJSON()
+    const now = this.#elements.renamed(is.toJSON())
     switch (is[$.tag]) {
       case tags.ewflag:
       case tags.dwflag:
@@ -120,7 +126,7 @@ export class RepeatedEdits {
         break
       default:
         if (is[$.tag] <= tags.bcounter) this.#count(to, Number(now), Number(before ?? 0))
-        else this.#members((before ?? []) as JsonValue[], now as JsonValue[], to)
+        else this.#members(this.#elements.renamed(before ?? []) as JsonValue[], now as JsonValue[], to)
     }
   }
 
@@ -145,21 +151,22 @@ export class RepeatedEdits {
 
   #keys(was: Target | undefined, is: Target, to: Target): void {
     const keys = new Set(is.keys())
-    for (const key of was?.keys() ?? []) if (!keys.has(key)) to.remove(key)
+    for (const key of was?.keys() ?? []) if (!keys.has(key)) to.remove(this.#elements.renamed(key))
     for (const key of keys) if (was === undefined || this.#edit.steps?.has(key) !== false) this.#key(was, is, to, key)
   }
 
   #key(was: Target | undefined, is: Target, to: Target, key: string): void {
     const value = is[$.find](key) as Target
     const tag = value[$.tag]
-    const [former, present] = [was?.[$.find](key, tag), to[$.find](key)]
+    const name = this.#elements.renamed(key)
+    const [former, present] = [was?.[$.find](key, tag), to[$.find](name)]
     // One key may have values of several types, of which the one that was written last shows.
     const hasShown = former !== undefined && was?.[$.find](key)?.[$.tag] === tag
     if (hasShown && isSame(former, value)) return
-    if (tag === tags.lww) to.setLww(key, this.#anchored(is, to, key, value.toJSON()))
+    if (tag === tags.lww) to.setLww(name, this.#anchored(is, to, key, this.#elements.renamed(value.toJSON())))
     else if (hasShown ? tag === tags.struct && present === undefined : this.#reverts(value, present)) this.#edit.skip()
     else {
-      const made = to.open(key, specIn(to[$.place].site.types, tag) as Spec<Target>)
+      const made = to.open(name, specIn(to[$.place].site.types, tag) as Spec<Target>)
       // So that the key is there even if the value has no content.
       if (!hasShown) made[$.touch]()
       this.#repeat(former, value, made)

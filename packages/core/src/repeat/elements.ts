@@ -23,6 +23,13 @@ export class RepeatedElements {
     return indexOf(to, this.#written.get(id) ?? id)
   }
 
+  /** A value with the present ids in place of the original ones, which applications store as references. */
+  renamed<T>(value: T): T {
+    const rename = (quoted: string, id: string): string =>
+      this.#written.has(id) ? `"${this.#written.get(id)}"` : quoted
+    return JSON.parse(JSON.stringify(value).replace(/"(\d+@[^"\\]+)"/g, rename)) as T
+  }
+
   repeat(was: Target | undefined, is: Target, to: Target): void {
     const [before, now] = [was?.ids() ?? [], is.ids()]
     const isList = is[$.tag] === tags.rga
@@ -99,7 +106,7 @@ export class RepeatedElements {
   #insert(is: Target, to: Target, last: string | undefined, from: number, end: number): string[] {
     if (is[$.tag] === tags.text) return to.insertAfter(last, `${is.toJSON()}`.slice(from, end))
     const child = is[$.find](from)
-    if (child === undefined) return to.insertAfter(last, is.get(from))
+    if (child === undefined) return to.insertAfter(last, this.renamed(is.get(from)))
     const index = last === undefined ? 0 : (to.indexOf(last) as number) + 1
     this.#edit.repeat(undefined, child, to.create(index, specIn(to[$.place].site.types, child[$.tag]) as Spec<Target>))
     return [to.idAt(index)]
