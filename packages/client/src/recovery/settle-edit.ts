@@ -44,7 +44,7 @@ export function withEditFirst<S extends FieldSpecs>(
   if (!rebuilding.isComplete || rebuilding.state.pending.length === rebuilding.seed.length) return undefined
   rebuilding.replay((i) => i === index)
   // Nothing may be lost by trying again.
-  if (!rebuilding.isComplete) return undefined
+  if (!rebuilding.isComplete || !rebuilding.isUnchanged) return undefined
   const { state, seed, edits } = rebuilding
   // Whoever waits for it does not wait for those that were made before.
   const order = (edits[0] as LocalChange).order - 0.5
@@ -98,6 +98,11 @@ class Rebuilding<S extends FieldSpecs> {
   /** Whether everything could be made again. */
   get isComplete(): boolean {
     return this.#again.isComplete && !this.#hasFailed
+  }
+
+  /** Whether the document shows what it did before. In another order, an older write can replace a newer one. */
+  get isUnchanged(): boolean {
+    return this.#again.corresponds(this.#now.doc.toJSON(), this.#copy.state.doc.toJSON())
   }
 
   /**
@@ -159,7 +164,8 @@ class Rebuilding<S extends FieldSpecs> {
         // Sums of a counter contain what was counted before.
         const isCounted = counted.some((place) => counters.has(place))
         const isSame = shown !== undefined && effectOf(shown, tools) === effectOf(patches, tools)
-        if (isSame && !isCounted && !this.#again.namesRepeated(patches)) continue
+        const hasValidIds = this.#again.corresponds(patches, patches)
+        if (isSame && !isCounted && hasValidIds) continue
         changed.push(i)
       }
       for (const place of counted) counters.add(place)

@@ -278,6 +278,16 @@ it('an edit of what a refused one has made is sent with that', async () => {
   expect(witness.toJSON()).toEqual(doc.toJSON())
 })
 
+it('an edit that is retried is not overwritten by an earlier one', async () => {
+  const doc = await offlineGuest()
+  doc.change(({ cards }) => cards.move(1, 0))
+  for (const value of ['older', 'newer']) doc.change(({ open }) => open.set(value))
+  await online(doc)
+  isGranted = true
+  await doc.refused.retry(idOf(doc, 2))
+  expect(doc.root.open.value).toBe('newer')
+})
+
 /** The same document in several tabs, of which the first leads. */
 async function offlineTabs(count = 2): Promise<{ readonly origin: Origin; readonly docs: readonly Doc[] }> {
   const origin = newOrigin(line.url)

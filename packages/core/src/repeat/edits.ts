@@ -7,7 +7,6 @@ import type { JsonValue } from '../codec/json.ts'
 import type { SchemaDoc } from '../document/doc.ts'
 import type { ChangeOptions } from '../document/doc-types.ts'
 import type { Anchoring } from '../kernel/container.ts'
-import type { Patch } from '../kernel/patch.ts'
 import type { Spec } from '../kernel/spec.ts'
 import { specIn } from '../kernel/spec-in.ts'
 import * as tags from '../types/tag-numbers.ts'
@@ -40,9 +39,10 @@ export class RepeatedEdits {
   isComplete = true
   /** Whether the last edit depends on the missing ones, even if its original change applies without them. */
   isDependent = false
-  readonly #options: RepeatOptions
+  readonly #anchoring: Anchoring | undefined
   readonly #edit = {
     steps: undefined as Repetition['steps'],
+    isDiscarding: false,
     repeat: this.#repeat.bind(this),
     skip: (): void => {
       this.isComplete = false
@@ -55,8 +55,9 @@ export class RepeatedEdits {
   readonly #elements = new RepeatedElements(this.#edit)
   readonly #nodes = new RepeatedNodes(this.#edit)
 
-  constructor(options: RepeatOptions = {}) {
-    this.#options = options
+  constructor({ isDiscarding = false, anchoring }: RepeatOptions = {}) {
+    this.#edit.isDiscarding = isDiscarding
+    this.#anchoring = anchoring
   }
 
   /** Returns the change; undefined where nothing is left to do, or nothing can be done. Throws what the types throw, such as `CORE_PRECONDITION_FAILED`. */
@@ -73,9 +74,9 @@ export class RepeatedEdits {
     }, options)
   }
 
-  /** Whether patches refer to a list element that was made again with another id. */
-  namesRepeated(patches: readonly Patch[]): boolean {
-    return !isSame(patches, this.#elements.renamed(patches))
+  /** Whether a value equals an original one, given that list elements which were made again have other ids. */
+  corresponds(value: unknown, original: unknown): boolean {
+    return isSame(value, this.#elements.renamed(original))
   }
 
   #field(was: Target | undefined, is: Target, to: Target, name: string): void {
@@ -98,7 +99,7 @@ export class RepeatedEdits {
 
   /** Whether an edit only returns a value to what it is without the discarded edits. */
   #reverts(is: Target, to: Target | undefined): boolean {
-    return this.#options.isDiscarding === true && to?.isBottom() === false && isSame(is, to)
+    return this.#edit.isDiscarding && to?.isBottom() === false && isSame(is, to)
   }
 
   #fields(was: Target | undefined, is: Target, to: Target): void {
@@ -176,7 +177,7 @@ export class RepeatedEdits {
   /** A value of a map. If it is a format of a rich text, it names the units that were made again. */
   #anchored(is: Target, to: Target, key: string, value: JsonValue): JsonValue {
     const locate = (text: object, id: string) => this.#elements.indexIn(text as Target, id)
-    const moved = this.#options.anchoring?.transfer({ from: is, to, key, locate }, value) ?? value
+    const moved = this.#anchoring?.transfer({ from: is, to, key, locate }, value) ?? value
     if (moved !== value) this.#edit.adapt()
     return moved
   }

@@ -88,7 +88,8 @@ export class RepeatedElements {
   #insertNew(is: Target, to: Target, counterparts: Counterparts, added: readonly (string | undefined)[]): void {
     const isNew = (at: number): boolean => added[at] !== undefined && counterparts[at] === undefined
     // What was appended to a list stays last, even if a missing edit had moved the element before it.
-    const appended = is[$.tag] === tags.rga ? added.findLastIndex((_, at) => !isNew(at)) + 1 : -1
+    const appended =
+      this.#edit.isDiscarding && is[$.tag] === tags.rga ? added.findLastIndex((_, at) => !isNew(at)) + 1 : -1
     let last: string | undefined
     for (let at = 0; at < added.length; at += 1) {
       last = counterparts[at] ?? last

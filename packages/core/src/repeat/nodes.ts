@@ -61,7 +61,7 @@ export class RepeatedNodes {
       this.#edit.skip()
       return
     }
-    const isLast = node.parent?.children.at(-1) === node
+    const isLast = this.#edit.isDiscarding && node.parent?.children.at(-1) === node
     const place = { parent, ...(!isLast && (after === undefined ? { before: above.children[0]?.id } : { after })) }
     if (present) to.move(id, place)
     else to.create(undefined, { id, ...place })

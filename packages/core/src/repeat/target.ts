@@ -37,6 +37,8 @@ export interface Target extends Container {
 export interface Repetition {
   /** The field names, keys and ids on the paths that it has changed; undefined if everything has to be compared. */
   readonly steps: ReadonlySet<string> | undefined
+  /** Whether the missing edits are gone for good. */
+  readonly isDiscarding: boolean
   /** Repeats it in a nested value. */
   repeat(was: Target | undefined, is: Target, to: Target | undefined): void
   /** Records that a part of it has no meaning without the missing edits. */
