@@ -10,8 +10,8 @@ export type Origins = readonly (number | undefined)[]
 /** The containers that steps have led through, and that are still in their place. Only lists have origins. */
 export type Lineage = ReadonlyMap<Container | undefined, Origins | undefined>
 
-/** A value as it was before the patch. Empty for one that the patch has brought. */
-interface Trace {
+/** A value as it was before the patch. One that the patch has brought has no container. */
+export interface Trace {
   readonly json?: JsonValue | undefined
   readonly container?: Container | undefined
   readonly home?: { readonly parent: Trace; readonly step: string | number } | undefined
@@ -19,30 +19,26 @@ interface Trace {
   parts?: Trace[] | Map<string, Trace> | undefined
 }
 
-/**
- * @param json the members of the map that the steps name.
- * @param steps of a patch that is known to apply.
- */
-export function lineageOf(map: OrMap, json: JsonObject, steps: readonly JsonObject[]): Lineage {
-  const root: Trace = { json, container: map }
-  for (const step of steps) {
-    if (step.op === 'test' || (step.op === 'move' && step.from === step.path)) continue
-    if (step.path === '') return new Map()
-    follow(root, step)
-  }
-  return new Map(entered(root))
-}
+/** @param root the map, after it has followed the steps of a patch that is known to apply. */
+export const lineageOf = (root: Trace): Lineage => new Map(entered(root))
 
-function follow(root: Trace, { op, path, from, value = null }: JsonObject): void {
+export function follow(root: Trace, { op, path, from, value = null }: JsonObject): void {
+  if (op === 'test' || (op === 'move' && from === path)) return
   if (op === 'remove') take(root, path)
   else if (op === 'replace') put(root, path, replaced(take(root, path), value))
-  else put(root, path, op === 'move' ? take(root, from) : {})
+  else if (op === 'copy') put(root, path, copied(traceAt(root, tokensOf(from)) ?? {}))
+  else put(root, path, op === 'move' ? take(root, from) : { json: value })
+}
+
+function copied({ json, container, parts }: Trace): Trace {
+  if (!(parts instanceof Map)) return { json, container, parts: parts?.map(copied) }
+  return { json, container, parts: new Map(Array.from(parts, ([key, part]) => [key, copied(part)])) }
 }
 
 /** An element that gets a whole value stays the same one, unless the value has an id that says otherwise. */
 function replaced({ json = null, home }: Trace, value: JsonValue): Trace {
   const isOther = isObject(json) && matchElements([json], [value])[0] === undefined
-  return isOther || recordIdOf(value) !== undefined ? {} : { home }
+  return isOther || recordIdOf(value) !== undefined ? { json: value } : { json: value, home }
 }
 
 function take(root: Trace, pointer: JsonValue | undefined): Trace {
@@ -55,21 +51,33 @@ function take(root: Trace, pointer: JsonValue | undefined): Trace {
 
 function put(root: Trace, pointer: JsonValue | undefined, trace: Trace): void {
   const [parts, token] = resolve(root, pointer)
-  if (Array.isArray(parts)) parts.splice(token === '-' ? parts.length : Number(token), 0, trace)
+  if (pointer === '') root.parts = partsOf(trace) ?? new Map()
+  else if (Array.isArray(parts)) parts.splice(token === '-' ? parts.length : Number(token), 0, trace)
   else parts?.set(token, trace)
 }
 
-/** The parts of the parent, and the last token. */
+/** The parts of the parent, and the last token. Missing objects on the way are created. */
 function resolve(root: Trace, pointer: JsonValue | undefined): [Trace['parts'], string] {
   const tokens = tokensOf(pointer)
-  let parts = partsOf(root)
+  let at = root
   for (const token of tokens.slice(0, -1)) {
-    parts = partsOf((Array.isArray(parts) ? parts[Number(token)] : parts?.get(token)) ?? {})
+    const part = partAt(at, token) ?? { json: {} }
+    if (at.parts instanceof Map) at.parts.set(token, part)
+    at = part
   }
-  return [parts, tokens.at(-1) ?? '']
+  return [partsOf(at), tokens.at(-1) ?? '']
 }
 
-function partsOf(parent: Trace): Trace['parts'] {
+export function partAt(parent: Trace | undefined, token: string): Trace | undefined {
+  const parts = parent && partsOf(parent)
+  return Array.isArray(parts) ? parts[Number(token)] : parts?.get(token)
+}
+
+export function traceAt(root: Trace, tokens: readonly string[]): Trace | undefined {
+  return tokens.reduce<Trace | undefined>(partAt, root)
+}
+
+export function partsOf(parent: Trace): Trace['parts'] {
   const { json: whole, container } = parent
   const part = (json: JsonValue, step: string | number): Trace => ({
     json,
@@ -82,7 +90,7 @@ function partsOf(parent: Trace): Trace['parts'] {
 }
 
 /** The `children` of a node stand for its tree. */
-function shownAt(container: Container, step: string | number, json: JsonValue): Container | undefined {
+export function shownAt(container: Container, step: string | number, json: JsonValue): Container | undefined {
   if (container instanceof Tree) return childOf(container, `${(json as JsonObject).id}`)
   const { parent } = placeOf(container)
   return parent instanceof Tree && step === 'children' ? parent : childAt(container, step)

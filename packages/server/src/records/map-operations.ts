@@ -7,10 +7,12 @@ import { array, member, onlyMembers, stampOf, text } from '@joinery/sync/interna
 import { hasContent, isTransfer } from '../rich-text/content.ts'
 import { copiesIn, withCopies } from '../rich-text/copies.ts'
 import { type Past, refuse, type WriteContext } from './context.ts'
-import { lineageOf } from './lineage.ts'
+import { withEmptyLists } from './empty-lists.ts'
+import { lineageOf, type Trace } from './lineage.ts'
 import { mergePatch, mergeRecord } from './patch.ts'
 import { presentPointer, tokensOf } from './pointers.ts'
 import { Shape } from './shape.ts'
+import { keepTypes, transfersIn } from './transferred-types.ts'
 import { holdsTyped, isTypedMember, isTypedStep, pointersOf, setsContainer, setsRecords } from './typed-values.ts'
 import { specFor, takes } from './types.ts'
 import { memberType, removeKey, writeKey, writeMember } from './write.ts'
@@ -148,14 +150,17 @@ function patchTyped(map: OrMap, op: Operation, shape: Shape, context: WriteConte
   const pointers = steps.flatMap(pointersOf)
   const keys = pointers.includes('') ? map.keys() : [...new Set(pointers.map(keyOf))].filter((key) => map.has(key))
   const before = Object.fromEntries(keys.map((key) => [key, childOf(map, key)?.toJSON() ?? null]))
-  const after = patched(before, op, context)
+  const trace: Trace = { json: before, container: map }
+  const after = patched(before, { ...op, patch: withEmptyLists(trace, steps, shape) }, context)
   if (steps.every(isTest)) return
-  const lineage = lineageOf(map, before, steps.filter(isObject))
+  const lineage = lineageOf(trace)
+  const transfers = steps.some(isTransfer) ? transfersIn(trace) : []
   const copies = hasContent(steps) ? keys.flatMap((key) => copiesIn(childOf(map, key))) : []
   for (const [key, value] of Object.entries(after)) {
     writePatched(map, key, withCopies(value, childOf(map, key), copies, lineage), shape, { ...context, lineage })
   }
   for (const key of keys) if (!Object.hasOwn(after, key)) removeKey(map, key, context)
+  keepTypes(map, after, transfers, context)
 }
 
 function patched(members: JsonObject, op: Operation, { node, nowMicros, driftMsMax }: WriteContext): JsonObject {

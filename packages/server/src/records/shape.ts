@@ -2,15 +2,15 @@
  * What the schema probably says about a place in a document. The server has no schema, so it goes by the `types` of the
  * request, and otherwise by the values that the same place has in other records.
  */
-import { type Container, type JsonValue, Struct } from '@joinery/core'
-import { childOf, type Found, isArray, isObject, isUnwritten, placeOf } from '@joinery/core/internal'
+import { type Container, type JsonValue, OrMap, Struct } from '@joinery/core'
+import { below, childOf, type Found, isArray, isObject, isUnwritten, placeOf } from '@joinery/core/internal'
 import { isContent } from '../rich-text/content.ts'
 import { isStoredForm } from '../rich-text/stored.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { type Examples, examplesIn } from './examples.ts'
-import { fieldPlace, innerPlace, placeName } from './places.ts'
+import { contentOf, fieldPlace, innerPlace, isContainer, placeName } from './places.ts'
 import { type Kind, kindOf } from './removed-types.ts'
-import { type ContentType, contentType } from './types.ts'
+import { type ContentType, contentType, JSON_TYPES } from './types.ts'
 
 /** Values that decide a type. */
 const SAMPLE_SIZE = 32
@@ -28,6 +28,9 @@ interface Search {
 /** @param isWide whether the collections that are in the same list or map count as alike. */
 type Source = (isWide: boolean) => Iterable<Found>
 
+/** Whether objects and arrays become containers, as in `json()`, or stay plain values, as in `orMap<T>()`. */
+type Storage = 'json' | 'plain' | 'unknown'
+
 export class Shape {
   readonly #search: Search
   readonly #place: string
@@ -37,6 +40,7 @@ export class Shape {
   readonly #fields = new Map<string, Shape>()
   readonly #containers = new Map<Container, Shape>()
   #inner: Shape | undefined
+  #storage: Storage | undefined
   #sampled: readonly Kind[] | undefined
 
   private constructor(search: Search, place: string, examples: Source, declared?: JsonValue) {
@@ -133,6 +137,7 @@ export class Shape {
     const declared = this.#declared
     if (declared === undefined) return undefined
     if (isObject(declared)) return 'record'
+    if (declared === 'json') return 'ormap'
     if (!isArray(declared)) return contentType(declared)
     const [type] = declared
     if (declared.length === 2 && (type === 'rga' || type === 'ormap' || type === 'tree')) return type
@@ -178,6 +183,27 @@ export class Shape {
     return types.length === 0 || (types.every((type) => JSON_TYPES.includes(type)) && this.inner.isJson)
   }
 
+  /** Of the innermost lists or maps here. Only `json()` has containers beside scalars, or containers of several types. */
+  get storage(): Storage {
+    this.#storage ??= this.#inferStorage()
+    return this.#storage
+  }
+
+  #inferStorage(): Storage {
+    const { inner } = this
+    if (this.#declared === 'json') return 'json'
+    if (inner.#declared === 'lww') return 'plain'
+    if (inner.elementType === 'ormap' || inner.elementType === 'rga') return inner.storage
+    if (inner.elementType !== undefined || !inner.isJson) return 'unknown'
+    const values = [...take(this.#examples(false), SAMPLE_SIZE)].flatMap((each) => [
+      ...take(valuesIn(each), SAMPLE_SIZE),
+    ])
+    // A request without types may have written some values in the other way, so the majority decides.
+    const plain = values.filter((value) => !isContainer(value) && (isArray(value) || isObject(value))).length
+    if (plain > 0) return values.filter(isContainer).length > plain ? 'json' : 'plain'
+    return inner.#types.length > 0 ? 'json' : 'unknown'
+  }
+
   /** Whether a struct here that gets this value is a rich text. */
   isRichTextFor(value: JsonValue): boolean {
     if (this.#declared !== undefined) return this.#declared === 'richtext'
@@ -191,7 +217,10 @@ export class Shape {
   }
 }
 
-const JSON_TYPES: readonly ContentType[] = ['ormap', 'rga', 'text']
+function* valuesIn(collection: Found): Iterable<Found> {
+  if (collection instanceof OrMap) for (const key of collection.keys()) yield below(collection, key)
+  else yield* contentOf(collection)
+}
 
 function collectionOf(container: Container): Container {
   const { parent } = placeOf(container)

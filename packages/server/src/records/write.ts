@@ -38,7 +38,7 @@ import { isContainer } from './places.ts'
 import { ID, recordIdOf } from './record-ids.ts'
 import type { Shape } from './shape.ts'
 import { holdsTyped, isCollection } from './typed-values.ts'
-import { type ContentType, shows, specFor, storedType, takes, typeOf, valuesOf } from './types.ts'
+import { type ContentType, JSON_TYPES, shows, specFor, storedType, takes, typeOf, valuesOf } from './types.ts'
 import { writeJson } from './write-json.ts'
 import { writeText } from './write-text.ts'
 
@@ -187,10 +187,23 @@ export function insertElement(list: Rga, index: number, { type, value, shape }: 
 }
 
 function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteContext): void {
-  const { inner } = shape
   const removed = map.keys().filter((key) => !Object.hasOwn(members, key))
-  for (const [key, value] of Object.entries(members)) writeMember(map, key, value, inner, context)
+  // Released programs read what PUT writes to other maps with `getLww`.
+  const storage = isInElement(map) ? shape.storage : 'unknown'
+  for (const [key, value] of Object.entries(members)) {
+    const found = below(map, key)
+    const isJson = !isContainer(found) || JSON_TYPES.includes(typeOf(found))
+    if (storage === 'json' && isJson) writeJson(map, [key], value, context)
+    else if (storage === 'plain') writeByType(map, key, value, shape.inner, context)
+    else writeMember(map, key, value, shape.inner, context)
+  }
   for (const key of removed) removeKey(map, key, context)
+}
+
+/** Whether a container is in a record or a list. */
+function isInElement(container: Container): boolean {
+  const { parent } = placeOf(container)
+  return parent instanceof OrMap ? isInElement(parent) : parent instanceof Rga || isInRecord(container)
 }
 
 /**
@@ -200,8 +213,20 @@ function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteC
 export function writeMember(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   const found = below(map, key)
   const isPlain = context.addsPlain && typeof value !== 'object' && !isContainer(found) && !isInRecord(map)
-  if (isPlain || (shape.isJson && !shape.isTyped && fits(found, value))) writeJson(map, [key], value, context)
-  else writeKey(map, key, { type: memberType(found, value, shape), value, shape: shapeOf(found, shape) }, context)
+  const isJson =
+    shape.isJson && ((!shape.isTyped && fits(found, value)) || (isInElement(map) && isUnlike(value, shape)))
+  if (isPlain || isJson) writeJson(map, [key], value, context)
+  else writeByType(map, key, value, shape, context)
+}
+
+/** Whether an object or array would be the only one of its kind among containers, which only `json()` allows. */
+function isUnlike(value: JsonValue, { declaredType, elementType = 'lww' }: Shape): boolean {
+  return typeof value === 'object' && declaredType === undefined && !takes(elementType, value)
+}
+
+function writeByType(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
+  const found = below(map, key)
+  writeKey(map, key, { type: memberType(found, value, shape), value, shape: shapeOf(found, shape) }, context)
 }
 
 /** In a mixed map, a list or map goes by its own content. */

@@ -47,7 +47,7 @@ export class Scopes {
     if (step !== undefined)
       return pointersOf(step)
         .reverse()
-        .flatMap((pointer) => this.#ofPointer(target, pointer, step))
+        .flatMap((pointer, index) => this.#ofPointer(target, pointer, step, index === 0 && pointer === step.from))
     if (target.found instanceof Rga) return this.#inList(target, op)
     if (target.found instanceof Tree)
       return op.type === 'restore' ? [target] : this.#inTree(target, op.id, op.type === 'delete')
@@ -68,7 +68,7 @@ export class Scopes {
     return this.#below({ ...at, counted: [...counted, orderOf(at)] }, found.idAt(step as number))
   }
 
-  #ofPointer(map: Scope, pointer: string, { op, from }: JsonObject): Scope[] {
+  #ofPointer(map: Scope, pointer: string, { op }: JsonObject, isSource: boolean): Scope[] {
     let [parent, at]: [Scope | undefined, Scope] = [undefined, map]
     for (const token of tokensOf(pointer)) {
       const hasParts = at === map || [OrMap, Rga, Struct].some((type) => at.found instanceof type)
@@ -76,10 +76,10 @@ export class Scopes {
       parent = at
       at = this.#below(at, at.found instanceof Rga ? Number(token) : token)
     }
-    const keepsOrder = op === 'test' || op === 'replace' || (op === 'copy' && pointer === from)
+    const keepsOrder = op === 'test' || op === 'replace' || (op === 'copy' && isSource)
     if (!(parent?.found instanceof Rga) || keepsOrder) return [at]
     this.#reordered.add(parent.found)
-    return op === 'remove' || pointer === from ? [at, orderOf(parent)] : [orderOf(parent)]
+    return op === 'remove' || isSource ? [at, orderOf(parent)] : [orderOf(parent)]
   }
 
   #inList(list: Scope, { type, id, ids, index = null, count = 1 }: Operation): Scope[] {

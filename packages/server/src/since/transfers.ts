@@ -18,9 +18,10 @@ import { targetOf } from './whole-values.ts'
 /** Whether an edit writes a value anew at another place. Within its list, an element keeps its identity. */
 export function isTransferred(doc: Doc, type: DocumentType, edit: Operation): boolean {
   const step = stepOf(edit)
-  if (step === undefined || !isTransfer(step) || step.from === step.path) return false
+  if (step === undefined || !isTransfer(step)) return false
   const [from, to] = [tokensOf(step.from).slice(0, -1), tokensOf(step.path).slice(0, -1)]
-  return step.op === 'copy' || !isSameJson(from, to) || !(containerAt(targetOf(doc, type, edit), from) instanceof Rga)
+  const isWithinList = isSameJson(from, to) && containerAt(targetOf(doc, type, edit), from) instanceof Rga
+  return isWithinList ? step.op === 'copy' : step.from !== step.path
 }
 
 export function isOutdated(source: Container, present: Doc): boolean {

@@ -143,5 +143,6 @@ function openElement(at: Rga, step: JsonValue, context: OperationContext): Conta
   if (typeof id === 'string') at.resolveCursor(`<${id}`)
   const index = typeof id === 'number' ? id : typeof id === 'string' ? at.indexOf(id) : undefined
   const element = index === undefined ? undefined : childOf(at, index)
-  return element ?? invalid(`no container at ${JSON.stringify(step)}`)
+  const reason = typeof id === 'string' && index === undefined ? ': the element was deleted' : ''
+  return element ?? invalid(`no container at ${JSON.stringify(step)}${reason}`)
 }
