@@ -23,7 +23,7 @@ type Content = readonly [value: JsonValue] | readonly [tag: number, copied: Json
 type Undoing = readonly [does: 'assign', element: string, count: 0, former: Content, written: Content, replaced: string]
 
 /** Replicas follow copies of copies by recursion, so an assignment begins a new row after this many. */
-const COPIES_MAX = 1000
+export const COPIES_MAX = 1000
 
 /** For the elements that were assigned last in a list, how many copies lead to them. */
 const depths = new WeakMap<List, Map<number, number>>()

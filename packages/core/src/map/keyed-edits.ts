@@ -8,6 +8,7 @@ import { isPrivate } from '../kernel/seen.ts'
 import {
   type ContainerCopy,
   copyOf,
+  isShared,
   markSharedEdit,
   persistOthersEdit,
   unmarkSharedEdit,
@@ -26,6 +27,14 @@ import { restorationId, type Version, versionOf } from './restorations.ts'
 type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...rest: (ContainerCopy | Version)[]]
 
 const winnerOf = (register: JsonValue): JsonValue | undefined => withTime(register as CopiedWrites).values[0]
+
+/** The copied fields of a record, or keys of a map, in which others have no content. */
+function unwrittenIn(container: Container, copied: JsonValue): JsonValue {
+  return (copied as [name: string][]).filter(([name]) => {
+    const part = container[$.find]?.(name)
+    return !part || !isShared(part)
+  })
+}
 
 export abstract class KeyedEdits extends KeyedValues {
   /** @internal */
@@ -91,6 +100,7 @@ export abstract class KeyedEdits extends KeyedValues {
     }
     for (const slot of this.slots.of(key)) {
       if (tag !== undefined && tag !== slot.tag) continue
+      slot.isNew = false
       slot.state.remove(site)
       slot.child?.[$.reset]()
       // The next mutation below must make the key present again.
@@ -133,13 +143,21 @@ export abstract class KeyedEdits extends KeyedValues {
     for (const key of copied as unknown as CopiedKey[]) this.#restore(key)
   }
 
-  /** Does nothing if others have restored the same value, or written one of another type. */
+  /**
+   * Does nothing if others have restored the same value, or written one of another type. A value that they have created
+   * anew only gets the parts that it lacks.
+   */
   #restore([key, tag, copied, shared, ...rest]: CopiedKey): void {
     const { site } = this[$.place]
     const hidden = rest.filter((each) => Array.isArray(each))
     const version = rest[hidden.length] as Version | undefined
     const id = restorationId(this, key, isRegister(tag) ? winnerOf(copied) : version?.by)
     if (site.joint?.restored.has(id) || ![NOTHING, tag].includes(this[$.presences].shown(key))) return
+    const slot = this.slots.get(key, tag)
+    if (slot?.isNew && slot.child && isShared(slot.child)) {
+      if (tag !== tags.struct && tag !== tags.ormap) return
+      copied = unwrittenIn(slot.child, copied)
+    }
     const values: ContainerCopy[] = [[tag, copied, shared], ...hidden]
     for (const value of values.toReversed()) this[$.pasteKey](key, value)
     if (version !== undefined) {

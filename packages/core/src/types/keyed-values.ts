@@ -325,7 +325,11 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
       // If another value shows now, subscribers get one patch with all of it.
       if (this[$.heard](slot.key) !== was) site.patches = undefined
       let isRestored = false
-      for (const write of delta.writes) if (noteRestoration(this, slot.key, write, !!apply)) isRestored = true
+      for (const write of delta.writes) {
+        if (noteRestoration(this, slot.key, write, !!apply)) isRestored = true
+        // An edit that is concurrent with the removal replaces a write. A whole state does not tell.
+        else if (!input.context && delta.removed.length === 0) slot.isNew = true
+      }
       const joint = isRestored && !site.joint?.isRestorationArriving && site.joint
       if (joint) joint.isRestorationArriving = true
       apply?.()

@@ -20,6 +20,8 @@ export class Slot {
   readonly child: Container | undefined
   /** How many containers the site had made before. */
   readonly born: number
+  /** Whether a received change has created the value since it was last removed here. @internal */
+  declare isNew?: boolean
 
   constructor(key: string, tag: number, born: number, child?: Container, state: DotWrites = new DotWrites()) {
     this.key = key

@@ -19,7 +19,19 @@ import {
   Text,
   Tree,
 } from '@joinery/core'
-import { below, childOf, deletedNodesIn, fieldsOf, idRunsOf, keepPresent, placeOf, tagOf } from '@joinery/core/internal'
+import {
+  below,
+  childOf,
+  deletedNodesIn,
+  fieldsOf,
+  idRunsOf,
+  keepPresent,
+  markReinstated,
+  placeOf,
+  presentIndices,
+  reinstate,
+  tagOf,
+} from '@joinery/core/internal'
 import { OperationError, writeValue } from '@joinery/sync'
 import { arrangeTree, mapErrors } from '@joinery/sync/internal'
 import { mergeDocumentAttributes } from '../rich-text/attributes.ts'
@@ -29,11 +41,13 @@ import { arrange } from './arrange.ts'
 import { contentKey } from './content-key.ts'
 import { refuse, type WriteContext } from './context.ts'
 import type { Origins } from './lineage.ts'
+import { reinstateText, restoreText } from './restore-text.ts'
 import { specFor, typeOf } from './types.ts'
 import { clear, holds } from './write.ts'
-import { rewriteRange } from './write-text.ts'
 
 interface RestoreContext extends WriteContext {
+  /** Whether the source is an earlier version, whose deleted content comes back as undo would bring it. */
+  readonly reinstates?: boolean
   /** Whether a container of the source is left out. */
   readonly skips?: (source: Container) => boolean
   /** Which elements of two lists are the same, where their ids do not say so. */
@@ -48,7 +62,7 @@ export function restoreDocument(doc: Doc, earlier: Doc, context: RestoreContext)
   if (hasMigrationBeyond(doc, earlier)) {
     refuse('PRECONDITION_FAILED', 'the document was migrated after this version, and would not be migrated again')
   }
-  mapErrors(() => restoreFields(doc.find([]) as Struct, earlier.find([]) as Struct, context))
+  mapErrors(() => restoreFields(doc.find([]) as Struct, earlier.find([]) as Struct, { ...context, reinstates: true }))
 }
 
 /** Compares names: after a restore from a backup, a migration may have been made again. */
@@ -63,7 +77,7 @@ export function restore(target: Container, source: Container, context: RestoreCo
   if (target instanceof Struct) restoreStruct(target, source as Struct, context)
   else if (target instanceof Rga) restoreList(target, source as Rga, context)
   else if (target instanceof OrMap) restoreMap(target, source as OrMap, context)
-  else if (target instanceof Text) restoreText(target, source as Text)
+  else if (target instanceof Text) restoreText(target, source as Text, context.reinstates)
   else if (target instanceof Tree) restoreTree(target, source as Tree, context)
   else if (source instanceof LwwRegister && source.value === undefined) clear(target, context)
   else restoreValue(target, source.toJSON(), context)
@@ -76,6 +90,8 @@ function restoreStruct(target: Struct, source: Struct, context: RestoreContext):
   }
   // Reading the blocks costs far more than comparing what is stored.
   if (isSameJson(storedIn(target), storedIn(source))) return
+  const [text, former] = [childOf(target, 'text'), childOf(source, 'text')]
+  if (context.reinstates && text instanceof Text && former instanceof Text) reinstateText(text, former)
   const [shown, sent] = [contentIn(target), contentIn(source)]
   const now = richTextOf(target, sent.blocks)
   mergeInto(now, { base: now, shown: shown.blocks, sent: sent.blocks })
@@ -145,12 +161,14 @@ function restoreMap(target: OrMap, source: OrMap, context: RestoreContext): void
       const value = target.open(key, specFor(typeOf(then)))
       if (!isSameType) keepPresent(value)
       restore(value, then, context)
+      if (!isSameType && context.reinstates) markReinstated(target, source, key, tagOf(then))
     } else if (!isSameJson(now?.toJSON(), then.toJSON())) target.setLww(key, then.toJSON(), { replica: context.node })
   }
 }
 
 function restoreList(target: Rga, source: Rga, context: RestoreContext): void {
-  const origins = originsOf(target, source, context.pairs?.(target, source) ?? originsById(target, source))
+  const found = originsOf(target, source, context.pairs?.(target, source) ?? originsById(target, source))
+  const origins = context.reinstates && found.includes(undefined) ? reinstateMissing(target, source, found) : found
   for (const [wanted, from] of origins.entries()) {
     const then = childOf(source, wanted)
     if (from !== undefined && then !== undefined) restore(childOf(target, from) as Container, then, context)
@@ -159,6 +177,17 @@ function restoreList(target: Rga, source: Rga, context: RestoreContext): void {
     const then = childOf(source, wanted)
     if (then === undefined) target.insertAll(index, [source.get(wanted) as JsonValue])
     else restore(target.create(index, specFor(typeOf(then))), then, context)
+  })
+}
+
+/** Brings deleted elements back, still empty if they are containers, and returns the origins after that. */
+function reinstateMissing(target: Rga, source: Rga, origins: Origins): Origins {
+  const ids = target.ids()
+  const copied = new Set(reinstate(target, source, (wanted) => origins[wanted] === undefined))
+  const indices = presentIndices(target, source)
+  return origins.map((from, wanted) => {
+    if (from !== undefined) return target.indexOf(ids[from] as string)
+    return copied.has(wanted) ? indices[wanted] : undefined
   })
 }
 
@@ -191,23 +220,4 @@ export function originsById(target: Rga, source: Rga): (number | undefined)[] {
   for (const [wanted, id] of then.entries()) if (origins[wanted] === undefined) pair(target.indexOf(id), wanted)
   for (const [from, id] of now.entries()) if (!taken.has(from)) pair(from, source.indexOf(id))
   return origins
-}
-
-/**
- * Characters never move, so those that both texts have are in the same order. Between them, texts are compared by
- * content: an undo or an earlier restore has given characters new ids.
- */
-function restoreText(target: Text, source: Text): void {
-  const [now, then] = [target.toString(), source.toString()]
-  if (now === then) return
-  const indices = new Map(target.ids().map((id, index) => [id, index]))
-  const ids = source.ids()
-  let [end, wantedEnd] = [now.length, then.length]
-  for (let wanted = ids.length - 1; wanted >= -1; wanted -= 1) {
-    const index = wanted < 0 ? -1 : indices.get(ids[wanted] as string)
-    if (index === undefined) continue
-    rewriteRange(target, index + 1, now.slice(index + 1, end), then.slice(wanted + 1, wantedEnd))
-    end = index
-    wantedEnd = wanted
-  }
 }

@@ -1,0 +1,116 @@
+/**
+ * Brings content of an earlier version back with the marks that undo leaves (`kernel/restored.ts`, `map/restorations.ts`),
+ * so that undoing its deletion adds nothing. A `source` is the same container in a document at that version.
+ */
+import { dotActor, dotCounter } from './causality/dot.ts'
+import { COPIES_MAX } from './kernel/assign.ts'
+import { findElementId } from './kernel/element-id.ts'
+import type { Content } from './kernel/local-edits.ts'
+import * as $ from './kernel/members.ts'
+import { announceCopy } from './kernel/restored.ts'
+import type { Undoable } from './kernel/undoable.ts'
+import { versionOf } from './map/restorations.ts'
+import type { OrMap } from './types/or-map.ts'
+import type { Rga } from './types/rga.ts'
+import { Text } from './types/text.ts'
+
+/** Consecutive ids of the target that stand for the elements of the source from `index` on. */
+interface StandIns {
+  readonly first: number
+  readonly index: number
+  count: number
+  /** False at the end of a row of copies that must not grow. */
+  readonly mayBeCopied: boolean
+}
+
+function standInsOf(target: Undoable<unknown>, source: Rga | Text): StandIns[] {
+  const runs: StandIns[] = []
+  let start = 0
+  for (const [id, size] of source[$.idRuns]()) {
+    const original = findElementId(target[$.place].site, id)
+    if (original !== undefined) {
+      target[$.restored].trace(original, size, (first, offset, count) => {
+        runs.push({
+          first,
+          index: start + offset,
+          count,
+          mayBeCopied: copiesOf(target, original + offset) < COPIES_MAX,
+        })
+      })
+    }
+    start += size
+  }
+  return runs
+}
+
+function copiesOf(target: Undoable<unknown>, element: number): number {
+  let count = 0
+  for (let at = target[$.restored].get(element); at !== undefined; at = target[$.restored].get(at)) count += 1
+  return count
+}
+
+/** For each element of the source, the index at which the target shows it or its copy. */
+export function presentIndices(target: Undoable<unknown>, source: Rga | Text): (number | undefined)[] {
+  const indices = new Array<number | undefined>(source.length).fill(undefined)
+  for (const { first, index, count } of standInsOf(target, source)) {
+    for (let i = 0; i < count; i += 1) indices[index + i] = target[$.shownAt](first + i)
+  }
+  return indices
+}
+
+/**
+ * Inserts copies of deleted elements where they were, containers without their content. Skips what the target never had.
+ * @returns the indices in the source of the elements that were copied.
+ */
+export function reinstate(
+  target: Undoable<unknown>,
+  source: Rga | Text,
+  isWanted: (index: number) => boolean,
+): number[] {
+  const copied: number[] = []
+  for (const run of standInsOf(target, source)) {
+    for (const { first, index, count } of run.mayBeCopied ? deletedIn(target, run, isWanted) : []) {
+      const last = first + count - 1
+      target[$.touch]()
+      const copy = announceCopy(target[$.place].site, target[$.sequence], last, count)
+      target[$.pasteContent](shallowContent(source, index, count), target[$.slotOf](last))
+      target[$.restored].link(first, copy, count)
+      for (let i = 0; i < count; i += 1) copied.push(index + i)
+    }
+  }
+  if (copied.length > 0) target[$.copiesChanged]()
+  return copied
+}
+
+function deletedIn(target: Undoable<unknown>, run: StandIns, isWanted: (index: number) => boolean): StandIns[] {
+  const parts: StandIns[] = []
+  for (let i = 0; i < run.count; i += 1) {
+    const [first, index] = [run.first + i, run.index + i]
+    if (!isWanted(index) || !target[$.sequence].has(dotActor(first), dotCounter(first))) continue
+    if (target[$.shownAt](first) !== undefined) continue
+    const part = parts.at(-1)
+    if (part !== undefined && part.first + part.count === first) part.count += 1
+    else parts.push({ ...run, first, index, count: 1 })
+  }
+  return parts
+}
+
+function shallowContent(source: Rga | Text, index: number, count: number): Content {
+  if (source instanceof Text) return source.slice(index, index + count)
+  return Array.from({ length: count }, (_, i) => index + i).flatMap((at) => {
+    const child = source[$.find](at)
+    return child === undefined ? source[$.copyContent](at, 1) : [[child[$.tag], null]]
+  })
+}
+
+/** Names the version that the container under a key was restored from. Call it after writing its content. */
+export function markReinstated(target: OrMap, source: OrMap, key: string, tag: number): void {
+  const removed = source.slots.get(key, tag)
+  if (removed?.child === undefined) return
+  const { by } = versionOf(source[$.place].site, removed.state)
+  const { site } = target[$.place]
+  const presence = target.slots.get(key, tag)?.state
+  presence?.set(site, null, { replica: by }, 'unseen')
+  // For users who have removed another version, an unnamed write says that the value was created anew.
+  presence?.add(site, null)
+}
