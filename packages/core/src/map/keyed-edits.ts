@@ -28,12 +28,16 @@ type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...rest: (Conta
 
 const winnerOf = (register: JsonValue): JsonValue | undefined => withTime(register as CopiedWrites).values[0]
 
-/** The copied fields of a record, or keys of a map, in which others have no content. */
-function unwrittenIn(container: Container, copied: JsonValue): JsonValue {
-  return (copied as [name: string][]).filter(([name]) => {
-    const part = container[$.find]?.(name)
-    return !part || !isShared(part)
+/**
+ * The copied fields to restore in a record that others have created anew. If they have filled several, they have
+ * replaced the record, and their fields stay as they are. A single one is an edit, such as a vote, and merges.
+ */
+function fieldsToRestore(record: Container, fields: [name: string][]): JsonValue {
+  const unwritten = fields.filter(([name]) => {
+    const field = record[$.find]?.(name)
+    return !field || !isShared(field)
   })
+  return fields.length - unwritten.length > 1 ? unwritten : fields
 }
 
 export abstract class KeyedEdits extends KeyedValues {
@@ -143,10 +147,7 @@ export abstract class KeyedEdits extends KeyedValues {
     for (const key of copied as unknown as CopiedKey[]) this.#restore(key)
   }
 
-  /**
-   * Does nothing if others have restored the same value, or written one of another type. A value that they have created
-   * anew only gets the parts that it lacks.
-   */
+  /** Does nothing if others have restored the same value, or written one of another type. */
   #restore([key, tag, copied, shared, ...rest]: CopiedKey): void {
     const { site } = this[$.place]
     const hidden = rest.filter((each) => Array.isArray(each))
@@ -154,10 +155,7 @@ export abstract class KeyedEdits extends KeyedValues {
     const id = restorationId(this, key, isRegister(tag) ? winnerOf(copied) : version?.by)
     if (site.joint?.restored.has(id) || ![NOTHING, tag].includes(this[$.presences].shown(key))) return
     const slot = this.slots.get(key, tag)
-    if (slot?.isNew && slot.child && isShared(slot.child)) {
-      if (tag !== tags.struct && tag !== tags.ormap) return
-      copied = unwrittenIn(slot.child, copied)
-    }
+    if (slot?.isNew && tag === tags.struct) copied = fieldsToRestore(slot.child as Container, copied as [string][])
     const values: ContainerCopy[] = [[tag, copied, shared], ...hidden]
     for (const value of values.toReversed()) this[$.pasteKey](key, value)
     if (version !== undefined) {

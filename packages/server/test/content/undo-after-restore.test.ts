@@ -17,7 +17,7 @@ import {
 import { fromMarkdown } from '@joinery/prosemirror/markdown'
 import { seededRandom } from '@joinery/testing'
 import { expect, test } from 'vitest'
-import { Requests, set } from './requests.ts'
+import { op, Requests, set } from './requests.ts'
 
 const SEEDS = process.env.JOINERY_SOAK ? 40 : 6
 
@@ -120,13 +120,22 @@ test.each([plain, { ...plain, label: 'other', votes: 1 }])(
   },
 )
 
-test('undo completes a record of which one field was written again', async () => {
+test('undo merges a record of which one field was written again', async () => {
   const at = start()
   const [manager, { a }] = [at.device.undoManager(), at.device.root.named.toJSON()]
   at.edit(({ named }) => named.remove('a'))
-  await at.send([set(['named', 'a'], { label: 'other' })])
+  await at.send([set(['named', 'a'], { votes: 1 })])
   at.commit(manager.undo())
-  expect(at.device.root.named.toJSON().a).toEqual({ ...a, label: 'other' })
+  expect(at.device.root.named.toJSON().a).toEqual({ ...a, votes: 4 })
+})
+
+test('undo brings back a list to which others have added since', async () => {
+  const at = new Requests({ comments: orMap(list<string>()) }, ({ comments }) => comments.set('a', ['old']))
+  const manager = at.device.undoManager()
+  at.edit(({ comments }) => comments.remove('a'))
+  await at.send([op(['comments', 'a'], 'rga', 'insert', { index: 0, values: ['new'] })])
+  at.commit(manager.undo())
+  expect(at.device.root.comments.toJSON().a?.toSorted()).toEqual(['new', 'old'])
 })
 
 test('undo leaves a record that was restored from before its last edit', () => {
