@@ -1,0 +1,107 @@
+/** The extension, and the types of its commands. */
+import { type CaretUser, cursorsPlugin, richTextPlugin } from '@joinery/prosemirror'
+import { suggestionsPlugin } from '@joinery/prosemirror/suggestions'
+import { Extension } from '@tiptap/core'
+import { commentCommands } from './comments/commands.ts'
+import { CommentMark } from './comments/mark.ts'
+import { commentsPlugin } from './comments/plugin.ts'
+import { runEffects } from './effects.ts'
+import { ANONYMOUS, type CollaborationOptions, documentOf, textOf, threadsOf } from './options.ts'
+import { suggestionCommands } from './suggestions.ts'
+import { nativeUndoPlugin, undoCommands, undoKeys } from './undo.ts'
+
+export interface CollaborationCommands<Result> {
+  /** Reverts the last step made on this device. Edits by others stay. */
+  undo: () => Result
+  redo: () => Result
+  /** Changes the name or colour that others see. Requires the option `user`. */
+  updateUser: (user: Partial<CaretUser>) => Result
+  /** Sets whether edits are stored as suggestions. */
+  setSuggesting: (isOn: boolean) => Result
+  toggleSuggesting: () => Result
+  acceptSuggestion: (id: string) => Result
+  rejectSuggestion: (id: string) => Result
+  acceptAllSuggestions: () => Result
+  rejectAllSuggestions: () => Result
+  /** Starts a thread on the selected text. It also works in a read-only editor. */
+  addComment: (text: string) => Result
+  replyToComment: (id: string, text: string) => Result
+  /** Deletes a thread and its highlight. Undo restores both. */
+  resolveComment: (id: string) => Result
+}
+
+declare module '@tiptap/core' {
+  interface Commands<ReturnType> {
+    joinery: CollaborationCommands<ReturnType>
+  }
+}
+
+interface CollaborationStorage {
+  /** This editor's copy of the option, which `updateUser` changes. */
+  readonly user: CaretUser | undefined
+}
+
+/**
+ * Binds an editor to a rich text, with carets, undo, suggestions and comments.
+ *
+ *     new Editor({ extensions: [StarterKit, Collaboration.configure({ document: doc, field: 'body', user })] })
+ */
+export const Collaboration: Extension<CollaborationOptions, CollaborationStorage> = Extension.create<
+  CollaborationOptions,
+  CollaborationStorage
+>({
+  // Other extensions expect Yjs behind the name "collaboration".
+  name: 'joinery',
+  priority: 1000,
+  addOptions: () => ({
+    document: undefined,
+    field: 'body',
+    user: undefined,
+    suggestions: {},
+    comments: undefined,
+    onError: (error) =>
+      queueMicrotask(() => {
+        throw error
+      }),
+  }),
+  addStorage() {
+    return { user: this.options.user && { ...this.options.user } }
+  },
+  addExtensions() {
+    return [undoCommands(this.options), ...(this.options.comments ? [CommentMark] : [])]
+  },
+  onBeforeCreate() {
+    // A wrong name fails here. A function may only work once the document is ready.
+    if (typeof this.options.field === 'string') textOf(this.options)
+    if (typeof this.options.comments === 'string') threadsOf(this.options)
+  },
+  addCommands() {
+    const { user } = this.storage
+    return {
+      updateUser:
+        (changed) =>
+        ({ dispatch }) => {
+          if (user && dispatch) Object.assign(user, changed)
+          return user !== undefined
+        },
+      ...suggestionCommands(this.options),
+      ...commentCommands(this.options, user),
+    }
+  },
+  addKeyboardShortcuts: () => undoKeys,
+  addProseMirrorPlugins() {
+    const { options, editor } = this
+    const { user } = this.storage
+    const doc = documentOf(options)
+    return [
+      richTextPlugin(doc, () => textOf(options), options),
+      suggestionsPlugin(doc, { by: user?.name ?? ANONYMOUS, ...options.suggestions }),
+      nativeUndoPlugin(editor),
+      ...(user ? [cursorsPlugin(doc.presence, user)] : []),
+      ...(options.comments ? [commentsPlugin(options)] : []),
+    ]
+  },
+  onTransaction({ transaction }) {
+    runEffects(transaction, this.options)
+  },
+})

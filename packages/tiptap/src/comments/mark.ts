@@ -1,0 +1,15 @@
+import { Mark } from '@tiptap/core'
+
+/** The HTML attributes of commented text. */
+export const highlightOf = (id: string): Record<string, string> => ({ class: 'commented', 'data-comment': id })
+
+/** Anchors a thread. It has no parse rule, so pasted text does not bring the highlight of another page's thread. */
+export const CommentMark: Mark = Mark.create({
+  name: 'comment',
+  excludes: '',
+  inclusive: false,
+  keepOnSplit: false,
+  clearable: false,
+  addAttributes: () => ({ id: { rendered: false } }),
+  renderHTML: ({ mark }) => ['span', highlightOf(mark.attrs.id), 0],
+})

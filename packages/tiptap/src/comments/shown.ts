@@ -1,0 +1,71 @@
+/** Finds where the stored threads are in an editor. */
+import { CoreError, type RichText } from '@joinery/core'
+import { editorPosition } from '@joinery/prosemirror'
+import type { Range } from '@tiptap/core'
+import type { Node } from '@tiptap/pm/model'
+import type { EditorView } from '@tiptap/pm/view'
+import type { CommentThreads } from './threads.ts'
+
+export interface ShownComment {
+  readonly id: string
+  readonly text: string
+  /** The name that the author's editor gave. The server does not verify it. */
+  readonly author: string
+  readonly atMs: number
+}
+
+export interface ShownThread extends ShownComment {
+  readonly replies: readonly ShownComment[]
+  /** The editor positions of the commented text; undefined if that was deleted. */
+  readonly range: Range | undefined
+  /** The commented text as it is now. */
+  readonly quote: string
+}
+
+export interface Located {
+  /** In the order of the text. */
+  readonly threads: readonly ShownThread[]
+  /** The ids of those whose text has the mark. */
+  readonly marked: readonly string[]
+}
+
+export const NO_THREADS: Located = { threads: [], marked: [] }
+
+type Stored = ReturnType<CommentThreads['toJSON']>[number]
+
+export function locate(view: EditorView, text: RichText, stored: readonly Stored[]): Located {
+  if (stored.length === 0) return NO_THREADS
+  const { doc } = view.state
+  const marked = markedRanges(doc)
+  const threads = stored.map((thread): ShownThread => {
+    const range = marked.get(thread.id) ?? cursorRange(view, text, thread)
+    const quote = range ? doc.textBetween(range.from, range.to, ' ') : ''
+    return { ...commentOf(thread), replies: thread.children.map(commentOf), range, quote }
+  })
+  const startOf = ({ range }: ShownThread): number => range?.from ?? doc.content.size
+  return { threads: threads.sort((a, b) => startOf(a) - startOf(b)), marked: [...marked.keys()] }
+}
+
+const commentOf = ({ id, text = '', author = '', atMs = 0 }: Stored): ShownComment => ({ id, text, author, atMs })
+
+function markedRanges(doc: Node): Map<string, Range> {
+  const ranges = new Map<string, Range>()
+  doc.descendants(({ marks, nodeSize }, at) => {
+    for (const { type, attrs } of marks) {
+      if (type.name === 'comment') ranges.set(attrs.id, { from: ranges.get(attrs.id)?.from ?? at, to: at + nodeSize })
+    }
+  })
+  return ranges
+}
+
+function cursorRange(view: EditorView, text: RichText, { start, end }: Stored): Range | undefined {
+  if (typeof start !== 'string' || typeof end !== 'string') return undefined
+  try {
+    const [from, to] = [start, end].map((cursor) => editorPosition(view, text.resolveCursor(cursor)))
+    return from !== undefined && to !== undefined && from < to ? { from, to } : undefined
+  } catch (error) {
+    // Any commenter can store a malformed cursor. That thread is listed without a range.
+    if (error instanceof CoreError) return undefined
+    throw error
+  }
+}

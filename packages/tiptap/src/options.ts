@@ -1,0 +1,50 @@
+/** The options of the extension, and the parts of the document that they name. */
+import { RichText, Tree } from '@joinery/core'
+import type { BoundDocument, CaretPresence, CaretUser, UndoSteps } from '@joinery/prosemirror'
+import type { SuggestionsOptions } from '@joinery/prosemirror/suggestions'
+import type { CommentThreads } from './comments/threads.ts'
+
+/** What the extension needs of a document from `client.open()`. */
+export interface CollaborationDocument extends BoundDocument<object> {
+  readonly undo: UndoSteps & { stopGrouping(): void }
+  readonly presence: CaretPresence
+}
+
+export interface CollaborationOptions {
+  /** The open document. Required. */
+  readonly document: CollaborationDocument | undefined
+  /** The name of a `richText()` field, or a function that returns a nested one. The default is `body`. */
+  readonly field: string | (() => RichText)
+  /** The user's name and colour. Without it, carets are neither sent nor shown. */
+  readonly user: CaretUser | undefined
+  /** The options of `suggestionsPlugin`. `by` defaults to the user's initial name. */
+  readonly suggestions: Partial<SuggestionsOptions>
+  /** The name of a `commentThreads()` field, or a function that returns one. Without it, comments are disabled. */
+  readonly comments: string | (() => CommentThreads) | undefined
+  /** Called when an edit cannot be stored. By default the error is thrown in a microtask. */
+  readonly onError: (error: unknown) => void
+}
+
+/** The author of suggestions and comments in an editor without a user. */
+export const ANONYMOUS = 'Anonymous'
+
+export function documentOf({ document }: CollaborationOptions): CollaborationDocument {
+  if (!document) throw new TypeError('expected a document from client.open() in Collaboration.configure({ document })')
+  return document
+}
+
+export function textOf(options: CollaborationOptions): RichText {
+  const text = find(options, options.field)
+  if (text instanceof RichText) return text
+  throw new TypeError(`expected the option "field" to name a richText() field, got "${options.field}"`)
+}
+
+export function threadsOf(options: CollaborationOptions): CommentThreads {
+  const threads = options.comments && find(options, options.comments)
+  if (threads instanceof Tree) return threads
+  throw new TypeError(`expected the option "comments" to name a commentThreads() field, got "${options.comments}"`)
+}
+
+function find(options: CollaborationOptions, field: string | (() => unknown)): unknown {
+  return typeof field === 'string' ? Reflect.get(documentOf(options).root, field) : field()
+}

@@ -1,0 +1,42 @@
+/** The document's undo in place of TipTap's own, which StarterKit includes by default. */
+import { type Editor, Extension, type KeyboardShortcutCommand } from '@tiptap/core'
+import { Plugin } from '@tiptap/pm/state'
+import { afterDispatch } from './effects.ts'
+import { type CollaborationOptions, documentOf } from './options.ts'
+
+export function undoCommands(options: CollaborationOptions): Extension {
+  return Extension.create({
+    name: 'joineryUndo',
+    // Of commands with the same name, TipTap keeps the one with the lowest priority.
+    priority: 1,
+    addCommands() {
+      const { undo: steps } = documentOf(options)
+      return {
+        undo: () => (props) => props.editor.isEditable && steps.canUndo && afterDispatch(props, () => steps.undo()),
+        redo: () => (props) => props.editor.isEditable && steps.canRedo && afterDispatch(props, () => steps.redo()),
+      }
+    },
+  })
+}
+
+const undo: KeyboardShortcutCommand = ({ editor }) => editor.commands.undo()
+const redo: KeyboardShortcutCommand = ({ editor }) => editor.commands.redo()
+
+export const undoKeys: Record<string, KeyboardShortcutCommand> = { 'Mod-z': undo, 'Mod-y': redo, 'Shift-Mod-z': redo }
+
+/** Handles Undo and Redo of the browser's menus and gestures. */
+export function nativeUndoPlugin(editor: Editor): Plugin {
+  return new Plugin({
+    props: {
+      handleDOMEvents: {
+        beforeinput(_, event) {
+          const command = { historyUndo: undo, historyRedo: redo }[event.inputType]
+          if (command === undefined) return false
+          event.preventDefault()
+          command({ editor })
+          return true
+        },
+      },
+    },
+  })
+}

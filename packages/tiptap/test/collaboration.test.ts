@@ -1,0 +1,235 @@
+// Release test: loads jsdom and TipTap.
+// @vitest-environment jsdom
+import { Doc, defineSchema, type JsonValue, richText } from '@joinery/core'
+import { Editor, getSchema } from '@tiptap/core'
+import StarterKit from '@tiptap/starter-kit'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { makeDoc } from '../../prosemirror/test/editor.ts'
+import { behind, settled, type } from '../../prosemirror/test/tiptap/editors.ts'
+import {
+  Collaboration,
+  type CollaborationOptions,
+  commentThreads,
+  isRemoteTransaction,
+  isSuggesting,
+  shownComments,
+  shownSuggestions,
+} from '../src/index.ts'
+
+const schema = defineSchema({ body: richText(), comments: commentThreads() })
+
+/** A document with the undo and presence of a client's. */
+function openDocument(name: string) {
+  const doc = new Doc({ schema, actor: makeDoc(name).actor, incarnation: 'test' })
+  let isUndoable = true
+  const undo = doc.undoManager({ manner: () => (isUndoable ? undefined : 'never') })
+  const sent: (JsonValue | undefined)[] = []
+  const document = {
+    root: doc.root,
+    subscribe: doc.subscribe.bind(doc),
+    change(mutate: (root: typeof doc.root) => void, options?: { readonly undo?: boolean }) {
+      isUndoable = options?.undo ?? true
+      doc.change(mutate)
+    },
+    undo: undo as never,
+    presence: { set: (state?: JsonValue) => void sent.push(state), others: new Map(), subscribe: () => () => {} },
+  }
+  return { doc, document, sent }
+}
+
+function open(name: string, options: Partial<CollaborationOptions> = {}, kit = StarterKit) {
+  const opened = openDocument(name)
+  const user = { name, color: 'red' }
+  const editor = new Editor({
+    extensions: [Collaboration.configure({ document: opened.document, user, comments: 'comments', ...options }), kit],
+    editorProps: { handleScrollToSelection: () => true },
+  })
+  onTestFinished(() => editor.destroy())
+  return Object.assign(editor, opened)
+}
+
+async function pair(kit = StarterKit) {
+  const [ada, ben] = [open('ada', {}, kit), open('ben', {}, kit)]
+  const sync = async (): Promise<void> => {
+    await settled()
+    ada.doc.apply(ben.doc.snapshot())
+    ben.doc.apply(ada.doc.snapshot())
+    await settled()
+  }
+  ada.document.change(({ body }) => body.insert(0, 'Sail at noon'), { undo: false })
+  await sync()
+  return { ada, ben, sync }
+}
+
+const rangeOf = (editor: Editor, word: string) => ({
+  from: behind(editor, word) - word.length,
+  to: behind(editor, word),
+})
+const comment = (editor: Editor, word: string, text: string) =>
+  editor.chain().setTextSelection(rangeOf(editor, word)).addComment(text).run()
+const highlighted = ({ view }: Editor) =>
+  [...view.dom.querySelectorAll('[data-comment]')].map((each) => each.textContent)
+const press =
+  (key: string, shiftKey = false) =>
+  ({ view }: Editor) =>
+    view.dom.dispatchEvent(
+      new KeyboardEvent('keydown', { key, shiftKey, ctrlKey: true, keyCode: key.toUpperCase().charCodeAt(0) }),
+    )
+const input =
+  (inputType: string) =>
+  ({ view }: Editor) =>
+    view.dom.dispatchEvent(new InputEvent('beforeinput', { inputType }))
+
+describe.each([
+  ['with', StarterKit],
+  ['without', StarterKit.configure({ undoRedo: false })],
+])('%s the UndoRedo of StarterKit', (_, kit) => {
+  test.each([
+    [
+      'commands',
+      (editor: Editor) => editor.commands.undo(),
+      (editor: Editor) => editor.chain().selectAll().redo().run(),
+    ],
+    ['Ctrl+Z and Ctrl+Y', press('z'), press('y')],
+    ['Ctrl+Z and Ctrl+Shift+Z', press('z'), press('Z', true)],
+    ['the menus of the browser', input('historyUndo'), input('historyRedo')],
+  ])('%s use the undo of the document', async (_, undo, redo) => {
+    const { ada, ben, sync } = await pair(kit)
+    expect(ada.can().undo()).toBe(false)
+    type(ada, ' today', 'noon')
+    type(ben, ' home', 'Sail')
+    await sync()
+    expect([ada.can().undo(), ada.can().redo()]).toEqual([true, false])
+    undo(ada)
+    await sync()
+    expect(ben.getText()).toBe('Sail home at noon')
+    expect(ada.document.undo).toMatchObject({ canUndo: false, canRedo: true })
+    redo(ada)
+    await sync()
+    expect(ben.getText()).toBe('Sail home at noon today')
+  })
+})
+
+test('updates say whether they are remote', async () => {
+  const { ada, ben, sync } = await pair()
+  const seen: boolean[] = []
+  ada.on('update', ({ transaction }) => seen.push(isRemoteTransaction(transaction)))
+  type(ada, '!', 'noon')
+  type(ben, 's', 'Sail')
+  await sync()
+  expect(seen).toEqual([false, true])
+})
+
+test('others see a new name', async () => {
+  const { ada } = await pair()
+  ada.commands.updateUser({ name: 'Lady Ada' })
+  expect(ada.sent.at(-1)).toEqual({ name: 'Lady Ada', color: 'red' })
+})
+
+test('a field may be given by a function', async () => {
+  const { document } = openDocument('ada')
+  const editor = open('ada', { document, field: () => document.root.body })
+  await settled()
+  type(editor, 'Hi')
+  expect(`${document.root.body}`).toBe('Hi')
+})
+
+test.each([
+  [{ document: undefined }, 'expected a document'],
+  [{ field: 'default' }, 'richText() field, got "default"'],
+  [{ comments: 'body' }, 'commentThreads() field, got "body"'],
+])('the options %j are refused', (options, message) => {
+  expect(() => open('ada', options)).toThrow(message)
+})
+
+test('the schema needs no document, and has the mark only with comments', () => {
+  expect(getSchema([StarterKit, Collaboration]).marks).not.toHaveProperty('comment')
+  expect(getSchema([StarterKit, Collaboration.configure({ comments: 'comments' })]).marks).toHaveProperty('comment')
+})
+
+test('suggestions are accepted and rejected, each as one undo step', async () => {
+  const { ada, ben, sync } = await pair()
+  ben.commands.setSuggesting(true)
+  ben.commands.setSuggesting(true)
+  expect(isSuggesting(ben.state)).toBe(true)
+  type(ben, ' home', 'Sail')
+  type(ben, ' today', 'noon')
+  await sync()
+  expect(shownSuggestions(ada.state).map(({ by }) => by)).toEqual(['ben', 'ben'])
+  const [home = '', today = ''] = shownSuggestions(ada.state).map(({ id }) => id)
+  expect(ada.commands.acceptSuggestion('unknown')).toBe(false)
+  ada.chain().acceptSuggestion(home).rejectSuggestion(today).run()
+  expect([ada.getText(), `${ada.doc.root.body}`]).toEqual(['Sail home at noon', 'Sail home at noon'])
+  ada.commands.undo()
+  await sync()
+  expect(shownSuggestions(ben.state)).toHaveLength(1)
+  ben.setEditable(false)
+  expect(ben.can().rejectAllSuggestions()).toBe(false)
+  ada.commands.acceptAllSuggestions()
+  expect(`${ada.doc.root.body}`).toBe('Sail home at noon today')
+})
+
+describe('a comment', () => {
+  test('is answered, resolved and restored', async () => {
+    const { ada, ben, sync } = await pair()
+    expect(ada.can().addComment('')).toBe(false)
+    comment(ada, 'noon', 'Too late?')
+    await sync()
+    const id = shownComments(ben.state)[0]?.id ?? ''
+    ben.commands.replyToComment(id, 'No')
+    await sync()
+    const thread = { author: 'ada', text: 'Too late?', quote: 'noon', replies: [{ author: 'ben', text: 'No' }] }
+    expect(shownComments(ada.state)).toMatchObject([thread])
+    expect(ada.can().undo()).toBe(false)
+    ada.commands.resolveComment(id)
+    await sync()
+    expect([shownComments(ben.state), highlighted(ben)]).toEqual([[], []])
+    ada.commands.undo()
+    await sync()
+    expect([shownComments(ben.state), highlighted(ben)]).toMatchObject([[thread], ['noon']])
+  })
+
+  test.each([
+    ['in a read-only editor', (editor: Editor) => editor.setEditable(false)],
+    ['while suggesting', (editor: Editor) => editor.commands.toggleSuggesting()],
+    ['on code', (editor: Editor) => editor.commands.setCodeBlock()],
+  ])('made %s follows its text', async (_, prepare) => {
+    const { ada, ben, sync } = await pair()
+    prepare(ada)
+    comment(ada, 'noon', 'Too late?')
+    type(ben, ' home', 'Sail')
+    await sync()
+    for (const editor of [ada, ben]) expect(highlighted(editor)).toEqual(['noon'])
+    expect(shownSuggestions(ben.state)).toEqual([])
+    ben.commands.deleteRange(rangeOf(ben, 'noon'))
+    await sync()
+    expect(shownComments(ada.state)).toMatchObject([{ quote: '', range: undefined }])
+  })
+
+  test('overlaps a concurrent one', async () => {
+    const { ada, ben, sync } = await pair()
+    comment(ada, 'at noon', 'When?')
+    comment(ben, 'Sail at', 'How?')
+    await sync()
+    expect(shownComments(ada.state).map(({ quote }) => quote)).toEqual(['Sail at', 'at noon'])
+  })
+
+  test('with malformed cursors is listed', async () => {
+    const { ada, ben, sync } = await pair()
+    ben.doc.change(({ comments }) => void comments.create({ text: 'Lost', start: '?', end: '?' }))
+    await sync()
+    expect(shownComments(ada.state)).toMatchObject([{ text: 'Lost', range: undefined }])
+  })
+
+  test('that cannot be stored is reported', async () => {
+    const errors: unknown[] = []
+    const editor = open('ada', { onError: (error) => errors.push(error) })
+    await settled()
+    type(editor, 'noon')
+    editor.document.change = () => {
+      throw new Error('read-only')
+    }
+    comment(editor, 'noon', 'Too late?')
+    expect([errors, highlighted(editor)]).toEqual([[new Error('read-only')], []])
+  })
+})

@@ -1,0 +1,85 @@
+// Release test: installs the package and three editors.
+/** The recipes of docs/guides/tiptap.md, compiled and run in an application that has installed the packed package. */
+import { execFile } from 'node:child_process'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { promisify } from 'node:util'
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { startPageHost } from '../../packages/client/test/support/page-host.ts'
+import { root } from '../package/packages.mjs'
+
+const run = promisify(execFile)
+const INSTALL_MS = 600_000
+const EDITORS = [
+  ...['core', 'pm', 'starter-kit'].map((name) => `@tiptap/${name}@3.35.3`),
+  '@blocknote/core@0.57.0',
+  '@milkdown/kit@7.23.0',
+]
+const RECIPES = ['tiptap.ts', 'blocknote.ts', 'milkdown.ts']
+
+let app = ''
+
+beforeAll(async () => {
+  app = mkdtempSync(join(tmpdir(), 'joinery-recipes-'))
+  writeFileSync(join(app, 'package.json'), '{"private":true,"type":"module"}')
+  // An application does not have the npm settings of this repository.
+  const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
+  await run('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', app], { cwd: root })
+  const tarballs = readdirSync(app).filter((name) => name.endsWith('.tgz'))
+  // npm cannot resolve BlockNote's optional peers, which are prereleases of Yjs.
+  const flags = ['--prefer-offline', '--no-audit', '--ignore-scripts', '--legacy-peer-deps']
+  await run('npm', ['install', ...flags, ...tarballs, ...EDITORS], { cwd: app, env })
+  const guide = readFileSync(join(root, 'docs/guides/tiptap.md'), 'utf8')
+  for (const [, name = '', code = ''] of guide.matchAll(/```ts\n\/\/ (\S+)\n([\s\S]*?)```/g)) {
+    writeFileSync(join(app, name), code.replace("'http://localhost:8080'", 'location.hash.slice(1)'))
+  }
+}, INSTALL_MS)
+
+afterAll(() => rmSync(app, { recursive: true, force: true }))
+
+test('the recipes compile strictly', async () => {
+  const flags = '--strict --noEmit --skipLibCheck --allowImportingTsExtensions --module preserve --target es2023'
+  const compiled = run(join(root, 'node_modules/.bin/tsc'), [...flags.split(' '), ...RECIPES], { cwd: app })
+  const { stdout } = await compiled.catch((error: { stdout: string }) => error)
+  expect(stdout).toBe('')
+})
+
+const blocksOf = (page: Page): Promise<string[]> =>
+  page.locator('.ProseMirror').evaluate((editor) => {
+    const copy = editor.cloneNode(true) as HTMLElement
+    for (const caret of copy.querySelectorAll('.joinery-caret')) caret.remove()
+    const blocks = [...copy.querySelectorAll('h1, p')].filter(({ textContent }) => textContent !== '')
+    return blocks.map(({ localName, textContent }) => `${localName} ${textContent}`)
+  })
+const shows = (page: Page, ...blocks: string[]) => expect.poll(() => blocksOf(page)).toEqual(blocks)
+
+test.each(RECIPES)('%s syncs text and carets, and undoes only the user’s own edits', async (recipe) => {
+  const host = await startPageHost(pathToFileURL(join(app, recipe)))
+  onTestFinished(host.remove)
+  const errors: string[] = []
+  const open = async (): Promise<Page> => {
+    const page = await host.browser.browser.newPage()
+    page.on('pageerror', ({ message }) => errors.push(message))
+    await page.goto(`${host.pages.url}#${host.server.url}`)
+    await page.addStyleTag({ path: join(app, 'node_modules/prosemirror-view/style/prosemirror.css') })
+    return page
+  }
+  const [ada, ben] = [await open(), await open()]
+  await ada.locator('.ProseMirror p').first().click()
+  await ada.keyboard.type('# Plans\nSail')
+  await shows(ben, 'h1 Plans', 'p Sail')
+  await ben.locator('p .joinery-caret').waitFor()
+  await ben.locator('h1').click()
+  await ada.locator('h1 .joinery-caret').waitFor()
+  await ben.keyboard.type('!')
+  await ada.keyboard.type(' home')
+  for (const page of [ada, ben]) await shows(page, 'h1 Plans!', 'p Sail home')
+  await ben.keyboard.press('Control+z')
+  for (const page of [ada, ben]) await shows(page, 'h1 Plans', 'p Sail home')
+  await ben.keyboard.press('Control+Shift+Z')
+  for (const page of [ada, ben, await open()]) await shows(page, 'h1 Plans!', 'p Sail home')
+  expect(errors).toEqual([])
+})
