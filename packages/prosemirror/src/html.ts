@@ -10,7 +10,7 @@ export interface FromHtmlOptions {
   readonly names?: 'basic' | 'tiptap'
   /**
    * With TipTap's names, items with a checkbox are tasks. `true` adds items that begin with `[ ]` or `[x]`, as `toHtml`
-   * writes them. `false` creates no task lists, for editors that have none.
+   * writes them, and works with either names. `false` creates no task lists, for editors that have none.
    */
   readonly tasks?: boolean
 }
@@ -21,7 +21,8 @@ export interface FromHtmlOptions {
  */
 export function fromHtml(html: string, { names = 'basic', tasks }: FromHtmlOptions = {}): RichDocument {
   const blocks = readHtml(parse(html.replace(/^\uFEFF/, '')))
-  const read = resolveTaskItems(blocks, names === 'tiptap' && tasks !== false)
+  const resolved = resolveTaskItems(blocks, tasks ?? names === 'tiptap')
+  const read = tasks ? withTasks(resolved) : resolved
   const content: RichNode[] = read.length > 0 ? read : [{ type: 'paragraph' }]
-  return { type: 'doc', content: names === 'tiptap' ? toTiptap(tasks ? withTasks(content) : content) : content }
+  return { type: 'doc', content: names === 'tiptap' ? toTiptap(content) : content }
 }

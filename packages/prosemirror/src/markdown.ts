@@ -13,6 +13,8 @@ export interface FromMarkdownOptions {
   readonly names?: 'basic' | 'tiptap'
   /** Whether bare web and email addresses become links, as on GitHub. By default they stay text. */
   readonly autolinks?: boolean
+  /** Whether `- [x]` makes a task list. By default it does only with TipTap's names. */
+  readonly tasks?: boolean
 }
 
 /**
@@ -34,11 +36,13 @@ export function toHtml({ content = [] }: { readonly content?: readonly RichNode[
  * Rich text from Markdown, for `set()` of a field. HTML in it stays text, and front matter becomes a code block.
  * Throws `CORE_LIMIT_EXCEEDED` if lists and quotes are nested too deeply.
  */
-export function fromMarkdown(markdown: string, { names = 'basic', autolinks }: FromMarkdownOptions = {}): RichDocument {
+export function fromMarkdown(
+  markdown: string,
+  { names = 'basic', tasks = names === 'tiptap', autolinks }: FromMarkdownOptions = {},
+): RichDocument {
   const { head, body } = splitFrontMatter(markdown.replace(/^\uFEFF/, ''))
   const tokens = tokenize(body, autolinks ? linkingTokenizer : tokenizer)
-  // The usual schema of ProseMirror has no lists of tasks: there a box stays text.
-  if (names === 'tiptap') findTasks(tokens)
+  if (tasks) findTasks(tokens)
   const read = [...head, ...readBlocks(tokens)]
   const content: RichNode[] = read.length > 0 ? read : [{ type: 'paragraph' }]
   return { type: 'doc', content: names === 'tiptap' ? toTiptap(content) : content }

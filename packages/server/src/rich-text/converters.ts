@@ -58,7 +58,8 @@ function parse(value: JsonValue, format: Format, names: Names, stored: readonly 
     return (value as RichNode).content ?? []
   }
   if (typeof value !== 'string') refuse('a string', format)
-  const { content } = format === 'markdown' ? fromMarkdown(value, { names }) : fromHtml(value, { names, tasks: true })
+  const tasks = names === 'tiptap' || stored.some(({ inside }) => inside.some(({ type }) => type === 'task_list'))
+  const { content } = (format === 'markdown' ? fromMarkdown : fromHtml)(value, { names, tasks })
   return withBlockImages(content, stored, names === 'tiptap')
 }
 

@@ -23,7 +23,7 @@ const task = (text: string, checked: boolean) => node('taskItem', checked ? { ch
 const video = node('video', { src: 'v.mp4' })
 const rule = within('horizontalRule')
 
-function textOf(content: readonly RichNode[]) {
+function textOf(content: readonly RichNode[], naming: object = { names: 'tiptap' }) {
   const actor = { id: actorId(replicaId('app'), new Uint8Array(12)), clock: new HybridClock(() => 0) }
   const doc = new Doc({ actor, incarnation: 'one' })
   const stored = doc.field('body', specOf<Struct>('struct'))
@@ -33,7 +33,7 @@ function textOf(content: readonly RichNode[]) {
   }
   const write = (format: Format, text: string) => {
     const value = format === 'prosemirror' ? JSON.parse(text) : text
-    return doc.change(() => writeRichText(stored, stored, { [format]: value, names: 'tiptap' }))
+    return doc.change(() => writeRichText(stored, stored, { [format]: value, ...naming }))
   }
   write('prosemirror', JSON.stringify({ type: 'doc', content }))
   return { read, write, body: richTextOf(stored) }
@@ -170,4 +170,14 @@ test.each(FORMATS)('random edits in %s are read back as they were written', (for
       expect(filled, story).toEqual([])
     }
   }
+})
+
+test.each(['markdown', 'html'] as const)('tasks with basic names are ticked and added in %s', (format) => {
+  const tasks = (...items: [string, boolean][]) => [
+    within('task_list', ...items.map((item) => ({ ...task(...item), type: 'task_item' }))),
+  ]
+  const { write, body } = textOf(tasks(['one', false]), {})
+  const content = tasks(['one', true], ['two', false])
+  write(format, format === 'html' ? toHtml({ content }) : toMarkdown({ content }))
+  expect(body.toJSON().content).toEqual(content)
 })
