@@ -150,6 +150,19 @@ test('what was written offline is shown after access was taken away, and sent wh
   }
 })
 
+test.each([
+  ['page', '/pages/'],
+  ['list', '/'],
+])('the first %s is shared by its link', async (thing, path) => {
+  const ann = await signIn('Ann', server.url + path, { permissions: ['clipboard-read', 'clipboard-write'] })
+  await ann.getByRole('button', { name: 'Share' }).click()
+  await ann.getByRole('dialog').getByText(`“New ${thing}”`).waitFor()
+  await ann.getByRole('button', { name: 'Copy link' }).click()
+  await ann.getByText('Copied').waitFor()
+  await signIn('Ben', await ann.evaluate(() => navigator.clipboard.readText()))
+  await ann.locator('.people [title*=Ben]').waitFor()
+})
+
 test('a new page is for those who may open the page above', async () => {
   const [ann, ben] = [await signIn('Ann'), await signIn('Ben')]
   const all = await write(ann, 'Menu', 'Fish on Friday.', 'Welcome')

@@ -5,6 +5,7 @@ import { type Account, account, readPeople } from '../account.ts'
 import { EVERYBODY, giveRole, invite, roleNames, rolesIn, type SharedRole, sharedRoles } from '../sharing.ts'
 import { Avatar } from './avatar.tsx'
 import { Dialog } from './dialog.tsx'
+import { ShareLink } from './share-dialog.tsx'
 
 interface RolesDialogProps {
   readonly doc: Pick<OpenDoc, 'id' | 'status' | 'saved'>
@@ -45,7 +46,10 @@ export function RolesDialog({ doc, below = [], thing, name, role, onClose, child
     setShared({ people, roles })
     return ''
   }, [doc])
-  useEffect(() => void run(load), [run, load])
+  const hasRoles = role !== 'everybody'
+  useEffect(() => {
+    if (hasRoles) void run(load)
+  }, [hasRoles, run, load])
   const documents = [doc.id, ...below]
   const give = (person: Pick<Account, 'id' | 'name'>, given: SharedRole | 'none') =>
     run(async () => {
@@ -64,7 +68,11 @@ export function RolesDialog({ doc, below = [], thing, name, role, onClose, child
   return (
     <Dialog title={name === '' ? `Share this ${thing}` : `Share “${name}”`} onClose={onClose}>
       {role === 'everybody' ? (
-        <p>Everybody here can edit this {thing}.</p>
+        <>
+          <p>Everybody here can edit this {thing}. Send the link, or open it in a new tab as another person.</p>
+          <ShareLink thing={thing} name={name} />
+          <p>To decide who can read, comment or edit, create your own with “New {thing}” and share that.</p>
+        </>
       ) : (
         <ul className="roles">
           {others.map((person) => (

@@ -2,6 +2,16 @@ import { type ReactElement, useRef, useState } from 'react'
 import { Dialog } from './dialog.tsx'
 
 export function ShareDialog({ name, onClose }: { readonly name: string; readonly onClose: () => void }): ReactElement {
+  return (
+    <Dialog title="Share this list" onClose={onClose}>
+      <p>Everyone with the link can view and edit {name === '' ? 'this list' : `“${name}”`}, even offline.</p>
+      <ShareLink thing="list" name={name} />
+    </Dialog>
+  )
+}
+
+/** The address of the open list or page, to copy or send. */
+export function ShareLink({ thing, name }: { readonly thing: string; readonly name: string }): ReactElement {
   const link = location.href
   const field = useRef<HTMLInputElement>(null)
   const [note, setNote] = useState('')
@@ -16,14 +26,13 @@ export function ShareDialog({ name, onClose }: { readonly name: string; readonly
     }
   }
   return (
-    <Dialog title="Share this list" onClose={onClose}>
-      <p>Everyone with the link can view and edit {name === '' ? 'this list' : `“${name}”`}, even offline.</p>
+    <>
       <div className="share">
         <input
           ref={field}
           readOnly
           value={link}
-          aria-label="Link to this list"
+          aria-label={`Link to this ${thing}`}
           onFocus={(event) => event.target.select()}
         />
         <button type="button" className="primary" onClick={() => void copy()}>
@@ -45,6 +54,6 @@ export function ShareDialog({ name, onClose }: { readonly name: string; readonly
           Send to…
         </button>
       )}
-    </Dialog>
+    </>
   )
 }
