@@ -35,5 +35,6 @@ export function describe({ message, patches }: PastChange, field: string | numbe
   const text = written.join('').replaceAll(/\s+/g, ' ').trim()
   if (text !== '') return `“${text.length > SHOWN_MAX ? `${truncate(text, SHOWN_MAX)}…` : text}”`
   if (body.some(({ type }) => type === 'delete')) return 'Deleted text'
+  if (patches.some(({ path }) => path[0] === 'comments')) return 'Comments'
   return body.length > 0 ? 'Formatting' : 'Other changes'
 }

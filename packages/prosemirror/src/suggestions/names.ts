@@ -5,11 +5,13 @@ import type { SuggestedPart } from '@joinery/core/suggestions'
 /** Such as “heading 2”. */
 function blockName({ type, attrs }: NodeHead): string {
   const level = attrs?.level
-  return type.replaceAll('_', ' ') + (level === undefined ? '' : ` ${level}`)
+  const words = type.replaceAll(/_|(?<=[a-z])(?=[A-Z])/g, ' ').toLowerCase()
+  return words + (level === undefined ? '' : ` ${level}`)
 }
 
-/** Such as “bullet list in blockquote”. An item says nothing that its list does not. */
+/** Such as “bullet list in blockquote”. An item is named only if it is checked. */
 function containerNames(inside: readonly NodeHead[]): string {
+  if (inside.at(-1)?.attrs?.checked === true) return 'completed task'
   const names = inside.filter(({ type }) => !/item/i.test(type)).map(blockName)
   return names.length === 0 ? 'no list or quote' : names.reverse().join(' in ')
 }
