@@ -15,7 +15,10 @@ function subscribe(listener: () => void): () => void {
 
 /** The id in the address; undefined without one. */
 export function useRoute(): string | undefined {
-  const path = useSyncExternalStore(subscribe, () => location.pathname)
+  return pageAt(useSyncExternalStore(subscribe, () => location.pathname))
+}
+
+export function pageAt(path: string): string | undefined {
   return path.startsWith(BASE) && path.length > BASE.length ? decodeURIComponent(path.slice(BASE.length)) : undefined
 }
 

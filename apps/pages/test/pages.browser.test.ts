@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import { AxeBuilder } from '@axe-core/playwright'
 import type { Page } from 'playwright-core'
 import { expect, test } from 'vitest'
-import { openVisits } from './visits.ts'
+import { openVisits, paste } from './visits.ts'
 
 const { come, stop, startAgain } = openVisits()
 
@@ -194,7 +194,7 @@ test('a page that has text does not seem to be empty while it opens', async () =
   await page.addInitScript(() => {
     // Before each frame is painted.
     const look = (): void => {
-      if (document.querySelector('[data-placeholder]')) Object.assign(window, { seemedEmpty: true })
+      if (document.querySelector('.is-editor-empty')) Object.assign(window, { seemedEmpty: true })
       requestAnimationFrame(look)
     }
     look()
@@ -259,15 +259,6 @@ test.each(['light', 'dark'] as const)('everybody can use the %s pages', async (c
   const { violations } = await new AxeBuilder({ page }).analyze()
   expect(violations.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join(' ')}`)).toEqual([])
 })
-
-/** As browsers paste it: the clipboard has it in both forms. */
-const paste = (page: Page, types: Readonly<Record<string, string>>) =>
-  page.evaluate((types) => {
-    const data = new DataTransfer()
-    for (const [type, text] of Object.entries(types)) data.setData(type, text)
-    const event = new ClipboardEvent('paste', { clipboardData: data, bubbles: true, cancelable: true })
-    document.querySelector('.ProseMirror')?.dispatchEvent(event)
-  }, types)
 
 test('text of word processors is pasted with its formatting and lists', async () => {
   const page = await come()

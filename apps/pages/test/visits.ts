@@ -56,3 +56,12 @@ export function openVisits(): Visits {
   }
   return { come, stop: () => server.stop(), startAgain: () => start(server.port) }
 }
+
+/** As browsers paste it: the clipboard has it in both forms. */
+export const paste = (page: Page, types: Readonly<Record<string, string>>) =>
+  page.evaluate((types) => {
+    const data = new DataTransfer()
+    for (const [type, text] of Object.entries(types)) data.setData(type, text)
+    const event = new ClipboardEvent('paste', { clipboardData: data, bubbles: true, cancelable: true })
+    document.querySelector('.ProseMirror')?.dispatchEvent(event)
+  }, types)

@@ -1,6 +1,7 @@
 /** Rich text of Joinery in ProseMirror, and in editors built on it, such as TipTap. */
 export type { CaretPresence, CaretUser } from '@joinery/core/carets'
 export { cursorsPlugin } from './cursors.ts'
+export { pastePlugin } from './editing/paste.ts'
 export { isRemoteTransaction } from './editor/transactions.ts'
 export { toEditorDocument } from './editor-document.ts'
 export { type BoundDocument, type RichTextPluginOptions, richTextPlugin } from './plugin.ts'

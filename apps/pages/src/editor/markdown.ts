@@ -1,15 +1,12 @@
-/** Pages as Markdown files, and Markdown that is pasted. The code for it loads when it is first needed. */
+/** Pages as Markdown files. The code for it loads when it is first needed. */
 import type { DocOf } from '@joinery/client'
 import type { Files, FileValue } from '@joinery/client/files'
 import type { RichNode } from '@joinery/core'
-import { Plugin } from 'prosemirror-state'
 import type { pageSchema } from '../model.ts'
-
-const load = () => import('@joinery/prosemirror/markdown')
 
 /** @param files hold the pictures, which become part of the text. */
 export async function saveAsMarkdown(doc: DocOf<typeof pageSchema>, files: Files, title = ''): Promise<void> {
-  const { toMarkdown } = await load()
+  const { toMarkdown } = await import('@joinery/prosemirror/markdown')
   const show = (file: FileValue): Promise<string> => files.read(doc.id, file).then(dataUrl)
   const content = await Promise.all(doc.root.body.toJSON().content.map((node) => withPictures(node, show)))
   const text = toMarkdown({ content })
@@ -39,30 +36,5 @@ function dataUrl(content: Blob): Promise<string> {
     reader.onload = () => resolve(reader.result as string)
     reader.onerror = () => reject(reader.error)
     reader.readAsDataURL(content)
-  })
-}
-
-/** A heading, a list, a quote or code at the beginning of a line, strong text or a link. */
-const MARKDOWN = /^(?:#{1,6} |[-*+] |\d+[.)] |> |```)|\*\*\S|\]\(\S+\)/m
-
-/** Ctrl+Shift+V keeps it as text, as does pasting in code. */
-export function markdownPastePlugin(): Plugin {
-  let isPlain = false
-  return new Plugin({
-    props: {
-      handleKeyDown(_, { key, shiftKey }) {
-        isPlain = shiftKey && key.toLowerCase() === 'v'
-        return false
-      },
-      handlePaste(view, { clipboardData }) {
-        const text = clipboardData?.getData('text/plain') ?? ''
-        const isCode = view.state.selection.$from.parent.type.spec.code
-        if (isPlain || isCode || clipboardData?.getData('text/html') || !MARKDOWN.test(text)) return false
-        void load().then(({ fromMarkdown, toHtml }) => {
-          if (!view.isDestroyed) view.pasteHTML(toHtml(fromMarkdown(text)))
-        })
-        return true
-      },
-    },
   })
 }

@@ -1,41 +1,69 @@
-/** Pictures: added by paste and drop, shown from this device or the server. */
+/** Pictures: picked, pasted or dropped, and shown from this device or the server. */
 import type { Files, FileValue } from '@joinery/client/files'
-import { Plugin } from 'prosemirror-state'
-import type { EditorView } from 'prosemirror-view'
-import { schema } from './schema.ts'
+import { Extension } from '@tiptap/core'
+import { Plugin } from '@tiptap/pm/state'
+import type { EditorView } from '@tiptap/pm/view'
 
-export function picturesPlugin(files: Files, document: string): Plugin {
-  const insert = (view: EditorView, found: FileList | undefined, position?: number): boolean => {
-    const pictures = [...(found ?? [])].filter(({ type }) => type.startsWith('image/'))
-    for (const each of pictures) void addPicture(view, files, document, each, position)
-    return pictures.length > 0
+declare module '@tiptap/core' {
+  interface Commands<ReturnType> {
+    pictures: { pickPicture: () => ReturnType }
   }
+}
+
+/** Returns whether there is a picture among the files. */
+type AddPictures = (view: EditorView, found: FileList | null | undefined, position?: number) => boolean
+
+export function pictures(files: Files, document: string, onError: (error: unknown) => void): Extension {
+  const add: AddPictures = (view, found, position) => {
+    const images = [...(found ?? [])].filter(({ type }) => type.startsWith('image/'))
+    for (const each of images)
+      files
+        .add(document, each)
+        .then((file) => insert(view, file, position))
+        .catch(onError)
+    return images.length > 0
+  }
+  return Extension.create({
+    name: 'pictures',
+    addCommands: () => ({
+      pickPicture:
+        () =>
+        ({ view, dispatch }) => {
+          if (dispatch) pick((found) => add(view, found))
+          return true
+        },
+    }),
+    addProseMirrorPlugins: () => [pictureViews(files, document), inputPlugin(add)],
+  })
+}
+
+export function pictureViews(files: Files, document: string): Plugin {
+  return new Plugin({
+    props: { nodeViews: { picture: ({ attrs }) => viewOf(files, document, attrs.file as FileValue | null) } },
+  })
+}
+
+function inputPlugin(add: AddPictures): Plugin {
   return new Plugin({
     props: {
-      handlePaste: (view, event) => insert(view, event.clipboardData?.files),
-      handleDrop(view, event) {
-        const at = view.posAtCoords({ left: event.clientX, top: event.clientY })?.pos
-        const isTaken = insert(view, event.dataTransfer?.files, at)
-        if (isTaken) event.preventDefault()
-        return isTaken
-      },
-      nodeViews: { picture: ({ attrs }) => viewOf(files, document, attrs.file as FileValue | null) },
+      handlePaste: (view, event) => add(view, event.clipboardData?.files),
+      handleDrop: (view, { dataTransfer, clientX: left, clientY: top }) =>
+        add(view, dataTransfer?.files, view.posAtCoords({ left, top })?.pos),
     },
   })
 }
 
-export async function addPicture(
-  view: EditorView,
-  files: Files,
-  document: string,
-  picked: File,
-  position?: number,
-): Promise<void> {
-  const file = await files.add(document, picked)
-  const node = schema.nodes.picture?.create({ file })
-  if (!node || view.isDestroyed) return
-  const at = Math.min(position ?? view.state.selection.head, view.state.doc.content.size)
-  view.dispatch(view.state.tr.insert(at, node).scrollIntoView())
+function pick(onPicked: (found: FileList | null) => void): void {
+  const input = Object.assign(document.createElement('input'), { type: 'file', accept: 'image/*' })
+  input.addEventListener('change', () => onPicked(input.files))
+  input.click()
+}
+
+function insert(view: EditorView, file: FileValue, position: number | undefined): void {
+  if (view.isDestroyed) return
+  const { tr, schema, selection, doc } = view.state
+  const at = Math.min(position ?? selection.head, doc.content.size)
+  view.dispatch(tr.insert(at, schema.node('picture', { file })).scrollIntoView())
 }
 
 function viewOf(files: Files, document: string, file: FileValue | null): { dom: HTMLElement; destroy(): void } {

@@ -6,7 +6,6 @@ import {
   type ReactNode,
   useCallback,
   useContext,
-  useRef,
   useState,
 } from 'react'
 import { Dialog } from '../../../todo/src/ui/dialog.tsx'
@@ -16,8 +15,6 @@ export interface Question {
   readonly placeholder?: string
   /** On the button. */
   readonly action: string
-  /** Whether the answer may have several lines. */
-  readonly isLong?: boolean
 }
 
 /** Resolves with the answer; undefined if there is none. */
@@ -52,28 +49,15 @@ export function AskProvider({ children }: { readonly children: ReactNode }): Rea
   )
 }
 
-function QuestionDialog({ title, placeholder, action, isLong = false, answer }: Open): ReactElement {
-  const form = useRef<HTMLFormElement>(null)
+function QuestionDialog({ title, placeholder, action, answer }: Open): ReactElement {
   const send = (event: FormEvent<HTMLFormElement>): void => {
     event.preventDefault()
     answer(String(new FormData(event.currentTarget).get('answer') ?? ''))
   }
-  const field = { name: 'answer', 'aria-label': title, placeholder, required: true, ref: focusFirst }
   return (
     <Dialog title={title} onClose={() => answer(undefined)}>
-      <form ref={form} className="question" onSubmit={send}>
-        {isLong ? (
-          <textarea
-            {...field}
-            rows={3}
-            onKeyDown={(event) => {
-              // The key alone begins another line.
-              if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) form.current?.requestSubmit()
-            }}
-          />
-        ) : (
-          <input {...field} />
-        )}
+      <form className="question" onSubmit={send}>
+        <input name="answer" aria-label={title} placeholder={placeholder} required ref={focusFirst} />
         <button type="submit" className="primary">
           {action}
         </button>

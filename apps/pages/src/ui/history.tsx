@@ -3,10 +3,10 @@ import { ClientError, deleteVersion, listVersions, nameVersion, readVersion } fr
 import { openFiles } from '@joinery/client/files'
 import { useClient, useValue } from '@joinery/client/react'
 import { RichTextHistory } from '@joinery/prosemirror/react/history'
+import type { Schema } from '@tiptap/pm/model'
 import { type ReactElement, useMemo, useState } from 'react'
 import { useAccess } from '../../../todo/src/ui/use-access.ts'
-import { picturesPlugin } from '../editor/pictures.ts'
-import { schema } from '../editor/schema.ts'
+import { pictureViews } from '../editor/pictures.ts'
 import { type PastPage, restore } from '../history/restore.ts'
 import { addWriterName, nameOfAuthor } from '../history/writers.ts'
 import type { Page } from '../model.ts'
@@ -17,9 +17,9 @@ async function readPage(doc: Page, version: number): Promise<PastPage> {
   return { title, text: body }
 }
 
-export function History({ doc }: { readonly doc: Page }): ReactElement {
+export function History({ doc, schema }: { readonly doc: Page; readonly schema: Schema }): ReactElement {
   const client = useClient()
-  const plugins = useMemo(() => (client ? [picturesPlugin(openFiles(client), doc.id)] : []), [client, doc])
+  const plugins = useMemo(() => (client ? [pictureViews(openFiles(client), doc.id)] : []), [client, doc])
   // The names may arrive later than the history.
   useValue(doc, ({ writers }) => writers.toJSON())
   const { canEdit } = useAccess(doc, 'body')

@@ -2,7 +2,7 @@
 import type { DocStatus } from '@joinery/client'
 import { openFiles } from '@joinery/client/files'
 import { useClient, usePresence, useStatus } from '@joinery/client/react'
-import type { ReactElement } from 'react'
+import { type ReactElement, type ReactNode, useState } from 'react'
 import { Menu } from '../../../todo/src/ui/menu.tsx'
 import { useAccess } from '../../../todo/src/ui/use-access.ts'
 import { saveAsMarkdown } from '../editor/markdown.ts'
@@ -10,22 +10,24 @@ import type { Page } from '../model.ts'
 import { useMayEdit } from '../sharing/roles.ts'
 import { deletePages } from '../tree/changes.ts'
 import type { Outline } from '../tree/outline.ts'
+import { MoveDialog } from './move-dialog.tsx'
 import { ShareButton } from './share-button.tsx'
 
 interface PageHeadProps {
   readonly id: string
   readonly doc: Page
   readonly outline: Outline
-  readonly isHistoryOpen: boolean
-  readonly onHistory: () => void
+  /** The buttons of the panel. */
+  readonly children: ReactNode
 }
 
-export function PageHead({ id, doc, outline, isHistoryOpen, onHistory }: PageHeadProps): ReactElement {
+export function PageHead({ id, doc, outline, children }: PageHeadProps): ReactElement {
   const client = useClient()
   const status = useStatus(doc)
   const others = usePresence<{ name?: string; color?: string }>(doc)
   const { canEdit } = useAccess(doc, 'body')
   const mayEdit = useMayEdit()
+  const [isMoving, setMoving] = useState(false)
   const save = (): void => {
     if (client) void saveAsMarkdown(doc, openFiles(client), `${doc.root.title}`)
   }
@@ -45,18 +47,22 @@ export function PageHead({ id, doc, outline, isHistoryOpen, onHistory }: PageHea
       <p role="status" aria-busy={status.durable > 0} className={`status is-${status.connection}`}>
         {describe(status)}
       </p>
-      <button type="button" aria-expanded={isHistoryOpen} onClick={onHistory}>
-        History
-      </button>
+      {children}
       <ShareButton id={id} doc={doc} outline={outline} />
       <Menu
         label="More"
         entries={[
           { label: 'Save as Markdown', run: save },
           { label: 'Print', run: () => window.print() },
-          ...(canEdit ? [{ label: 'Delete page', run: remove }] : []),
+          ...(canEdit
+            ? [
+                { label: 'Move page', run: () => setMoving(true) },
+                { label: 'Delete page', run: remove },
+              ]
+            : []),
         ]}
       />
+      {isMoving && <MoveDialog id={id} outline={outline} onClose={() => setMoving(false)} />}
     </header>
   )
 }

@@ -1,30 +1,20 @@
-import type { Client } from '@joinery/client'
-import { openFiles } from '@joinery/client/files'
-import { useClient } from '@joinery/client/react'
-import { RichTextToolbar, useRichText } from '@joinery/prosemirror/react'
-import { SuggestButton, SuggestionList } from '@joinery/prosemirror/react/suggestions'
-import { suggestionsPlugin } from '@joinery/prosemirror/suggestions'
-import type { Plugin } from 'prosemirror-state'
-import { type ReactElement, useMemo, useState } from 'react'
+import { selectedText } from '@joinery/prosemirror'
+import { EditorContent } from '@tiptap/react'
+import { History } from 'lucide-react'
+import type { ReactElement } from 'react'
 import { useAccess } from '../../../todo/src/ui/use-access.ts'
-import { me, nodeId } from '../device.ts'
-import { commentedPlugin } from '../editor/commented.ts'
-import { linksPlugin } from '../editor/links.ts'
-import { markdownPastePlugin } from '../editor/markdown.ts'
-import { picturesPlugin } from '../editor/pictures.ts'
-import { placeholderPlugin } from '../editor/placeholder.ts'
-import { schema } from '../editor/schema.ts'
-import { nameOfWriter, useWriterName } from '../history/writers.ts'
-import type { Page } from '../model.ts'
+import { perform } from '../editor/actions.ts'
+import { usePageEditor } from '../editor/use-page-editor.ts'
+import { useWriterName } from '../history/writers.ts'
+import { NotesButton } from '../notes/notes.tsx'
+import { Panel } from '../notes/panel.tsx'
+import { usePanel } from '../notes/use-panel.ts'
 import { usePage } from '../sharing/use-page.ts'
+import { ToolButton } from '../toolbar/tool-button.tsx'
+import { Toolbar } from '../toolbar/toolbar.tsx'
 import type { Outline } from '../tree/outline.ts'
 import { AccessNote } from './access-note.tsx'
-import { useAsk } from './ask.tsx'
-import { Authors, type TextRange } from './authors.tsx'
-import { Comments } from './comments.tsx'
-import { History } from './history.tsx'
 import { PageHead } from './page-head.tsx'
-import { PageTools } from './page-tools.tsx'
 import { Refusals } from './refusals.tsx'
 import { Title } from './title.tsx'
 
@@ -36,58 +26,35 @@ interface PageViewProps {
 export function PageView({ id, outline }: PageViewProps): ReactElement {
   const doc = usePage(id)
   const { canEdit, canComment } = useAccess(doc, 'body')
-  const client = useClient()
-  const plugins = useMemo(() => (client ? pluginsFor(client, doc) : []), [client, doc])
-  const editor = useRichText(doc, bodyOf, { schema, user: me, plugins, label: 'Text of the page', readOnly: !canEdit })
+  const editor = usePageEditor(doc, outline, canEdit)
   useWriterName(doc)
-  const ask = useAsk()
-  const askAddress = () => ask({ title: 'Address of the link', placeholder: 'https://…', action: 'Link' })
-  const [authored, setAuthored] = useState<TextRange>()
-  const [isHistoryOpen, setHistoryOpen] = useState(false)
+  const [panel, setPanel] = usePanel(editor, doc)
+  const toggle = (shows: 'notes' | 'history'): void => setPanel({ shows: panel.shows === shows ? 'closed' : shows })
+  const comment = (): void => setPanel({ shows: 'notes', isCommenting: true })
+  const showAuthors = (): void => setPanel({ shows: 'notes', authored: selectedText(editor.view) })
   return (
-    <main id="page" className="page">
-      <PageHead
-        id={id}
-        doc={doc}
-        outline={outline}
-        isHistoryOpen={isHistoryOpen}
-        onHistory={() => setHistoryOpen(!isHistoryOpen)}
-      />
-      <Title doc={doc} canEdit={canEdit} onLeave={() => editor.view?.focus()} />
-      <Refusals doc={doc} />
+    <main id="page" className="page is-open">
+      <PageHead id={id} doc={doc} outline={outline}>
+        <NotesButton editor={editor} isOpen={panel.shows === 'notes'} onClick={() => toggle('notes')} />
+        <ToolButton
+          icon={History}
+          label="History"
+          hasText
+          aria-expanded={panel.shows === 'history'}
+          onClick={() => toggle('history')}
+        />
+      </PageHead>
       {canEdit ? (
-        <RichTextToolbar editor={editor} askAddress={askAddress}>
-          <SuggestButton editor={editor} />
-          <PageTools editor={editor} doc={doc} onAskAuthors={setAuthored} />
-        </RichTextToolbar>
+        <Toolbar editor={editor} onComment={comment} onAuthors={showAuthors} />
       ) : (
-        <AccessNote editor={editor} doc={doc} canComment={canComment} />
+        <AccessNote editor={editor} onComment={canComment ? comment : undefined} />
       )}
-      <div ref={editor.ref} className="paper" />
-      <div className="notes">
-        {authored && <Authors doc={doc} range={authored} onClose={() => setAuthored(undefined)} />}
-        <SuggestionList editor={editor} doc={doc} select={bodyOf} nameOf={(by) => nameOfWriter(doc, by)} />
-        <Comments doc={doc} />
+      <div className="paper">
+        <Title doc={doc} canEdit={canEdit} onLeave={() => perform(editor, (chain) => chain.focus('start'))} />
+        <Refusals doc={doc} />
+        <EditorContent editor={editor} />
       </div>
-      {isHistoryOpen && (
-        <div ref={scrollThere} className="history-panel">
-          <History doc={doc} />
-        </div>
-      )}
+      <Panel editor={editor} doc={doc} state={panel} onChange={setPanel} />
     </main>
   )
 }
-
-/** The history opens below the text, which may be long. */
-const scrollThere = (element: HTMLElement | null): void => element?.scrollIntoView({ block: 'nearest' })
-
-const bodyOf = ({ body }: Page['root']): Page['root']['body'] => body
-
-const pluginsFor = (client: Client, doc: Page): readonly Plugin[] => [
-  picturesPlugin(openFiles(client), doc.id),
-  markdownPastePlugin(),
-  linksPlugin(),
-  placeholderPlugin('Write here, or paste a picture'),
-  commentedPlugin(doc),
-  suggestionsPlugin(doc, { by: nodeId, nameOf: (by) => nameOfWriter(doc, by) }),
-]

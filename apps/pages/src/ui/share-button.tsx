@@ -21,7 +21,7 @@ export function ShareButton({ id, doc, outline }: ShareButtonProps): ReactElemen
   const below = isOpen ? outline.below(id).filter((page) => roleOf(page.id) === 'owner') : []
   return (
     <>
-      <button type="button" onClick={() => setOpen(true)}>
+      <button type="button" className="primary" onClick={() => setOpen(true)}>
         Share
       </button>
       {isOpen && (

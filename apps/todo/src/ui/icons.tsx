@@ -18,6 +18,7 @@ const paths = {
   moon: 'M16.5 11.8A7 7 0 0 1 8.2 3.5a7 7 0 1 0 8.3 8.3Z',
   system: 'M3 4h14v9.5H3zM7.5 17h5M10 13.5V17',
   chevron: 'm7.5 5 5 5-5 5',
+  table: 'M3 3.5h14v13H3zM3 8h14M3 12.3h14M10 3.5v13',
   copy: 'M7 7h9.5v9.5H7zM4.5 13h-1V3.5H13v1',
 } as const
 

@@ -1,5 +1,6 @@
 import { type ReactElement, useEffect, useId, useRef, useState } from 'react'
 import { IconButton } from './icon-button.tsx'
+import type { IconName } from './icons.tsx'
 
 interface Entry {
   readonly label: string
@@ -7,8 +8,14 @@ interface Entry {
   readonly off?: boolean
 }
 
+interface MenuProps {
+  readonly label: string
+  readonly icon?: IconName
+  readonly entries: readonly Entry[]
+}
+
 /** A button with a menu. The arrow keys select an entry; Escape and a click elsewhere close it. */
-export function Menu({ label, entries }: { readonly label: string; readonly entries: readonly Entry[] }): ReactElement {
+export function Menu({ label, icon = 'more', entries }: MenuProps): ReactElement {
   const [isOpen, setOpen] = useState(false)
   const ref = useRef<HTMLDivElement>(null)
   const id = useId()
@@ -42,7 +49,7 @@ export function Menu({ label, entries }: { readonly label: string; readonly entr
       }}
     >
       <IconButton
-        icon="more"
+        icon={icon}
         label={label}
         aria-haspopup="menu"
         aria-expanded={isOpen}

@@ -2,6 +2,7 @@
 import { DOMParser, type ParseOptions, type Schema, type Slice } from 'prosemirror-model'
 import { Plugin } from 'prosemirror-state'
 
+/** Reads the lists of Word, and inline styles that a content security policy would hide, in pasted HTML. */
 export function pastePlugin(schema: Schema): Plugin {
   return new Plugin({ props: { clipboardParser: new PasteParser(schema, DOMParser.fromSchema(schema).rules) } })
 }

@@ -41,17 +41,22 @@ export function SuggestButton({ editor: { view, state } }: { readonly editor: Ri
 }
 
 export interface SuggestionListProps<R> {
-  readonly editor: RichTextEditing
+  /** The result of `useRichText`, or a TipTap editor if the parent renders after each transaction. */
+  readonly editor: RichTextEditing | Pick<RichTextEditing, 'view' | 'state'>
   readonly doc: BoundDocument<R> & { readonly undo?: { stopGrouping?(): void } }
   /** Finds the text in the document. */
   readonly select: (root: R) => RichText
   /** The name of a person, where `by` of the plugin is an id. */
   readonly nameOf?: (by: string) => string
+  /** The id of the suggestion that gets `aria-current`. */
+  readonly current?: string | undefined
+  /** Adds a button "Show" to each suggestion. */
+  readonly onShow?: (id: string) => void
 }
 
 /** The suggestions in a text, each with buttons to accept and reject it. */
 export function SuggestionList<R>(props: SuggestionListProps<R>): ReactElement | null {
-  const { editor, doc, select, nameOf = (by) => by } = props
+  const { editor, doc, select, current, onShow, nameOf = (by) => by } = props
   const { view, state } = editor
   const all = state ? shownSuggestions(state) : []
   const refused = state && refusedSuggestion(state)
@@ -77,7 +82,7 @@ export function SuggestionList<R>(props: SuggestionListProps<R>): ReactElement |
         </p>
       )}
       {all.map((suggestion) => (
-        <article key={suggestion.id}>
+        <article key={suggestion.id} aria-current={suggestion.id === current || undefined}>
           <p>
             <strong>{nameOf(suggestion.by)}</strong> <time>{timeOf(suggestion)}</time>
           </p>
@@ -91,6 +96,11 @@ export function SuggestionList<R>(props: SuggestionListProps<R>): ReactElement |
                 Reject
               </button>
             </p>
+          )}
+          {onShow && (
+            <button type="button" className="suggestion-show" onClick={() => onShow(suggestion.id)}>
+              Show
+            </button>
           )}
         </article>
       ))}

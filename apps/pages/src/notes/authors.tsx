@@ -3,7 +3,7 @@ import { type AuthoredPart, readAuthors } from '@joinery/client/authors'
 import { type ReactElement, useEffect, useState } from 'react'
 import { nameOfAuthor } from '../history/writers.ts'
 import type { Page } from '../model.ts'
-import { Time } from './time.tsx'
+import { Time } from '../ui/time.tsx'
 
 export interface TextRange {
   readonly from: number
