@@ -188,6 +188,18 @@ test('pasted tables and tasks are saved as the same Markdown', async () => {
   expect(fromMarkdown(markdown, { tasks: true })).toEqual(fromMarkdown(PLAN, { tasks: true }))
 })
 
+test('pasted Markdown is inserted before the selection can move', async () => {
+  const page = await come()
+  await paper(page).click()
+  const shown = await paper(page).evaluate((element) => {
+    const clipboardData = new DataTransfer()
+    clipboardData.setData('text/plain', '~~late~~')
+    element.dispatchEvent(new ClipboardEvent('paste', { clipboardData }))
+    return element.querySelector('s')?.textContent
+  })
+  expect(shown).toBe('late')
+})
+
 test('a page is moved on a phone', async () => {
   const [ann, ben] = await begin('Moved', PHONE)
   await choose(ben, 'More', 'Move page')

@@ -1,12 +1,12 @@
-/** Pages as Markdown files. The code for it loads when it is first needed. */
+/** Pages as Markdown files. */
 import type { DocOf } from '@joinery/client'
 import type { Files, FileValue } from '@joinery/client/files'
 import type { RichNode } from '@joinery/core'
+import { toMarkdown } from '@joinery/prosemirror/markdown'
 import type { pageSchema } from '../model.ts'
 
 /** @param files hold the pictures, which become part of the text. */
 export async function saveAsMarkdown(doc: DocOf<typeof pageSchema>, files: Files, title = ''): Promise<void> {
-  const { toMarkdown } = await import('@joinery/prosemirror/markdown')
   const show = (file: FileValue): Promise<string> => files.read(doc.id, file).then(dataUrl)
   const content = await Promise.all(doc.root.body.toJSON().content.map((node) => withPictures(node, show)))
   const text = toMarkdown({ content })

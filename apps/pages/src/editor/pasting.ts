@@ -1,6 +1,7 @@
 /** Formats pasted Markdown, and text from word processors. */
 import type { RichNode } from '@joinery/core'
 import { pastePlugin } from '@joinery/prosemirror'
+import { fromMarkdown } from '@joinery/prosemirror/markdown'
 import { type Editor, Extension, type JSONContent } from '@tiptap/core'
 import { Plugin } from '@tiptap/pm/state'
 
@@ -11,16 +12,13 @@ export function pasting(onError: (error: unknown) => void): Extension {
   return Extension.create({
     name: 'pasting',
     addProseMirrorPlugins() {
-      return [
-        markdownPlugin((text) => void insertMarkdown(this.editor, text).catch(onError)),
-        pastePlugin(this.editor.schema),
-      ]
+      return [markdownPlugin(this.editor, onError), pastePlugin(this.editor.schema)]
     },
   })
 }
 
 /** Ctrl+Shift+V keeps it as text, as does pasting in code. */
-function markdownPlugin(insert: (markdown: string) => void): Plugin {
+function markdownPlugin(editor: Editor, onError: (error: unknown) => void): Plugin {
   let isPlain = false
   return new Plugin({
     props: {
@@ -32,15 +30,18 @@ function markdownPlugin(insert: (markdown: string) => void): Plugin {
         const text = clipboardData?.getData('text/plain') ?? ''
         const isCode = view.state.selection.$from.parent.type.spec.code
         if (isPlain || isCode || clipboardData?.getData('text/html') || !MARKDOWN.test(text)) return false
-        insert(text)
+        try {
+          insertMarkdown(editor, text)
+        } catch (error) {
+          onError(error)
+        }
         return true
       },
     },
   })
 }
 
-async function insertMarkdown(editor: Editor, markdown: string): Promise<void> {
-  const { fromMarkdown } = await import('@joinery/prosemirror/markdown')
+function insertMarkdown(editor: Editor, markdown: string): void {
   const blocks = fromMarkdown(markdown, { tasks: true }).content.map(withoutImages)
   const line = blocks.length === 1 && blocks[0]?.type === 'paragraph' ? blocks[0].content : undefined
   editor
