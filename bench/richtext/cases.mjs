@@ -2,16 +2,10 @@
  * What two people do at the same time, and what the text is if each gets what they meant; any of several, where they contradict each other. With `undo`, the
  * first person acts first, the other then acts on the result, and the first one presses undo. `mark` is one that not every library has.
  */
+
+import { block, list, p, row, table, text } from './content.mjs'
 import * as edit from './edits.mjs'
 
-const text = (content, ...marks) => ({ type: 'text', text: content, ...(marks.length > 0 && { marks }) })
-const block = (type, ...content) => ({ type, content })
-const p = (content) => (content === '' ? { type: 'paragraph' } : block('paragraph', text(content)))
-const list = (...items) => block('bullet_list', ...items.map((item) => block('list_item', p(item))))
-const table = (...rows) =>
-  block('table', ...rows.map((row) => block('table_row', ...row.map((cell) => block('table_cell', p(cell))))))
-
-const row = (begin, does, one, other, ...meant) => ({ begin: block('doc', ...begin), does, one, other, meant })
 const undone = (...args) => ({ ...row(...args), undo: true })
 const withMark = (mark, each) => ({ ...each, mark })
 

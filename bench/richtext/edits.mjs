@@ -4,7 +4,7 @@ import { Fragment, Slice } from 'prosemirror-model'
 import { liftListItem, sinkListItem, splitListItem, wrapInList } from 'prosemirror-schema-list'
 
 /** The positions before and behind a text. */
-function find({ state }, text) {
+export function find({ state }, text) {
   let from
   state.doc.descendants((node, position) => {
     const index = node.isTextblock ? node.textContent.indexOf(text) : -1
@@ -15,18 +15,18 @@ function find({ state }, text) {
 }
 
 /** The place of a block: `depth` 1 is the outermost around the text. */
-function blockAt(editor, text, depth) {
+export function blockAt(editor, text, depth) {
   const at = editor.state.doc.resolve(find(editor, text).from)
   return { from: at.before(depth), to: at.after(depth), node: at.node(depth) }
 }
 
 /** A command with the caret behind a text. `command` gets the nodes of the schema. */
-const behind = (command) => (text) => (editor) => {
+export const behind = (command) => (text) => (editor) => {
   editor.select(find(editor, text).to)
   editor.run(command(editor.state.schema.nodes))
 }
 
-const change = (make) => (editor) => editor.dispatch(make(editor.state.tr, editor))
+export const change = (make) => (editor) => editor.dispatch(make(editor.state.tr, editor))
 
 export const enter = behind(() => splitBlock)
 export const enterInItem = behind(({ list_item }) => splitListItem(list_item))

@@ -1,5 +1,4 @@
 /** What two people end with who edit a text at the same time, in each library. */
-import { cases } from './cases.mjs'
 import { peers } from './peers/index.mjs'
 import { show } from './show.mjs'
 
@@ -68,11 +67,12 @@ function isPossible({ schema, canUndo }, { begin, mark, undo = false }) {
 }
 
 /** By case, and in it by library: the outcomes in both orders of ids, or undefined. */
-export async function outcomes() {
+export async function outcomes(cases, names) {
   const all = []
   for (const each of cases) {
     const results = {}
-    for (const [name, peer] of Object.entries(peers)) {
+    for (const name of names) {
+      const peer = peers[name]
       if (!isPossible(peer, each)) continue
       const both = [await outcome(peer, each, [11, 12]), await outcome(peer, each, [12, 11])]
       results[name] = both[0].shown === both[1].shown ? [both[0]] : both

@@ -46,7 +46,7 @@ function versions() {
   return list.join(', ')
 }
 
-function report(outcomes, { speeds, date, commit, busy, system }) {
+function report(outcomes, structures, { speeds, date, commit, busy, system }) {
   return `# Rich text
 
 Written by \`npm run bench -- richtext\`; do not edit. Joinery beside ${versions()}.
@@ -59,6 +59,12 @@ where two values stand, it depends on whose id is larger. ${WRONG}: not what bot
 ${markdown(outcomes)}
 
 \`p\` is a paragraph, \`h1\` a heading, \`ul\` and \`ol\` are lists with items \`li\`, and \`strong[…]\` is formatted text. With semicolons, one person acts, then the other, and then the first one presses undo.
+
+## Tables, lists and attributes
+
+Thirty further cases, with the commands of \`prosemirror-tables\`. They were written before any was run, but they target known weaknesses of Joinery, which was then changed to pass them. Attributes are in braces.
+
+${markdown(structures)}
 
 ## Long documents
 
@@ -88,12 +94,16 @@ function measure(names) {
 export async function run({ flags }) {
   register('./one-prosemirror.mjs', import.meta.url)
   const { outcomes } = await import('./outcomes.mjs')
+  const { cases } = await import('./cases.mjs')
+  const { structureCases } = await import('./structure-cases.mjs')
   const names = ['joinery', ...Object.keys(PACKAGES)]
-  const table = outcomeTable(await outcomes(), names)
-  process.stdout.write(`${plain(table)}\n`)
+  const table = outcomeTable(await outcomes(cases, names), names)
+  const pair = ['joinery', 'yjs']
+  const structures = outcomeTable(await outcomes(structureCases, pair), pair)
+  process.stdout.write(`${plain(table)}\n\n${plain(structures)}\n`)
   const measured = flags.report ? JSON.parse(readFileSync(SAVED, 'utf8')) : measure(names)
   process.stdout.write(`\n${plain(speedTable(measured.speeds))}\n`)
-  writeFileSync(REPORT, report(table, measured))
+  writeFileSync(REPORT, report(table, structures, measured))
   // Some libraries leave timers behind.
   process.exit()
 }
