@@ -1,6 +1,13 @@
 /** Knows which stored blocks an editor's document shows, and carries changes between the two. It needs no view. */
 import type { Block, RichText, Wrapper } from '@joinery/core'
-import { type Difference, isSameHead, type PlannedWrite } from '@joinery/core/internal'
+import {
+  arrangedView,
+  type BlockView,
+  type Difference,
+  editTables,
+  isSameHead,
+  type PlannedWrite,
+} from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import { Transform } from 'prosemirror-transform'
 import { sameEnds } from './diff.ts'
@@ -10,6 +17,7 @@ import { updateAround } from './render/around.ts'
 import { applyUpdate, type Update, updateAll, updateLeaf } from './render/render.ts'
 import type { Edit, Replacement } from './write/edit.ts'
 import { planAround } from './write/plan.ts'
+import { type RetypedWords, replacedLength, wordEditOf } from './write/retyped.ts'
 import { UserEdit } from './write/user-edit.ts'
 
 /** Stores edited blocks, directly or as a suggestion. */
@@ -72,7 +80,8 @@ export class Binding {
     return new Binding(layout, this.#shown)
   }
 
-  render(text: RichText): Rendering {
+  render(stored: RichText): Rendering {
+    const text = arrangedView(stored)
     const { versions, structure } = text
     const former = structure === this.#shown?.structure ? this.#shown.versions : undefined
     const tr = new Transform(this.doc)
@@ -85,11 +94,11 @@ export class Binding {
         paths.set(versions[changed.start + i] as object, block.inside)
       }
     }
-    renderAttributes(tr, text)
+    renderAttributes(tr, stored)
     return { tr, binding: new Binding(layout.withDoc(tr.doc), { versions, structure }) }
   }
 
-  #updates(text: RichText, former: readonly object[], changed: Difference): Update[] | undefined {
+  #updates(text: BlockView, former: readonly object[], changed: Difference): Update[] | undefined {
     const single = this.#singleUpdates(text, former, changed)
     if (single !== undefined) return single
     const { layout } = this
@@ -105,7 +114,7 @@ export class Binding {
   }
 
   /** One update for each changed block; undefined if the structure around them may have changed. */
-  #singleUpdates(text: RichText, former: readonly object[], { start, end }: Difference): Update[] | undefined {
+  #singleUpdates(text: BlockView, former: readonly object[], { start, end }: Difference): Update[] | undefined {
     const { versions } = text
     if (versions.length !== former.length) return undefined
     const updates: Update[] = []
@@ -118,30 +127,37 @@ export class Binding {
     return updates
   }
 
-  /** Writes an edit of a document that is up to date, and returns the binding of its result. Call it inside a change. */
-  write(edit: Edit, text: RichText, writer: BlockWriter): Binding {
+  /** Writes an edit of an up-to-date document, and returns the resulting binding. Call it after `settleTables`. */
+  write(edit: Edit, text: RichText, writer: BlockWriter, retyped?: RetypedWords): Binding {
     writeAttributes(this.doc, edit.doc, text)
     if (edit.doc.nodeSize === this.doc.nodeSize && edit.doc.content.eq(this.doc.content))
       return this.withLayout(this.layout.withDoc(edit.doc))
     const userEdit = new UserEdit(this.layout, edit, text)
     const replacement = userEdit.replacement()
-    const { first, end, blocks, layout, kept } = replacement
-    const plan = planAround(kept, text.slice(first, end), blocks)
+    const { first, end, blocks, layout } = replacement
+    const present = text.slice(first, end)
+    const word = wordEditOf(this.doc, edit)
+    const { gaps, ...moves } = planAround(replacement, present, blocks)
+    const plan = { ...moves, gaps: gaps.map((gap) => ({ ...gap, replaced: word && replacedLength(word) })) }
     const at = userEdit.position === undefined ? undefined : this.unitAt(text, userEdit.position)
     if (first < end || blocks.length > 0)
-      writer(first, end, blocks, { at, plan, namesContainers: true, knows: userEdit.knownTypes() })
+      editTables(text, present, blocks, () =>
+        writer(first, end, blocks, { at, plan, namesContainers: true, knows: userEdit.knownTypes() }),
+      )
+    retyped?.note(text, word, at)
     return new Binding(layout, this.#shown && withUnknown(this.#shown, replacement))
   }
 
   /** The position of the text for one of the editor; undefined between blocks, and in blocks that are not stored. */
   unitAt(text: RichText, position: number): number | undefined {
     const place = this.layout.placeAt(position)
-    const block = place && text.slice(place.block, place.block + 1)[0]
-    return block && Math.min(block.from + place.offset, block.to)
+    const { from, to = 0 } = (place && arrangedView(text).slice(place.block, place.block + 1)[0]) ?? {}
+    return place && from !== undefined ? Math.min(from + place.offset, to) : undefined
   }
 
   /** The position of the editor for one of the text. */
-  positionOf(text: RichText, unit: number): number | undefined {
+  positionOf(stored: RichText, unit: number): number | undefined {
+    const text = arrangedView(stored)
     const block = text.blockAt(unit)
     return this.layout.positionOf({ block, offset: Math.max(0, unit - (text.slice(block, block + 1)[0]?.from ?? 0)) })
   }

@@ -11,6 +11,10 @@ const shown = (): Promise<void> => new Promise((resolve) => setImmediate(resolve
 
 /** The block that is left is the other one for the text than for the editor. */
 const removed = ['copyLast', 'heading', 'remove'].map((does) => ({ who: 1, does, at: 0, size: 3, text: 'a' }))
+/** Suggestions in a line that a rule replaces. */
+const replaced = [['type'], ['heading'], ['type', 'numbers']].map((suggested): [typeof removed] => [
+  ['rule', ...suggested].map((does, i) => ({ who: Math.min(i, 1), does, at: 0, size: 0, text: 'a' })),
+])
 
 test('edits of who suggests change nothing until they are accepted', async () => {
   await fc.assert(
@@ -44,6 +48,6 @@ test('edits of who suggests change nothing until they are accepted', async () =>
       for (const editor of editors) await expectSame(editor)
       for (const editor of editors) editor.close()
     }),
-    { seed: historySeed, numRuns: historyRuns, examples: [[removed]] },
+    { seed: historySeed, numRuns: historyRuns, examples: [[removed], ...replaced] },
   )
 })

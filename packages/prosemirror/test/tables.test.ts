@@ -143,7 +143,7 @@ test.each([[['a', 'b']], [['b', 'a']]] as const)('buttons for rows and columns, 
   runIn(both[1], 'b', addColumnAfter)
   fill(both[1], 'y')
   await exchange(...both)
-  const rows = ['x|x|||', 'y|a|b|y|y', 'x|x|||', 'y|c|d|y|y', 'x|x|||', 'x|x|||']
+  const rows = ['|x|x||', 'y|a|b|y|y', '|x|x||', 'y|c|d|y|y', '|x|x||', '|x|x||']
   for (const editor of both) expect(shown(editor)).toEqual(rows)
   expect(shown(await new Editor(both[0].doc, schema).ready())).toEqual(rows)
 })

@@ -4,17 +4,19 @@
 import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Text } from '../types/text.ts'
+import { addHidden, closeBlocks, endUnitAt, insertBeforeUnit } from './block-ends.ts'
 import { type Block, MARKER, unitsOf } from './blocks.ts'
 import { ContainerMatch } from './containers.ts'
 import { formatChanges, type Knows } from './format-changes.ts'
 import type { FormatWriter, Wanted } from './format-writer.ts'
+import { byAge } from './formats.ts'
 import { type Gap, gapsBetween, type Plan, withMoves } from './gaps.ts'
 import { INSIDE, PLACE, REMOVED } from './names.ts'
 import { movedBehind, originsOf, ranksOf } from './order.ts'
 import { addSlot } from './places.ts'
 import type { RichIndex } from './rich-index.ts'
-import type { StoredBlock } from './stored-blocks.ts'
-import { typeAt } from './type-at.ts'
+import { deletesFirst, type StoredBlock } from './stored-blocks.ts'
+import { insertUnits, typeAt } from './type-at.ts'
 
 export interface WriteOptions {
   /** Where the text was changed first, if that is known: of two equal characters side by side, either may be the new one. */
@@ -67,16 +69,19 @@ export class BlockWriter {
     { at, knows = () => true, plan, namesContainers = false }: PlannedWrite = {},
   ): void {
     const [top] = end === 0 ? this.#index.blocks(0, 1) : []
-    if (top?.from === 0 && top.inside === undefined) {
+    if (top?.from === 0 && top.inside === undefined && !plan?.gaps[0]?.isApart) {
       // What is written before the first block takes its place, as that has no marker of its own.
       const { type, attrs, runs } = top
       this.write(0, 1, [...wanted, { type, attrs, runs, inside: [] }], { at, knows, namesContainers })
       return
     }
     const write = (): void => {
-      this.#settle(first, end)
+      const present = this.#index.blocks(first, end)
+      if (present.some(({ from, to, isLoose }) => from === 0 && to > 0 && !isLoose)) this.#reviveFirst()
+      if (present.some(({ isLoose }) => isLoose)) this.#splitting(() => this.#settle(first, end))()
       const [former] = this.#index.blocks(Math.max(0, first - 1), first)
       const [following] = this.#index.blocks(end, end + 1)
+      if (plan?.reorder?.length) this.#moveAll(plan.reorder, this.#index.blocks(first, end), former)
       this.#writeText(this.#index.blocks(first, end), wanted.map(unitsOf), { former, following, at }, plan)
       const blocks = this.#index.blocks(first, first + wanted.length)
       this.#formats.writeAll(formatChanges(blocks, wanted, knows))
@@ -169,12 +174,20 @@ export class BlockWriter {
     return block !== undefined && this.#index.containers.around(block.inside).length === wanted[0]?.inside.length
   }
 
+  /** A deleted first block that others have written in would be hidden again as soon as it is emptied. */
+  #reviveFirst(): void {
+    for (const format of this.#index.rare.filter(deletesFirst)) this.#formats.remove(format)
+  }
+
   /** Gives back the marker to blocks that others have written in after they were deleted. */
   #settle(first: number, end: number): void {
     const loose = this.#index.blocks(first, end).filter(({ isLoose }) => isLoose)
-    for (const { from, to } of loose.sort((a, b) => b.from - a.from)) {
-      this.#formats.write({ name: REMOVED, value: null, from, to })
-      this.#text.insert(from, MARKER)
+    for (const { from, to, inside = null } of loose.sort((a, b) => b.from - a.from)) {
+      const deletions = this.#index.rare.filter((each) => each.name === REMOVED && each.from === from && each.to > from)
+      insertBeforeUnit(this.#text, from, MARKER)
+      // More text may arrive in the deleted blocks before the marker.
+      for (const format of deletions.sort(byAge)) this.#formats.shorten(format, from)
+      this.#formats.write({ name: INSIDE, value: inside, from, to: to + 1 })
     }
   }
 
@@ -203,12 +216,12 @@ export class BlockWriter {
   #editsFor(gap: Gap, present: readonly StoredBlock[], { former, following, at }: Surroundings): Edit[] {
     const { first, end, wanted } = gap
     if (first === end) {
-      return [this.#insertBlocks(present[first - 1] ?? former, present[first] ?? following, wanted)]
+      return [this.#insertBlocks(present[first - 1] ?? former, present[first] ?? following, gap)]
     }
     const old = present.slice(first, end)
     if (wanted.length === 0) return this.#removeBlocks(old, gap.home)
     if (old.every(({ from, place }, i) => i === 0 || (from - 1 === old[i - 1]?.to && place === old[i - 1]?.place))) {
-      return [this.#replace(old, wanted.join(MARKER), at)]
+      return [this.#replace(old, wanted.join(MARKER), at, gap.replaced)]
     }
     // What shows together but stands apart is changed block by block.
     const pairs = Math.min(old.length, wanted.length)
@@ -218,22 +231,41 @@ export class BlockWriter {
     return [...changed, ...this.#removeBlocks(old.slice(pairs))]
   }
 
-  #insertBlocks(before: StoredBlock | undefined, behind: StoredBlock | undefined, wanted: readonly string[]): Edit {
+  #insertBlocks(before: StoredBlock | undefined, behind: StoredBlock | undefined, { wanted, isApart }: Gap): Edit {
     const beside = (before ?? behind) as StoredBlock
     const position = before?.to ?? beside.from - 1
     const units = wanted.join(MARKER)
     // What goes before all is written last, also after what goes behind an empty first block.
-    if (position < 0 && beside.inside === undefined && beside.place === undefined)
-      return { at: position, count: 0, run: () => this.#text.insert(0, units + MARKER) }
+    if (position < 0 && beside.inside === undefined && beside.place === undefined && !isApart)
+      return { at: position, count: 0, run: () => this.#insertFirst(units + MARKER) }
     // The first block stays where it is if it begins a list or a table and has no marker of its own, or if it was moved: what goes before it is moved there.
     const isMoved = !before && (position < 0 || beside.place !== undefined)
-    const at = isMoved ? beside.to : position
     const run = (): void => {
-      this.#text.insert(at, MARKER + units)
+      // Other edits have changed the first line by now.
+      const at = position < 0 ? this.#head(0).to : isMoved ? beside.to : position
+      const isExposed = isApart && endUnitAt(this.#index, at) === undefined
+      insertUnits(this.#index, at, MARKER + units)
+      if (isExposed) this.#keepOut(at + MARKER.length + units.length, beside)
+      closeBlocks(this.#text, at, MARKER + units)
       const place = isMoved ? addSlot(this.#index, undefined) : beside.place
       this.#placeBeside(place, at, at + MARKER.length + units.length)
     }
-    return { at: position < 0 ? position : at, count: 0, run: before ? this.#splitting(run) : run }
+    return { at: isMoved && position >= 0 ? beside.to : position, count: 0, run: before ? this.#splitting(run) : run }
+  }
+
+  #insertFirst(units: string): void {
+    this.#text.insert(0, units)
+    closeBlocks(this.#text, 0, units)
+  }
+
+  /**
+   * Text typed concurrently at the end of a block without a hidden end can land behind new blocks. A deleted block
+   * there makes it a paragraph of its own, in the container that it was typed in.
+   */
+  #keepOut(position: number, { inside = '' }: StoredBlock): void {
+    addHidden(this.#text, undefined, position, (from) =>
+      this.#formats.add({ name: REMOVED, value: inside, from, to: from + 1 }),
+    )
   }
 
   /** A new marker can separate a line from the slots in it, which would move the blocks that show there. */
@@ -255,7 +287,10 @@ export class BlockWriter {
     return blocks.map(({ from: start, to }) => {
       const from = Math.max(0, start - 1)
       const run = (): void => {
-        this.#formats.write({ name: REMOVED, value, from: start - 1, to })
+        const format = { name: REMOVED, value, from: start - 1, to }
+        // Deletions that name containers differ, so one does not replace another.
+        if (value === true) this.#formats.write(format)
+        else this.#formats.add(format)
         this.#text.delete(from, to - from)
       }
       return { at: from, count: to - from, run }
@@ -269,11 +304,12 @@ export class BlockWriter {
     }
   }
 
-  #replace(old: readonly StoredBlock[], wanted: string, changedAt?: number): Edit {
+  #replace(old: readonly StoredBlock[], wanted: string, changedAt?: number, replaced = 0): Edit {
     const [{ from, place }] = old as [StoredBlock]
     const present = this.#text.slice(from, (old.at(-1) as StoredBlock).to)
     const startMax = changedAt === undefined || changedAt < from ? undefined : changedAt - from
-    const { start, end } = textDifference(present, wanted, startMax)
+    const { start, end: alike } = textDifference(present, wanted, startMax)
+    const end = Math.min(alike, present.length - start - replaced)
     const count = present.length - start - end
     let inserted = wanted.slice(start, wanted.length - end)
     let at = from + start
@@ -290,7 +326,8 @@ export class BlockWriter {
     }
     const run = (): void => {
       if (count > 0) this.#text.delete(at, count)
-      if (inserted !== '') typeAt(this.#index, this.#formats, at, inserted)
+      if (inserted !== '') typeAt(this.#index, this.#formats, at, inserted, { isReformatted: true })
+      closeBlocks(this.#text, at, inserted)
       const border = inserted.indexOf(MARKER)
       if (border >= 0) this.#placeBeside(place, at + border, at + inserted.length)
     }

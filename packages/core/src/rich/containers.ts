@@ -1,9 +1,12 @@
 /** Lists, quotes and other containers by their ids: type and attributes under the id, and under `id/in` the container around it. */
 
 import { isSameJson } from '../codec/difference.ts'
-import type { JsonValue } from '../codec/json.ts'
+import { unrecorded } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
 import type { OrMap } from '../types/or-map.ts'
-import { type Attributes, headOf, isSameHead, type NodeHead, readHead, type Wrapper } from './blocks.ts'
+import { type Attributes, headOf, isSameHead, type NodeHead, type Wrapper } from './blocks.ts'
+import { changedHead, mergedHead, type TimedHead, typeInside } from './merge/heads.ts'
+import { isReproducible } from './units.ts'
 
 const AROUND = '/in'
 const NONE: readonly Container[] = Object.freeze([])
@@ -55,13 +58,16 @@ export class Containers {
   }
 
   #readAround(innermost: string): readonly Container[] {
-    const found = new Map<string, Container>()
+    const found = new Map<string, TimedHead>()
     for (let id: string | undefined = innermost; id !== undefined && !found.has(id); id = this.#around(id)) {
       this.#read.add(id)
-      const head = readHead(this.#map.getLww(id))
-      if (head) found.set(id, Object.freeze({ ref: id, ...head }))
+      const head = mergedHead(this.#map, id)
+      if (head) found.set(id, head)
     }
-    return Object.freeze([...found.values()].reverse())
+    const path = [...found].reverse()
+    return Object.freeze(
+      path.map(([ref, head], i) => Object.freeze({ ref, type: typeInside(path[i - 1]?.[1], head), attrs: head.attrs })),
+    )
   }
 
   /** The attributes of the top node. */
@@ -93,8 +99,18 @@ export class Containers {
 
   /** Writes what differs. */
   update(id: string, head: NodeHead, around: string | undefined): void {
-    const present = readHead(this.#map.getLww(id))
-    if (!present || !isSameHead(present, head)) this.#map.setLww(id, headOf(head) as unknown as JsonValue)
+    const write = (): void => this.#update(id, head, around)
+    // Undo leaves a new table or row, because others may have added cells to it. Without blocks it does not show.
+    if (head.type.startsWith('table') && !this.has(id)) unrecorded(this.#map, write)
+    else write()
+  }
+
+  #update(id: string, head: NodeHead, around: string | undefined): void {
+    const present = mergedHead(this.#map, id)
+    if (!present || !isSameHead(present, head)) {
+      const isPlain = !present || isReproducible(this.#map)
+      this.#map.setLww(id, isPlain ? { ...headOf(head) } : changedHead(present, head, this.#map[$.place].site.time()))
+    }
     if (this.#around(id) !== around) this.#map.setLww(id + AROUND, around ?? null)
   }
 }

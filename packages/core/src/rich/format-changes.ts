@@ -3,7 +3,7 @@ import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { type Block, PARAGRAPH, type Run } from './blocks.ts'
 import type { Wanted } from './format-writer.ts'
-import { BLOCK, EMBEDDED, TYPE } from './names.ts'
+import { BLOCK, EMBEDDED, MARKS, TYPE } from './names.ts'
 import type { StoredBlock } from './stored-blocks.ts'
 
 export type Knows = (type: string) => boolean
@@ -20,7 +20,7 @@ export function formatChanges(present: readonly StoredBlock[], wanted: readonly 
 /** Type and attributes are written over the whole block, so that both parts have them if others split it. */
 function headChanges(present: StoredBlock, wanted: Block): Wanted[] {
   const [before, after] = [present, wanted].map(({ type, attrs = {} }) => {
-    const attributes = Object.entries(attrs).map(([name, value]) => [BLOCK + name, value])
+    const attributes = Object.entries(attrs).map(([name, value]) => [name === MARKS ? name : BLOCK + name, value])
     return { [TYPE]: type === PARAGRAPH ? null : type, ...Object.fromEntries(attributes) } as Record<string, JsonValue>
   }) as [Record<string, JsonValue>, Record<string, JsonValue>]
   return valueChanges(before, after, { from: present.from - 1, to: present.to })

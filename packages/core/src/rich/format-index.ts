@@ -97,7 +97,7 @@ export class FormatIndex {
     return this.#lines
   }
 
-  protected get layout(): number {
+  get layout(): number {
     this.#refresh()
     return this.#layout
   }

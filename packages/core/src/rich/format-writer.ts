@@ -8,19 +8,21 @@ import { pushTo } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { MARKER, MARKER_BEFORE } from './blocks.ts'
 import type { Format } from './formats.ts'
+import { historyOf, type Value } from './merge/values.ts'
 import { isMark } from './names.ts'
 import type { RichIndex } from './rich-index.ts'
 import { coveredBy } from './runs.ts'
+import { isReproducible } from './units.ts'
 
 /** A value that a range shall have. */
-export interface Wanted {
-  readonly name: string
-  readonly value: JsonValue
+export interface Wanted extends Value {
   /** The first unit; -1 for the marker that the first block does not have. */
   readonly from: number
   /** The unit behind the last one. */
   readonly to: number
 }
+
+const authorOf = (key: string): string => key.split('.')[1] as string
 
 export class FormatWriter {
   readonly #index: RichIndex
@@ -65,8 +67,8 @@ export class FormatWriter {
     const { site } = this.#formats[$.place]
     let isNeeded = value !== null
     let timeMicros = 0
-    for (const format of present) {
-      if (format.to <= from || format.from >= to) continue
+    const overwritten = present.filter((format) => format.to > from && format.from < to)
+    for (const format of overwritten) {
       if (format.from >= from && format.to <= to) this.#formats.remove(format.key)
       else {
         isNeeded = true
@@ -77,7 +79,18 @@ export class FormatWriter {
         }
       }
     }
-    if (isNeeded) this.add(wanted, this.#newId(), timeMicros > 0 ? { timeMicros } : undefined)
+    if (!isNeeded) return
+    const key = this.#newId()
+    const history = isReproducible(this.#formats) ? undefined : historyOf(wanted, overwritten, site, authorOf(key))
+    this.add({ ...wanted, history }, key, timeMicros > 0 ? { timeMicros } : undefined)
+  }
+
+  /** Gives a format an earlier end. It keeps its age. */
+  shorten(format: Format, to: number): void {
+    const { key, write } = format
+    const value = (write.value as readonly JsonValue[]).with(3, this.#end({ ...format, to }, authorOf(key)))
+    this.remove(format)
+    this.#formats.setLww(key, value, { timeMicros: write.timeMicros })
   }
 
   remove({ key }: Format): void {
@@ -86,9 +99,10 @@ export class FormatWriter {
 
   /** Adds a value to those that are there, or replaces the one under a key. */
   add(wanted: Wanted, key: string = this.#newId(), stamp?: Stamp): void {
-    const author = key.split('.')[1] as string
-    const { name, value, from } = wanted
-    this.#formats.setLww(key, [name, value, this.#begin(from, author), this.#end(wanted, author)], stamp)
+    const author = authorOf(key)
+    const { name, value, from, history } = wanted
+    const format = [name, value, this.#begin(from, author), this.#end(wanted, author)]
+    this.#formats.setLww(key, history ? [...format, history] : format, stamp)
   }
 
   #joined(wanted: readonly Wanted[]): Wanted[] {

@@ -5,12 +5,13 @@
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { nameWhenWriting } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { isObject } from '../codec/json-shapes.ts'
 import { compareUtf8 } from '../codec/utf8.ts'
 import * as $ from '../kernel/members.ts'
 import { shortName } from '../types/new-ids.ts'
 import type { KeyWrite, OrMap } from '../types/or-map.ts'
 import type { Text } from '../types/text.ts'
-import { MARKER_BEFORE } from './blocks.ts'
+import { type Attributes, MARKER_BEFORE } from './blocks.ts'
 import { sideOf, unitAt } from './units.ts'
 
 /** A place beside a unit, which moves with it. */
@@ -24,6 +25,8 @@ export interface Format {
   readonly key: string
   readonly name: string
   readonly value: JsonValue
+  /** What lets concurrent values merge, stored as a fifth element. See `merge/values.ts`. */
+  readonly history?: Attributes | undefined
   readonly begin: Anchor | 'start'
   readonly end: Anchor | 'end' | 'start'
   readonly write: KeyWrite
@@ -88,11 +91,11 @@ export class Anchors {
 export function readFormat(formats: OrMap, key: string, anchors: Anchors): Format | undefined {
   const [write] = formats.writes(key)
   if (write === undefined || !Array.isArray(write.value)) return undefined
-  const [name, value, from, to] = write.value as readonly JsonValue[]
+  const [name, value, from, to, history] = write.value as readonly JsonValue[]
   const begin = from === OUTSIDE ? 'start' : anchors.read(from, key)
   const end = to === OUTSIDE ? 'end' : to === MARKER_BEFORE ? 'start' : anchors.read(to, key)
   if (typeof name !== 'string' || value === undefined || begin === undefined || end === undefined) return undefined
-  return { key, name, value, begin, end, write, from: 0, to: 0 }
+  return { key, name, value, history: isObject(history) ? history : undefined, begin, end, write, from: 0, to: 0 }
 }
 
 /** Finds the present place of a write. */

@@ -1,6 +1,8 @@
 /** Compares the blocks that a text has with those that it shall have. */
 import { difference } from '../codec/difference.ts'
 import { pushTo } from '../lists.ts'
+import { firstWhere } from '../search.ts'
+import type { Block } from './blocks.ts'
 
 /** More pairs of blocks than this are not compared one by one. */
 const PAIRS_MAX = 250_000
@@ -12,6 +14,10 @@ export interface Gap {
   readonly wanted: readonly string[]
   /** If they are deleted: the id of the container in which text shows that others write there; empty for none. */
   readonly home?: string | undefined
+  /** If one is edited: how many units from `at` on are replaced, even if the new text ends alike. */
+  readonly replaced?: number | undefined
+  /** If they are new: whether they must not take the text or the line of a neighbour, as images and cells. */
+  readonly isApart?: boolean
 }
 
 /** Blocks that shall show before another one. */
@@ -21,9 +27,21 @@ interface Move {
 }
 
 export interface Plan {
+  /** Moves that are made first. The other members count the blocks in the resulting order. */
+  readonly reorder?: readonly Move[]
   readonly gaps: readonly Gap[]
   readonly moves: readonly Move[]
 }
+
+/** Text that others type in a deleted block stays in its container. */
+export const homeOf = ({ inside }: Block): string => `${inside.at(-1)?.ref ?? ''}`
+
+export const removalOf = (block: Block, first: number): Gap => ({
+  first,
+  end: first + 1,
+  wanted: [],
+  home: homeOf(block),
+})
 
 /** What differs between two rows of blocks. */
 export function gapsBetween(present: readonly string[], wanted: readonly string[]): Gap[] {
@@ -86,6 +104,40 @@ export function withMoves(gaps: readonly Gap[], present: readonly string[]): Pla
 function withoutMoved(gap: Gap, moved: ReadonlySet<number>): Gap[] {
   if (gap.wanted.length > 0) return [gap]
   const gaps: Gap[] = []
-  for (let i = gap.first; i < gap.end; i += 1) if (!moved.has(i)) gaps.push({ first: i, end: i + 1, wanted: [] })
+  for (let i = gap.first; i < gap.end; i += 1) if (!moved.has(i)) gaps.push({ ...gap, first: i, end: i + 1 })
   return gaps
+}
+
+/** The longest ascending subsequence of distinct numbers. */
+export function ascending(numbers: readonly number[]): Set<number> {
+  const ends: number[] = []
+  const previous = new Map<number, number | undefined>()
+  for (const number of numbers) {
+    const length = firstWhere(ends.length, (i) => (ends[i] as number) > number)
+    previous.set(number, ends[length - 1])
+    ends[length] = number
+  }
+  const found = new Set<number>()
+  for (let number = ends.at(-1); number !== undefined; number = previous.get(number)) found.add(number)
+  return found
+}
+
+/** The moves that put blocks into an order, which may leave some out, and the resulting order of all. */
+export function reordering(
+  count: number,
+  wanted: readonly number[],
+  staying: ReadonlySet<number> = ascending(wanted),
+): { reorder: Move[]; order: number[] } {
+  const moves = new Map<number, number[]>()
+  let first = 0
+  for (const block of wanted) {
+    if (staying.has(block)) first = block + 1
+    else pushTo(moves, first, block)
+  }
+  const moved = new Set([...moves.values()].flat())
+  const order = Array.from({ length: count + 1 }, (_, i) => [
+    ...(moves.get(i) ?? []),
+    ...(i < count && !moved.has(i) ? [i] : []),
+  ])
+  return { reorder: Array.from(moves, ([first, blocks]) => ({ first, blocks })), order: order.flat() }
 }

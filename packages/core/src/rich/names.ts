@@ -2,6 +2,8 @@
 export const BLOCK = ':'
 export const INSIDE = ':in'
 export const TYPE = ':type'
+/** The marks of a block or container. Its format has no prefix, or released editors would clear it. */
+export const MARKS = '$marks'
 export const EMBEDDED = '='
 /** The block was deleted. */
 export const REMOVED = '-'

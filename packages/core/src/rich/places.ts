@@ -2,9 +2,9 @@
  * Blocks that were moved. Their text stays where it is, so that what others write in them comes along; they show beside a slot, which is a deleted unit of the
  * text. Slots do not move with the block around them, so no block moves because another one did.
  */
-import { formatElementId, parseElementId } from '../kernel/element-id.ts'
-import * as $ from '../kernel/members.ts'
+
 import { pushTo } from '../lists.ts'
+import { addHidden, endUnitAt } from './block-ends.ts'
 import type { FormatIndex } from './format-index.ts'
 import { type Anchor, byAge, type Format } from './formats.ts'
 import { PLACE } from './names.ts'
@@ -65,24 +65,6 @@ export function addSlot(index: FormatIndex, before: Neighbour | undefined): stri
   const place = before && placesIn(index).findLast(({ from, to }) => from <= marker && to > marker)
   const beside = place && readSlot(index, place)
   const isEnd = beside?.isEnd ?? !before
-  return index.anchors.name(addHidden(index, beside?.unit, before?.to ?? 0), isEnd)
-}
-
-/** Adds a unit that never shows: behind a known one, or at a position. */
-function addHidden({ text }: FormatIndex, behind: number | undefined, position: number): number {
-  const { site } = text[$.place]
-  const { inverses, patches } = site
-  site.inverses = undefined
-  site.patches = undefined
-  try {
-    if (behind === undefined) text.insert(position, ' ')
-    const [added = text.idAt(position)] =
-      behind === undefined ? [] : text.insertAfter(formatElementId(site, behind), ' ')
-    const unit = parseElementId(site, added)
-    text.deleteById(added)
-    return unit
-  } finally {
-    site.inverses = inverses
-    site.patches = patches
-  }
+  const behind = beside?.unit ?? (before && endUnitAt(index, before.to))
+  return index.anchors.name(addHidden(index.text, behind, before?.to ?? 0), isEnd)
 }

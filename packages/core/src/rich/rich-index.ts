@@ -8,7 +8,7 @@ import type { Line } from './lines.ts'
 import { REMOVED } from './names.ts'
 import { shownOrder } from './order.ts'
 import { coveredBy, type Range } from './runs.ts'
-import { type Content, readLine, type StoredBlock } from './stored-blocks.ts'
+import { type Content, deletesFirst, readLine, type StoredBlock } from './stored-blocks.ts'
 import { unitAt } from './units.ts'
 
 /** What a rich text is stored as. */
@@ -67,7 +67,10 @@ export class RichIndex extends FormatIndex {
 
   /** Whether somebody has written in a deleted block, so that some line has several. */
   #hasLoose(): boolean {
-    return this.rare.some(({ name, from, to }) => name === REMOVED && from >= 0 && from < to)
+    return this.rare.some(
+      ({ name, from, to }) =>
+        name === REMOVED && from >= 0 && from < to && /[^\n]/.test(this.text.slice(from, from + 1)),
+    )
   }
 
   /** The numbers of the lines that show, in their order. */
@@ -135,7 +138,7 @@ export class RichIndex extends FormatIndex {
   #hidesFirst(): boolean {
     const [first, second] = this.lines.all
     if (first?.length !== 0 || !second) return false
-    return this.rare.some(({ name, from }) => name === REMOVED && from < 0)
+    return this.rare.some(deletesFirst)
   }
 
   /** The number of the block that has a position. */

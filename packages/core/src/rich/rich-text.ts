@@ -23,7 +23,9 @@ import { overlappingNames } from './overlapping.ts'
 import { Positions } from './positions.ts'
 import { RichIndex, type RichParts } from './rich-index.ts'
 import type { Range } from './runs.ts'
-import { leaveOut, suggestedRanges } from './suggested.ts'
+import { leaveOut, suggestedCells, suggestedRanges } from './suggested.ts'
+import { settleTables } from './tables/settle.ts'
+import { arrangedWithout } from './tables/suggested-lines.ts'
 import { fromTree, type RichNode, toTree } from './tree.ts'
 import { typeAt } from './type-at.ts'
 
@@ -104,7 +106,8 @@ export class RichText extends Handle {
    * The plain text, a line for each block. Embeds are left out, and so are suggestions until they are accepted, although both have positions.
    */
   override toString(): string {
-    return this.#settled()
+    const [blocks, ranges, cells] = this.#withSuggested()
+    return leaveOut(this.#index, blocks, ranges, cells.flat())
       .map(({ runs }) => runs.map(({ text, embed }) => (embed === undefined ? text : '')).join(''))
       .join('\n')
   }
@@ -120,12 +123,17 @@ export class RichText extends Handle {
   /** A tree of nodes, as ProseMirror and its relatives have them. Suggestions are left out until they are accepted. */
   toJSON(): RichDocument {
     const head = headOf({ type: 'doc', attrs: this.#index.containers.documentAttributes() })
-    return { ...head, type: 'doc', content: toTree(this.#settled()) }
+    return { ...head, type: 'doc', content: toTree(arrangedWithout(this.#parts, ...this.#withSuggested())) }
   }
 
-  /** The blocks without what is only suggested. */
-  #settled(): readonly Block[] {
-    return leaveOut(this.#text, this.#parts.storedView().blocks(), suggestedRanges(this.#index.suggested, INSERTED))
+  /** The blocks, and what is only suggested in them. */
+  #withSuggested(): [blocks: PlacedBlock[], ranges: Range[], cells: Range[][]] {
+    const { suggested } = this.#index
+    return [
+      this.#parts.storedView().blocks(),
+      suggestedRanges(suggested, INSERTED),
+      suggestedCells(suggested, INSERTED),
+    ]
   }
 
   /**
@@ -237,6 +245,7 @@ export class RichText extends Handle {
     readonly content?: readonly RichNode[]
   }): void {
     this.#index.containers.setDocumentAttributes(attrs ?? {})
+    settleTables(this)
     const suggested = suggestedRanges(this.#index.suggested, INSERTED)
     if (suggested.length > 0 && isSameJson(this.toJSON().content as JsonValue, content as JsonValue)) return
     for (const { start, end } of suggested.reverse()) {

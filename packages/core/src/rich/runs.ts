@@ -5,6 +5,7 @@ import { firstWhere } from '../search.ts'
 import type { Text } from '../types/text.ts'
 import { EMBED, fromUnits, type Marks, type NodeHead, type Run, readEmbed } from './blocks.ts'
 import { byAge, type Format } from './formats.ts'
+import { mergeValues, type Value } from './merge/values.ts'
 import { EMBEDDED, isMark } from './names.ts'
 
 export interface Range {
@@ -62,11 +63,13 @@ interface Shown {
 function shownAt(formats: readonly Format[], unit: number): Shown {
   const marks: Record<string, JsonValue> = {}
   let embed: NodeHead | undefined
-  for (const { name, value, from, to } of formats) {
-    if (from > unit || to <= unit) continue
+  const values = new Map<string, Value>()
+  for (const format of formats) {
+    if (format.from <= unit && format.to > unit) values.set(format.name, mergeValues(values.get(format.name), format))
+  }
+  for (const { name, value } of values.values()) {
     if (name === EMBEDDED) embed = readEmbed(value)
-    else if (value === null) delete marks[name]
-    else marks[name] = value
+    else if (value !== null) marks[name] = value
   }
   return { marks: Object.freeze(marks), embed }
 }

@@ -3,8 +3,9 @@ import type { JsonValue } from '../codec/json.ts'
 import type { Text } from '../types/text.ts'
 import { type Attributes, PARAGRAPH, type Run } from './blocks.ts'
 import type { Format } from './formats.ts'
-import { BLOCK, INSIDE, PLACE, REMOVED, TYPE } from './names.ts'
+import { BLOCK, INSIDE, MARKS, PLACE, REMOVED, TYPE } from './names.ts'
 import { runsOf } from './runs.ts'
+import { hiddenAt } from './units.ts'
 
 /** A block as it is stored: between two units of the text. */
 export interface StoredBlock {
@@ -27,23 +28,40 @@ export interface Content {
   readonly blocks: readonly StoredBlock[]
 }
 
+export const deletesFirst = ({ name, from }: Format): boolean => name === REMOVED && from < 0
+
 /** The block of a line, or several where others have written in deleted ones. @param formats the oldest first. */
 export function readLine(text: Text, start: number, end: number, formats: readonly Format[]): StoredBlock[] {
-  const cuts = new Map<number, JsonValue>()
-  for (const { name, value, from, to } of formats) {
+  const deletions = new Map<number, Format>()
+  for (const format of formats) {
+    const { name, value, from, to } = format
     if (name !== REMOVED || from < start || from >= Math.min(to, end)) continue
-    // Of several deleted neighbours, the text is in the one that was deleted first.
-    if (value === null || !cuts.has(from)) cuts.set(from, value)
+    // Of several deleted neighbours, the text is in the last one that begins before it.
+    const other = deletions.get(from)
+    if (value === null || !other || hiddenBefore(text, format) > hiddenBefore(text, other)) deletions.set(from, format)
   }
+  const cuts = new Map(Array.from(deletions, ([from, { value }]) => [from, value]))
   // Behind an empty block, only a deletion that names a container says that the text has no marker yet.
-  if (start === 0 || typeof cuts.get(start) !== 'string') cuts.delete(start)
+  if (typeof cuts.get(start) !== 'string' || (start === 0 && !headAt(-1, formats).inside)) cuts.delete(start)
   const borders = [start, ...[...cuts.keys()].sort((a, b) => a - b), end]
-  return borders.slice(0, -1).map((from, i) => {
+  const blocks = borders.slice(0, -1).map((from, i) => {
     const to = borders[i + 1] as number
     const isLoose = i > 0
     const head = isLoose ? headAt(from, formats, cuts.get(from)) : headAt(from - 1, formats)
     return { from, to, isLoose, ...head, runs: runsOf(text, from, to, formats) }
   })
+  // A deleted first block is hidden while it is empty.
+  return cuts.has(0) && formats.some(deletesFirst) ? blocks.slice(1) : blocks
+}
+
+/** How many hidden units at its position precede the beginning of a format. */
+function hiddenBefore(text: Text, { begin, from }: Format): number {
+  let count = 0
+  for (const [first, last] of hiddenAt(text, from)) {
+    if (begin !== 'start' && begin.unit >= first && begin.unit <= last) return count + begin.unit - first
+    count += last - first + 1
+  }
+  return -1
 }
 
 /** What a marker says of its block. @param home what its deletion says, which may name another container. */
@@ -55,13 +73,13 @@ function headAt(
   const found: Record<string, JsonValue> = {}
   for (const { name, value, from, to } of formats) {
     if (from > marker || to <= marker) continue
-    if (name !== PLACE && !name.startsWith(BLOCK)) continue
+    if (name !== PLACE && name !== MARKS && !name.startsWith(BLOCK)) continue
     if (value === null) delete found[name]
     else found[name] = value
   }
   if (typeof home === 'string') found[INSIDE] = home
   const { [TYPE]: type = PARAGRAPH, [INSIDE]: inside, [PLACE]: place, ...rest } = found
-  const attrs = Object.entries(rest).map(([name, value]) => [name.slice(BLOCK.length), value])
+  const attrs = Object.entries(rest).map(([name, value]) => [name === MARKS ? name : name.slice(BLOCK.length), value])
   return {
     type: `${type}`,
     attrs: Object.freeze(Object.fromEntries(attrs)),

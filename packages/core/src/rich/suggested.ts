@@ -1,15 +1,32 @@
 /** Where suggestions are. What is only suggested is no part of the text yet. */
+
+import { isObject } from '../codec/json-shapes.ts'
 import { pushTo } from '../lists.ts'
-import type { Text } from '../types/text.ts'
-import { type Block, MARKER, type Run } from './blocks.ts'
+import type { Block, Run } from './blocks.ts'
+import type { FormatIndex } from './format-index.ts'
 import type { Format } from './formats.ts'
+import { membersOf } from './merge/attributes.ts'
 import { addRun, type Range } from './runs.ts'
+import { deletesFirst } from './stored-blocks.ts'
 
 /** The parts of a text that are suggested for insertion or deletion, in order. @param kind what the names of the formats begin with. */
 export function suggestedRanges(formats: readonly Format[], kind: string): Range[] {
-  const byName = new Map<string, Format[]>()
-  for (const format of formats) if (format.name.startsWith(kind)) pushTo(byName, format.name, format)
-  return joinRanges([...byName.values()].flatMap(rangesOf))
+  return joinRanges(byName(formats, kind).flatMap(rangesOf))
+}
+
+function byName(formats: readonly Format[], kind: string): Format[][] {
+  const groups = new Map<string, Format[]>()
+  for (const format of formats) if (format.name.startsWith(kind)) pushTo(groups, format.name, format)
+  return [...groups.values()]
+}
+
+/** The ranges of each open suggestion of whole cells. */
+export function suggestedCells(formats: readonly Format[], kind: string): Range[][] {
+  return byName(formats, kind).flatMap((group) => {
+    const cells = group.map(({ value }) => membersOf(value).cells).find(isObject)
+    const ranges = cells ? rangesOf(group) : []
+    return ranges.length === 0 ? [] : [cells?.hasFirst ? [{ start: -1, end: 0 }, ...ranges] : ranges]
+  })
 }
 
 /** Where formats of one name show. What was cleared stays so, also if somebody extends the suggestion at the same time. */
@@ -34,23 +51,35 @@ export function joinRanges(ranges: readonly Range[]): Range[] {
   return joined
 }
 
+export const covers = (ranges: readonly Range[], unit: number): boolean =>
+  ranges.some(({ start, end }) => start <= unit && end > unit)
+
 /** A block with the place of its text. */
 interface Placed extends Block {
   readonly from: number
   readonly to: number
 }
 
-/** The blocks as they would be without some of their text. A block is joined to the one before it in the text with the border between them. */
-export function leaveOut(text: Text, blocks: readonly Placed[], ranges: readonly Range[]): readonly Block[] {
+/**
+ * The blocks as they would be without some of their text. A block without its marker joins the one stored before it,
+ * unless it is in `cells`.
+ */
+export function leaveOut(
+  { rare }: FormatIndex,
+  blocks: readonly Placed[],
+  ranges: readonly Range[],
+  cells: readonly Range[],
+): readonly Block[] {
   if (ranges.length === 0) return blocks
   // Text that somebody has written in a deleted block makes a block by itself, without a border before it.
-  const isLoose = ({ from }: Placed): boolean => from > 0 && text.slice(from - 1, from) !== MARKER
+  const ends = new Set(blocks.map(({ to }) => to))
+  const isLoose = ({ from, to }: Placed): boolean => covers(cells, from - 1) || (from < to && ends.has(from))
   const left = new Map<Placed, Block>()
   let into: Placed | undefined
   // Blocks that were moved show in another order.
   for (const block of [...blocks].sort((a, b) => a.from - b.from)) {
     const near = ranges.filter(({ start, end }) => start <= block.to && end >= block.from)
-    const isOut = (unit: number): boolean => near.some(({ start, end }) => start <= unit && end > unit)
+    const isOut = (unit: number): boolean => covers(near, unit)
     if (!into || isLoose(block) || !isOut(block.from - 1)) into = block
     const runs: Run[] = [...(left.get(into)?.runs ?? [])]
     let at = block.from
@@ -61,8 +90,9 @@ export function leaveOut(text: Text, blocks: readonly Placed[], ranges: readonly
     }
     left.set(into, { ...into, runs })
   }
+  const hidesFirst = left.size > 1 && rare.some(deletesFirst)
   return blocks.flatMap((block) => {
     const made = left.get(block)
-    return !made || (made.runs.length === 0 && isLoose(block)) ? [] : [made]
+    return !made || (made.runs.length === 0 && (isLoose(block) || (block.from === 0 && hidesFirst))) ? [] : [made]
   })
 }

@@ -12,6 +12,7 @@ import {
   type Run,
   type Wrapper,
 } from './blocks.ts'
+import { MARKS } from './names.ts'
 
 export type RichNode = {
   readonly type: string
@@ -25,9 +26,6 @@ export type RichMark = { readonly type: string; readonly attrs?: Attributes }
 interface Open extends RichNode {
   readonly content: RichNode[]
 }
-
-/** The attribute under which the marks of a block or container are stored. */
-const MARKS = '$marks'
 
 /** A stored block or container as a node without content. */
 export function nodeOfHead({ type, attrs: { [MARKS]: marks, ...attrs } = {} }: NodeHead): RichNode {

@@ -1,7 +1,16 @@
 /** Units of a text by their dots, deleted ones included. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
+import { isReservedActor } from '../causality/reserved-actors.ts'
+import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+import { SELF } from '../kernel/site.ts'
 import { firstWhere } from '../search.ts'
+import { ROOT } from '../sequence/spans.ts'
 import type { Text } from '../types/text.ts'
+
+/** Whether a seed or migration is being written. Those are named by their bytes, which all releases must agree on. */
+export const isReproducible = (container: Container): boolean =>
+  isReservedActor(container[$.place].site.actors.id(SELF))
 
 /** The unit at a position. */
 export function unitAt(text: Text, position: number): number {
@@ -61,4 +70,36 @@ export function areConcurrent(text: Text, a: number, b: number): boolean {
 function isBeside(a: Step, b: Step): boolean {
   if (a.unit === b.unit) return a.side !== undefined && a.side === b.side
   return (a.unit < b.unit ? a : b).side === 1
+}
+
+/** How many runs of one author are searched for the text of another. */
+const RUNS_MAX = 20
+
+/** Where one author's text from a position on ends, if text follows that another inserted there concurrently. */
+export function concurrentTextBehind(text: Text, position: number): number | undefined {
+  const first = unitAt(text, position)
+  for (let at = position, runs = 0; at < text.length && runs < RUNS_MAX; runs += 1) {
+    const unit = unitAt(text, at)
+    if (dotActor(unit) !== dotActor(first)) return areSiblings(text, first, unit) ? at : undefined
+    at += text.units.sequence.stretchAt(at)
+  }
+  return undefined
+}
+
+function areSiblings({ units: { sequence } }: Text, ...units: [number, number]): boolean {
+  const [a, b] = units.map((unit) => sequence.placementOf(dotActor(unit), dotCounter(unit)))
+  return a?.parentActor === b?.parentActor && a?.parentCounter === b?.parentCounter && a?.side === b?.side
+}
+
+/** The first and last unit of each run of hidden units at a position. */
+export function* hiddenAt(text: Text, position: number): Generator<readonly [number, number]> {
+  const { sequence } = text.units
+  if (position > 0 && sequence.stretchAt(position - 1) > 1) return
+  const { spans, ids } = sequence.inspect().tree
+  const before = position > 0 ? unitAt(text, position - 1) : undefined
+  const start = before === undefined ? ROOT : ids.floor(dotActor(before), dotCounter(before))
+  for (let row = spans.next(start); row !== ROOT && spans.weight(row) === 0; row = spans.next(row)) {
+    const first = packDot(spans.actor(row), spans.counter(row))
+    yield [first, first + spans.count(row) - 1]
+  }
 }

@@ -328,7 +328,7 @@ export class Sequence {
     }
   }
 
-  /** The internal state, for tests. */
+  /** The internal state, for tests and for readers of deleted ids. */
   inspect(): { tree: FugueTree; idCount: number; row: number; start: number } {
     return { tree: this.#tree, idCount: this.#idCount, row: this.#row, start: this.#start }
   }

@@ -1,5 +1,6 @@
 /** One editor and its rich text: decides when each side gets the changes of the other. */
 import type { RichText } from '@joinery/core'
+import { arrangedView, settleTables } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { Transaction } from 'prosemirror-state'
 import { ReplaceStep, Transform } from 'prosemirror-transform'
@@ -9,6 +10,7 @@ import { patch } from '../render/patch.ts'
 import { asOneEdit, editsOf } from '../write/edit.ts'
 import { isFormatting, reactionTo } from '../write/reaction.ts'
 import { Rebase } from '../write/rebase.ts'
+import { RetypedWords } from '../write/retyped.ts'
 import { Caret, moveCaret, textEnds } from './caret.ts'
 import { readCaret } from './read-caret.ts'
 import { bindingAfter, dispatchRemote, isUndoable, markHandled, nextBatch, unhandled } from './transactions.ts'
@@ -36,6 +38,7 @@ export class Attachment {
   #caret: Caret | undefined
   /** The position of the caret before the next edit, if nothing was selected. */
   #formerCaret: number | undefined
+  #retyped = new RetypedWords()
   #hasShown = false
   #isWriting = false
   #isDue = false
@@ -50,6 +53,7 @@ export class Attachment {
     if (former && former.#source === source && former.binding.doc === view.state.doc) {
       this.#binding = former.binding
       this.#hasShown = former.#hasShown
+      this.#retyped = former.#retyped
     }
     markHandled(unhandled(view.state))
     attached.set(view, this)
@@ -82,6 +86,7 @@ export class Attachment {
     if (this.#isWriting || !this.isReady) return
     readCaret(view)
     if (!this.#flush(view.composing)) return
+    if (!view.composing) this.#separateWords()
     const { text } = this
     const { tr: rendered, binding } = this.#binding.render(text)
     this.#hasShown = true
@@ -98,6 +103,19 @@ export class Attachment {
       if (isOwn && view.hasFocus?.()) moveCaret(tr)
       else if (state.storedMarks) tr.setStoredMarks(state.storedMarks)
       dispatchRemote(view, tr, binding)
+    }
+  }
+
+  #separateWords(): void {
+    for (const cursor of this.#retyped.takeCollisions(this.text))
+      this.#changeAutomatically((text) => text.insert(text.resolveCursor(cursor), ' '))
+  }
+
+  #changeAutomatically(mutate: (text: RichText) => void): void {
+    try {
+      this.#change(mutate, false)
+    } catch (error) {
+      this.#reportAutomatic(error)
     }
   }
 
@@ -184,14 +202,15 @@ export class Attachment {
       this.#showSoon()
       return
     }
-    const { first, end, blocks, layout, hasValues } = reactionTo(this.#binding.layout, edit, text)
+    const former = this.#binding.layout
+    const { layout, hasValues } = reactionTo(former, edit, arrangedView(text))
     this.#binding = this.#binding.withLayout(layout)
     if (!hasValues || isBlank(text) || this.#view.editable === false) return
-    try {
-      this.#change((stored) => stored.replace(first, end, blocks), false)
-    } catch (error) {
-      this.#reportAutomatic(error)
-    }
+    this.#changeAutomatically((stored) => {
+      // Empty cells have only now been stored, and have ids.
+      const { first, end, blocks } = reactionTo(former, edit, stored)
+      stored.replace(first, end, blocks)
+    })
   }
 
   /** A reader sees what plugins add, and a writer's editor stores its own. */
@@ -218,6 +237,8 @@ export class Attachment {
         this.#caret = new Caret(this.#view.state, text, units)
         if (!rebase) this.#binding = binding
       }, undo)
+      if (rebase?.isComplete === false && !isAutomatic)
+        this.#source.onError(new Error('formatting was not applied, because the same blocks were changed concurrently'))
     } catch (error) {
       if (isAutomatic) this.#reportAutomatic(error)
       else this.#source.onError(error)
@@ -238,7 +259,8 @@ export class Attachment {
     let binding = present
     let caret: number | undefined
     if (suggest === undefined) {
-      for (const edit of editsOf(transforms)) binding = binding.write(edit, text, text.replace.bind(text))
+      for (const edit of editsOf(transforms))
+        binding = binding.write(edit, text, text.replace.bind(text), this.#retyped)
     } else {
       const former = this.#formerCaret === undefined ? undefined : present.unitAt(text, this.#formerCaret)
       binding = present.write(asOneEdit(transforms), text, (...edit) => {
@@ -251,7 +273,14 @@ export class Attachment {
   #change(mutate: (text: RichText) => void, undo: boolean): void {
     this.#isWriting = true
     try {
-      this.#source.change((text) => mutate(text.parts.storedView()), { undo })
+      this.#source.change(
+        ({ parts }) => {
+          const text = parts.storedView()
+          settleTables(text)
+          mutate(text)
+        },
+        { undo },
+      )
     } finally {
       this.#isWriting = false
     }

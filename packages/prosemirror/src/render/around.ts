@@ -1,6 +1,6 @@
 /** Finds the siblings that have to be projected again after blocks were added, removed or put into other containers. */
-import type { Block, RichText, Wrapper } from '@joinery/core'
-import { difference, isSameHead } from '@joinery/core/internal'
+import type { Block, Wrapper } from '@joinery/core'
+import { type BlockView, difference, isSameHead } from '@joinery/core/internal'
 import { type ContentMatch, Fragment } from 'prosemirror-model'
 import type { Layout } from '../layout/layout.ts'
 import {
@@ -30,7 +30,7 @@ const commonPath = (a: Path, b: Path): Path =>
   a.slice(0, difference(a, b, (x, y) => x.ref === y.ref && isSameHead(x, y)).start)
 
 /** Tries the innermost container around the change first. Undefined if the whole document has to be projected. */
-export function updateAround(layout: Layout, text: RichText, change: BlockChange): Update | undefined {
+export function updateAround(layout: Layout, text: BlockView, change: BlockChange): Update | undefined {
   const { first, end, added, paths } = change
   const path = [...paths, ...text.slice(first, end + added).map(({ inside }) => inside)].reduce(commonPath)
   const leaves = listLeaves(layout.doc, { first: layout.leafOf(first), end: layout.leafOf(end - 1) + 1 })
@@ -53,7 +53,7 @@ interface Parent extends Located {
   readonly path: Path
 }
 
-function updateChildren(layout: Layout, text: RichText, change: BlockChange, parent: Parent): Update | undefined {
+function updateChildren(layout: Layout, text: BlockView, change: BlockChange, parent: Parent): Update | undefined {
   const { node, pos, path } = parent
   const match = repeatingMatch(node)
   if (match === undefined) return undefined

@@ -1,5 +1,6 @@
 /** Updates an editor's document for changed blocks, and projects as few blocks as possible for that. */
-import type { Block, RichText } from '@joinery/core'
+import type { Block } from '@joinery/core'
+import type { BlockView } from '@joinery/core/internal'
 import { type ContentMatch, Fragment, type Node } from 'prosemirror-model'
 import type { Transform } from 'prosemirror-transform'
 import { FILLER, type Layout, type LeafStart } from '../layout/layout.ts'
@@ -42,8 +43,8 @@ export function repeatingMatch(doc: Node): ContentMatch | undefined {
   return match.edgeCount > 0 && edgesOf(match).every(isAlike) ? match : undefined
 }
 
-export function updateAll({ doc, leafCount }: Layout, text: RichText): Update {
-  const { doc: next, starts } = project(doc, text.blocks())
+export function updateAll({ doc, leafCount }: Layout, text: BlockView): Update {
+  const { doc: next, starts } = project(doc, text.slice(0, text.versions.length))
   return { from: 0, old: doc.content, content: next.content, leaves: { first: 0, end: leafCount }, starts }
 }
 

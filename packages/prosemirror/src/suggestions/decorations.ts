@@ -2,6 +2,7 @@
 import type { SuggestedPart, Suggestion } from '@joinery/core/suggestions'
 import type { Mark, Node, Schema } from 'prosemirror-model'
 import { Decoration, type DecorationAttrs } from 'prosemirror-view'
+import { isTable } from '../render/tables.ts'
 import { describe, formattingName } from './names.ts'
 
 export type SuggestionView = 'marked' | 'accepted' | 'rejected'
@@ -48,7 +49,7 @@ function mark(
 ): Decoration[] {
   if (part.block ?? part.inside) return blockDecorations(doc, id, part, positionOf, attributes)
   const text = inline(id, part, positionOf, { ...elementFor(doc.type.schema, part), ...attributes })
-  return part.kind === 'formatting' ? text : [...text, ...borders(id, part, positionOf, attributes)]
+  return part.kind === 'formatting' ? text : [...text, ...borders(doc, id, part, positionOf, attributes)]
 }
 
 /** Decorations of the text, which may go over several blocks. */
@@ -64,16 +65,26 @@ function inline(id: string, part: SuggestedPart, positionOf: PositionOf, attribu
 }
 
 function borders(
+  doc: Node,
   id: string,
   { from, text }: SuggestedPart,
   positionOf: PositionOf,
   attributes: Attributes,
 ): Decoration[] {
   return [...text.matchAll(/\n/g)].flatMap(({ index }) => {
+    const cell = cellBeginningAt(doc, positionOf(from + index + 1))
+    if (cell) return [Decoration.node(...cell, { ...attributes }, { suggestion: id })]
     const at = positionOf(from + index)
     const spec = { side: 1, key: `${id} ${attributes.class}`, suggestion: id }
     return at === undefined ? [] : [Decoration.widget(at, () => border(attributes), spec)]
   })
+}
+
+function cellBeginningAt(doc: Node, position = 0): [from: number, to: number] | undefined {
+  const $at = doc.resolve(position)
+  return $at.depth > 3 && isTable($at.node(-3).type) && $at.index(-1) === 0
+    ? [$at.before(-1), $at.after(-1)]
+    : undefined
 }
 
 /** The border between two blocks. */

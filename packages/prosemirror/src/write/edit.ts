@@ -1,5 +1,6 @@
 /** Steps of an editor, and what they did to the leaves that show stored blocks. */
-import type { Block, RichText } from '@joinery/core'
+import type { Block } from '@joinery/core'
+import type { BlockView } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import { ReplaceStep, type Step, type Transform } from 'prosemirror-transform'
 import { FILLER, type Layout, type LeafStart } from '../layout/layout.ts'
@@ -67,7 +68,7 @@ export class Comparison {
   }
 
   /** The block that each former leaf shows. Fillers are left out. */
-  storedBlocks(text: RichText): Map<Leaf, Block> {
+  storedBlocks(text: BlockView): Map<Leaf, Block> {
     const leaves = leavesIn(this.old).filter(({ index }) => this.layout.startOf(index) !== FILLER)
     const numbers = leaves.map(({ index }) => this.layout.blocksBefore(index + 1) - 1)
     const first = numbers[0] ?? 0

@@ -1,10 +1,12 @@
 /** Which node before an edit each node after it is. The steps tell; for nodes that they replace, the content does. */
-import { pushTo } from '@joinery/core/internal'
+
+import { ascending, pushTo } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { StepMap } from 'prosemirror-transform'
 import { diff } from '../diff.ts'
 import type { Leaf, Located } from '../layout/leaves.ts'
 import { unitsOf } from '../layout/units.ts'
+import { rearrangedCells } from './rearranged.ts'
 
 /** The former leaves whose beginning and end a leaf has. They differ after a join; after a split, one is missing. */
 export interface Origin {
@@ -35,8 +37,10 @@ export class Origins {
       for (const [i, leaf] of next[side].entries()) this.#pairParents(leaf, old[side][i] as Leaf)
     }
     this.#followSteps(old.changed, next.changed, maps.filter(movesTokens).reverse())
+    this.#followCells(old.changed, next.changed)
     this.#compareContent(old.changed, next.changed)
     for (const [leaf, { head, tail }] of this.#leaves) this.#pairParents(leaf, (head ?? tail) as Leaf)
+    for (const [leaf, { head, isMoved }] of this.#leaves) if (head && !isMoved) this.#pairRebuilt(leaf, head)
   }
 
   ofLeaf(leaf: Leaf): Origin {
@@ -63,6 +67,25 @@ export class Origins {
     for (const [depth, parent] of parents.entries()) {
       const former = origin.parents[depth]
       if (former?.node.type === parent.node.type) this.#pairContainer(parent, former)
+    }
+  }
+
+  /** Pairs containers that were replaced by ones of another type, or at another depth. */
+  #pairRebuilt({ parents }: Leaf, origin: Leaf): void {
+    const shift = origin.parents.length - parents.length
+    for (const [depth, parent] of parents.entries()) {
+      const former = origin.parents[depth + shift]
+      if (shift === 0 || former?.node.type === parent.node.type) this.#pairContainer(parent, former)
+    }
+  }
+
+  #followCells(old: readonly Leaf[], next: readonly Leaf[]): void {
+    if (this.#leaves.size > 0) return
+    const pairs = rearrangedCells(old, next)
+    const staying = ascending(pairs.map(([, former]) => former.index))
+    for (const [leaf, former] of pairs) {
+      this.#pairLeaf(leaf, { head: former, tail: former, isMoved: !staying.has(former.index) })
+      this.#pairRebuilt(leaf, former)
     }
   }
 

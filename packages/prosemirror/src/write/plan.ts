@@ -1,25 +1,74 @@
 /** Which stored blocks to replace. Their texts alone cannot tell which of several equal or empty cells is new. */
 import type { Block } from '@joinery/core'
-import { gapsBetween, type PlannedWrite, unitsOf, withMoves } from '@joinery/core/internal'
+import {
+  ascending,
+  type BlockGap,
+  gapsBetween,
+  type PlannedWrite,
+  removalOf,
+  reordering,
+  unitsOf,
+  withMoves,
+} from '@joinery/core/internal'
 
 /** The numbers of one block among the former and the wanted ones. */
-export type Kept = readonly [former: number, wanted: number]
+export interface Kept {
+  readonly former: number
+  readonly wanted: number
+  readonly isMoved: boolean
+}
+
+export interface Lineage {
+  /** The blocks whose leaves have stayed whole. */
+  readonly kept: readonly Kept[]
+  /** The numbers of new blocks, and whether each needs a line of its own, as images and cells do. */
+  readonly added: ReadonlyMap<number, boolean>
+}
 
 /** Compares texts only between the blocks that are known to be unchanged. */
 export function planAround(
-  kept: readonly Kept[],
-  former: readonly Block[],
+  { kept, added }: Lineage,
+  blocks: readonly Block[],
   wanted: readonly Block[],
 ): NonNullable<PlannedWrite['plan']> {
-  const [old, next] = [former.map(unitsOf), wanted.map(unitsOf)]
-  let [from, nextFrom] = [0, 0]
-  const gaps = [...kept, [old.length, next.length] as const].flatMap(([to, nextTo]) => {
-    if (to < from || nextTo < nextFrom || old[to] !== next[nextTo]) return []
-    const between = gapsBetween(old.slice(from, to), next.slice(nextFrom, nextTo))
-    const shifted = between.map((gap) => ({ ...gap, first: from + gap.first, end: from + gap.end }))
-    from = to + 1
-    nextFrom = nextTo + 1
-    return shifted
+  const next = wanted.map(unitsOf)
+  const same = kept.filter((each) => unitsOf(blocks[each.former] as Block) === next[each.wanted])
+  const staying = ascending(same.flatMap(({ former, isMoved }) => (isMoved ? [] : former)))
+  const { reorder, order } = reordering(
+    blocks.length,
+    same.map(({ former }) => former),
+    staying,
+  )
+  const ranks = new Map(order.map((block, rank) => [block, rank]))
+  const present = order.map((block) => blocks[block] as Block)
+  const old = present.map(unitsOf)
+  const borders = same.map((each) => [ranks.get(each.former) as number, each.wanted] as const)
+  const gaps = [...borders, [old.length, next.length] as const].flatMap(([end, nextEnd], i): BlockGap[] => {
+    const [first = 0, nextFirst = 0] = borders[i - 1]?.map((block) => block + 1) ?? []
+    const texts = next.slice(nextFirst, nextEnd)
+    const needsLine = texts.map((_, k) => added.get(nextFirst + k))
+    const isBlank = texts.every((units) => units === '')
+    const isApart = isBlank ? needsLine.includes(true) : first === end && !needsLine.includes(false)
+    if (isApart && !needsLine.includes(undefined))
+      return [
+        { first: end, end, wanted: texts, isApart: true },
+        { first, end, wanted: [] },
+      ]
+    return gapsBetween(old.slice(first, end), texts).map((gap) => ({
+      ...gap,
+      first: first + gap.first,
+      end: first + gap.end,
+    }))
   })
-  return withMoves(gaps, old)
+  const plan = withMoves(
+    gaps.flatMap((gap) => withHomes(gap, present)),
+    old,
+  )
+  return { ...plan, reorder }
+}
+
+function withHomes(gap: BlockGap, present: readonly Block[]): BlockGap[] {
+  return gap.wanted.length > 0
+    ? [gap]
+    : present.slice(gap.first, gap.end).map((block, i) => removalOf(block, gap.first + i))
 }

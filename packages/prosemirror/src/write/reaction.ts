@@ -2,8 +2,8 @@
  * What plugins append to a change by others, such as a trailing paragraph or a repaired table. Every editor would write
  * that again, so it is only shown. The exception is a value for an attribute that had none, such as an id.
  */
-import type { Block, NodeHead, RichText } from '@joinery/core'
-import { isSameHead } from '@joinery/core/internal'
+import type { Block, NodeHead } from '@joinery/core'
+import { type BlockView, isSameHead } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import { FILLER, Layout } from '../layout/layout.ts'
 import type { Leaf } from '../layout/leaves.ts'
@@ -27,7 +27,7 @@ export const isFormatting = (before: Node, edit: Edit): boolean =>
   before.nodeSize === edit.doc.nodeSize && before.sameMarkup(edit.doc) && keepsText(before, edit)
 
 /** New leaves become fillers. `hasValues` is true if the blocks have new attribute values. */
-export function reactionTo(layout: Layout, edit: Edit, text: RichText): Replacement & { readonly hasValues: boolean } {
+export function reactionTo(layout: Layout, edit: Edit, text: BlockView): Replacement & { readonly hasValues: boolean } {
   const comparison = new Comparison(layout, edit)
   const { next, origins } = comparison
   const stored = comparison.storedBlocks(text)

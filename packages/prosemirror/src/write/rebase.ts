@@ -5,6 +5,7 @@
 import type { Node } from 'prosemirror-model'
 import { Mapping, ReplaceStep, type Step, StepMap, Transform } from 'prosemirror-transform'
 import { diff } from '../diff.ts'
+import { type Range, refit, targetOf } from './refit.ts'
 
 /** One place in the outdated document and in the present one. */
 export type Pin = readonly [outdated: number, present: number]
@@ -34,6 +35,8 @@ function mapBetween(outdated: Node, present: Node, [a, b]: Pin): StepMap {
 
 export class Rebase {
   readonly tr: Transform
+  /** False if a formatting step had to be left out. */
+  isComplete = true
   /** From the document that the next step applies to, to that of `tr`. */
   #mapping: Mapping
 
@@ -49,7 +52,7 @@ export class Rebase {
   repeat(step: Step): void {
     const { tr } = this
     const count = tr.steps.length
-    const isExact = step instanceof ReplaceStep ? this.#replace(step) : this.#tryStep(step.map(this.#mapping))
+    const isExact = step instanceof ReplaceStep ? this.#replace(step) : this.#format(step)
     const mapping = new Mapping([step.getMap().invert()])
     mapping.appendMapping(this.#mapping)
     for (const map of tr.mapping.maps.slice(count))
@@ -57,11 +60,21 @@ export class Rebase {
     this.#mapping = mapping
   }
 
+  /** Returns whether the step has applied as it is. One whose target was deleted has nothing left to do. */
+  #format(step: Step): boolean {
+    if (this.#tryStep(step.map(this.#mapping))) return true
+    const target = targetOf(step)
+    const remains = target && this.#remainsOf(target.from, target.to)
+    const [first, last] = [remains?.[0], remains?.at(-1)]
+    if (!remains || (first && last && !refit(this.tr, step, { from: first.from, to: last.to }))) this.isComplete = false
+    return false
+  }
+
   #tryStep(step: Step | null): boolean {
     try {
       return step !== null && this.tr.maybeStep(step).failed === null
     } catch {
-      // Others have changed the structure that the step needs. The caller leaves it out, or lets ProseMirror fit it.
+      // Others have changed the structure that the step needs. The caller fits it, or reports it.
       return false
     }
   }
@@ -76,7 +89,7 @@ export class Rebase {
   }
 
   /** What is left of a range, without what others have inserted into it. */
-  #remainsOf(from: number, to: number): { from: number; to: number }[] {
+  #remainsOf(from: number, to: number): Range[] {
     const ranges: { from: number; to: number }[] = []
     for (let token = from; token < to; token += 1) {
       const { pos, deletedAfter } = this.#mapping.mapResult(token, 1)

@@ -5,10 +5,11 @@ import { ReplaceStep } from 'prosemirror-transform'
 import type { Layout, LeafStart } from '../layout/layout.ts'
 import type { Leaf } from '../layout/leaves.ts'
 import { unitsBefore } from '../layout/units.ts'
+import { isTable } from '../render/tables.ts'
 import { Containers, chainOf, type Link } from './containers.ts'
 import { Comparison, type Edit, type Replacement } from './edit.ts'
 import { type FormerRuns, mergeHead, mergeRuns, sliceRuns } from './merge.ts'
-import type { Kept } from './plan.ts'
+import type { Kept, Lineage } from './plan.ts'
 import { headOf, runOf } from './stored-form.ts'
 
 const lengthOf = (runs: readonly Run[]): number => runs.reduce((sum, { text }) => sum + text.length, 0)
@@ -36,7 +37,7 @@ export class UserEdit {
     this.#containers = new Containers(this.#comparison.origins, chains)
   }
 
-  replacement(): Replacement & { readonly kept: readonly Kept[] } {
+  replacement(): Replacement & Lineage {
     const { old, next, origins } = this.#comparison
     const blocks: Block[] = []
     const starts: LeafStart[] = []
@@ -53,18 +54,22 @@ export class UserEdit {
       if (!isMoved) passed = (tail ?? head)?.index ?? passed
     }
     const replacement = this.#comparison.replacement(blocks, starts)
-    return { ...replacement, kept: this.#kept(replacement) }
+    return { ...replacement, ...this.#lineage(replacement) }
   }
 
-  /** The blocks whose leaves have stayed whole and in place. */
-  #kept({ first, layout: edited }: Replacement): Kept[] {
+  #lineage({ first, layout: edited }: Replacement): Lineage {
     const { layout, next, origins } = this.#comparison
-    return next.changed.flatMap((leaf): Kept[] => {
-      const { head, tail, isMoved } = origins.ofLeaf(leaf)
-      const isKept = head !== undefined && head === tail && !isMoved
-      if (!isKept || layout.startOf(head.index) !== 0 || edited.startOf(leaf.index) !== 0) return []
-      return [[layout.blocksBefore(head.index) - first, edited.blocksBefore(leaf.index) - first]]
-    })
+    const [kept, added]: [Kept[], Map<number, boolean>] = [[], new Map()]
+    for (const leaf of next.changed.filter(({ index }) => edited.startOf(index) === 0)) {
+      const { head, tail, isMoved = false } = origins.ofLeaf(leaf)
+      const wanted = edited.blocksBefore(leaf.index) - first
+      const isInFormerTable = leaf.parents.some((parent) => isTable(parent.node.type) && origins.ofContainer(parent))
+      const isWhole = head !== undefined && head === tail && layout.startOf(head.index) === 0
+      if (isWhole && (isInFormerTable || !isMoved))
+        kept.push({ former: layout.blocksBefore(head.index) - first, wanted, isMoved })
+      if (!this.#stored.has(head ?? tail)) added.set(wanted, leaf.node.isLeaf || isInFormerTable)
+    }
+    return { kept, added }
   }
 
   /** A predicate that is false for the marks which the editor cannot show. They grow and shrink with the stored text. */

@@ -84,7 +84,7 @@ export const table = (...rows: string[][]): RichNode =>
   node('table', ...rows.map((row) => node('tableRow', ...row.map((cell) => node('tableCell', cell ? p(cell) : p())))))
 
 /** The position behind a word. */
-export function behind({ state }: Editor, word: string): number {
+export function behind({ state }: Pick<Editor, 'state'>, word: string): number {
   let found: number | undefined
   state.doc.descendants(({ text }, at) => {
     if (text?.includes(word)) found ??= at + text.indexOf(word) + word.length

@@ -1,6 +1,7 @@
 /** Reads and writes rich text as Markdown, HTML and ProseMirror JSON. Import it with `loadConverters`. */
+
 import type { Block, JsonValue, RichDocument, RichNode, Struct } from '@joinery/core'
-import { isObject, type JsonObject } from '@joinery/core/internal'
+import { isObject, type JsonObject, settleTables } from '@joinery/core/internal'
 import { fromHtml } from '@joinery/prosemirror/html'
 import { fromMarkdown, toHtml, toMarkdown } from '@joinery/prosemirror/markdown'
 import { OperationError } from '@joinery/sync'
@@ -27,6 +28,7 @@ export function readRichText(stored: Struct | undefined, format: Format): JsonVa
 export function writeRichText(stored: Struct, seen: Struct | undefined, content: JsonObject): void {
   const format = FORMATS.find((name) => Object.hasOwn(content, name)) as Format
   const target = richTextOf(stored)
+  settleTables(target)
   // An empty text has nothing to merge with, and its first block takes what was sent.
   const base =
     seen === stored || target.length + (seen ? richTextOf(seen).length : 0) === 0 ? target : seen && richTextOf(seen)

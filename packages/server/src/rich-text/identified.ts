@@ -4,6 +4,8 @@ import { FlatText, type Line, range } from './flat-text.ts'
 
 /** Stands for the marker that text in a deleted block does not have. */
 const LOOSE = 'before '
+/** Stands for the marker of an empty cell that is not stored. */
+const UNSTORED = 'unstored'
 
 export class Identified extends FlatText<PlacedBlock> {
   /** One for each unit. */
@@ -49,6 +51,7 @@ export class Identified extends FlatText<PlacedBlock> {
 export function idsOf(rich: RichText, { lines }: FlatText<PlacedBlock>): string[] {
   const ends = new Set(lines.map(({ block }) => block.to))
   return lines.flatMap(({ block: { from, to } }) => {
+    if (from < 0) return UNSTORED
     const ids = rich.idsAt(from, to)
     const isLoose = from > 0 && ends.has(from) && to > from
     return [from === 0 ? '' : isLoose ? `${LOOSE}${ids[0]}` : (rich.idsAt(from - 1, from)[0] as string)].concat(ids)

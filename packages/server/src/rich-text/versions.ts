@@ -1,5 +1,7 @@
 /** The four texts of a merge, and which of their units are the same. */
+
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
+import { arrangedView } from '@joinery/core/internal'
 import { type Alignment, align } from './align.ts'
 import { alignStructure } from './align-structure.ts'
 import { emptyCells } from './empty-cells.ts'
@@ -25,7 +27,7 @@ export class Versions {
   /** @param base undefined if the text did not exist when the author read the document. */
   constructor(base: RichText | undefined, shown: readonly Block[], sent: readonly Block[], current: RichText) {
     this.current = new FlatText(current.blocks())
-    this.base = base === current ? this.current : new FlatText(base?.blocks() ?? [])
+    this.base = base === current ? this.current : new FlatText(base ? shownBlocks(base) : [])
     this.shown = new FlatText(shown)
     this.sent = new FlatText(sent)
     this.#shownInBase = align(this.base, this.shown, () => true).origins
@@ -80,6 +82,12 @@ export class Versions {
   shownInCurrent(unit: number): number {
     return this.baseInCurrent(this.shownInBase(unit))
   }
+}
+
+/** The blocks as the author read them. An empty cell that is not stored is at -1. */
+function shownBlocks(text: RichText): PlacedBlock[] {
+  const view = arrangedView(text)
+  return view.slice(0, view.versions.length).map((block) => ({ from: -1, to: -1, ...block }))
 }
 
 function matchIds(before: readonly string[], after: readonly string[]): Int32Array {

@@ -4,6 +4,7 @@
  */
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
+import { isObject } from '../../codec/json-shapes.ts'
 import * as $ from '../../kernel/members.ts'
 import { SELF } from '../../kernel/site.ts'
 import { pushTo } from '../../lists.ts'
@@ -11,11 +12,13 @@ import { shortName } from '../../types/new-ids.ts'
 import { type NodeHead, readHead, type Wrapper } from '../blocks.ts'
 import { FormatWriter } from '../format-writer.ts'
 import type { Format } from '../formats.ts'
+import { homeOf } from '../gaps.ts'
 import { FORMATTED, INSIDE, REMOVED } from '../names.ts'
 import { RichIndex } from '../rich-index.ts'
-import type { RichText } from '../rich-text.ts'
+import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
-import { rangesOf } from '../suggested.ts'
+import { covers, rangesOf, suggestedCells } from '../suggested.ts'
+import { suggestedLines } from '../tables/suggested-lines.ts'
 import { makePath, type NamedWrapper, presentPath, readPath } from './containers.ts'
 
 /** What is stored for a suggestion. */
@@ -29,6 +32,8 @@ export interface SuggestionValue {
   readonly block?: NodeHead
   /** In which containers they shall stand, the outermost first. */
   readonly inside?: readonly NamedWrapper[]
+  /** Set for whole cells. `hasFirst` stands for a range from -1, which released clients cannot delete. */
+  readonly cells?: { readonly hasFirst: boolean }
 }
 
 /** A part of a suggestion: what it says about some of the text. */
@@ -109,6 +114,24 @@ export class StoredSuggestions {
     return presentPath(this.index.containers, inside)
   }
 
+  /** Deletes suggested cells. What others have typed in one keeps that cell. */
+  deleteCells(part: StoredPart): void {
+    const { text, writer } = this
+    const [blocks, ranges] = [
+      text.blocks(),
+      suggestedCells(
+        this.index.suggested.filter(({ name }) => name === part.name),
+        part.name,
+      ).flat(),
+    ]
+    const isDeleted = ({ from }: PlacedBlock): boolean => covers(ranges, from - 1)
+    const { containers } = text.parts
+    for (const key of suggestedLines(containers, blocks, ranges)) containers.setLww(key, true)
+    for (const block of blocks.filter(isDeleted))
+      writer.add({ name: REMOVED, value: homeOf(block), from: block.from - 1, to: block.to })
+    for (const { start, end } of part.ranges.toReversed()) text.delete(start, end - start)
+  }
+
   /** Deletes text, and whole blocks as blocks: what others write in them at the same time stays in blocks of its own. */
   delete(ranges: readonly Range[]): void {
     const { index, text, writer } = this
@@ -129,7 +152,15 @@ function byPlace(a: StoredPart, b: StoredPart): number {
 
 /** Undefined for what is no suggestion, as anybody may have written anything. */
 function readValue(value: JsonValue): SuggestionValue | undefined {
-  const { by, atMs, mark, value: shall = null, block, inside } = (value ?? {}) as { readonly [name: string]: JsonValue }
+  const {
+    by,
+    atMs,
+    mark,
+    value: shall = null,
+    block,
+    inside,
+    cells,
+  } = (value ?? {}) as { readonly [name: string]: JsonValue }
   if (typeof by !== 'string' || typeof atMs !== 'number') return undefined
   const [head, path] = [readHead(block), readPath(inside)]
   return {
@@ -137,6 +168,7 @@ function readValue(value: JsonValue): SuggestionValue | undefined {
     atMs,
     ...(typeof mark === 'string' && { mark, value: shall }),
     ...(head && { block: head }),
+    ...(isObject(cells) && { cells: { hasFirst: cells.hasFirst === true } }),
     ...(path && { inside: path }),
   }
 }

@@ -10,6 +10,7 @@ import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { joinRanges } from '../suggested.ts'
 import { typeAt } from '../type-at.ts'
+import { suggestCells } from './cells.ts'
 import { isSamePath, type NamedWrapper, nameContainers } from './containers.ts'
 import { type Replaced, type ReplaceOptions, suggestBlocks } from './replace.ts'
 import { type StoredPart, StoredSuggestions, type SuggestionValue } from './stored.ts'
@@ -61,7 +62,7 @@ export class Suggesting {
     const { id, value } = this.#suggestionAt(position, position, INSERTED)
     const name = INSERTED + id
     const to = position + text.length
-    typeAt(index, writer, position, text, name)
+    typeAt(index, writer, position, text, { suggestion: name })
     const isInside = this.#mine().some(
       (part) => part.name === name && isWithin({ start: position, end: to }, part.ranges),
     )
@@ -157,6 +158,7 @@ export class Suggesting {
 
   /** Suggests what makes some blocks what is wanted, for editors. See `RichText.replace`. */
   replace(first: number, end: number, wanted: readonly Block[], options: ReplaceOptions): Replaced {
+    if (suggestCells(this.#text, this.#author, [first, end], wanted, options)) return { caret: undefined }
     const positions = this.#positions
     const [at, caret] = [options.at, options.caret].map((each) => (each === undefined ? each : positions.stored(each)))
     const done = suggestBlocks(this.#text, this.#inStored, [first, end], wanted, { ...options, at, caret })
@@ -216,7 +218,13 @@ export class Suggesting {
   /** The own suggestion that touches a range, or a new one: what one person changes at one place is accepted or rejected together. */
   #suggestionAt(from: number, to: number, kind: string): { readonly id: string; readonly value: SuggestionValue } {
     const isBeside = ({ start, end }: Range): boolean => start <= to && end >= from
-    const found = this.#mine().find(({ name, ranges }) => name[0] !== FORMATTED && ranges.some(isBeside))
+    // Only what is typed in suggested cells belongs to them.
+    const isInCell = ({ start, end }: Range): boolean => start < from && end >= to
+    const found = this.#mine().find(({ name, value, ranges }) =>
+      value.cells
+        ? name[0] === INSERTED && kind === INSERTED && ranges.some(isInCell)
+        : name[0] !== FORMATTED && ranges.some(isBeside),
+    )
     if (found && !this.#isSettled(kind + found.id, from, to)) return found
     return { id: this.#text.parts.newId(), value: this.#author }
   }

@@ -9,7 +9,8 @@ import { shownOrder } from '../order.ts'
 import type { Positions, Span } from '../positions.ts'
 import type { PlacedBlock, RichDocument, RichText } from '../rich-text.ts'
 import { addRun, type Range } from '../runs.ts'
-import { joinRanges, leaveOut } from '../suggested.ts'
+import { covers, joinRanges, suggestedCells } from '../suggested.ts'
+import { arrangedWithout } from '../tables/suggested-lines.ts'
 import { toTree } from '../tree.ts'
 import { type StoredPart, StoredSuggestions } from './stored.ts'
 
@@ -63,7 +64,7 @@ export class Suggestions {
   }
 
   #partsOf({ name, value, ranges }: StoredPart, spans: readonly Span[]): SuggestedPart[] {
-    const { by: _by, atMs: _atMs, ...formatting } = value
+    const { by: _by, atMs: _atMs, cells: _cells, ...formatting } = value
     const { text } = this.#stored.index
     const kind = KINDS[name[0] as keyof typeof KINDS]
     return ranges.flatMap((range) => piecesOf(text, spans, range).map((piece) => ({ kind, ...piece, ...formatting })))
@@ -74,31 +75,45 @@ export class Suggestions {
     const parts = this.#select(id)
     for (const { name, ranges } of parts) if (name[0] === INSERTED) this.#stored.keep(name, ranges)
     for (const { name, value } of parts) if (name[0] === FORMATTED) this.#format(name, value)
-    this.#delete(this.#select(id), STRUCK)
+    this.#delete(id, STRUCK)
   }
 
   /** Leaves the text as it was without one suggestion, or without all of them. */
   reject(id?: string): void {
     const parts = this.#select(id)
     for (const { name, ranges } of parts) if (name[0] !== INSERTED) this.#stored.keep(name, ranges)
-    this.#delete(parts, INSERTED)
+    this.#delete(id, INSERTED)
   }
 
   #select(id: string | undefined): StoredPart[] {
     return this.#stored.parts().filter((part) => id === undefined || part.id === id)
   }
 
-  #delete(parts: readonly StoredPart[], kind: string): void {
-    this.#stored.delete(joinRanges(parts.flatMap(({ name, ranges }) => (name[0] === kind ? ranges : []))))
+  #delete(id: string | undefined, kind: string): void {
+    // Each deletion moves the other parts.
+    const parts = (): StoredPart[] => this.#select(id).filter(({ name }) => name[0] === kind)
+    for (const { name } of parts().filter(({ value }) => value.cells)) {
+      for (const part of parts()) if (part.name === name) this.#stored.deleteCells(part)
+    }
+    this.#stored.delete(joinRanges(parts().flatMap(({ ranges }) => ranges)))
   }
 
   #format(name: string, { mark, value = null, block, inside }: StoredPart['value']): void {
-    const { text } = this.#stored
+    const { text, index } = this.#stored
+    const ranges = this.#rangesOf(name)
+    const blocks = block || inside ? index.blocks() : []
+    for (const [i, { from, isLoose }] of blocks.entries()) {
+      // Writing a loose block gives it a marker, without which it stays in the container that its deletion names.
+      if (covers(ranges, from - 1) && (block || isLoose))
+        text.replace(
+          i,
+          i + 1,
+          text.slice(i, i + 1).map((each) => (block ? { ...each, attrs: {}, ...block } : each)),
+        )
+    }
     for (const { start, end } of this.#rangesOf(name).reverse()) {
       if (inside) this.#stored.putInto({ start, end }, inside)
       if (mark !== undefined) text.mark(start, end, mark, value)
-      // A range with a block begins with the border before it.
-      if (block) text.setBlocks(Math.min(start + 1, end), end, block)
     }
     // A block that was deleted, and that somebody has written in, has got its border back: that moves what is behind.
     this.#stored.clear(name, this.#rangesOf(name))
@@ -117,7 +132,8 @@ export class Suggestions {
     const blocks = text
       .blocks()
       .map((block) => formatted.reduce((changed, part) => this.#formatted(changed, part), block))
-    return { type: 'doc', content: toTree(leaveOut(text.parts.text, this.#inOrder(blocks), struck)) }
+    const cells = suggestedCells(this.#stored.index.suggested, STRUCK)
+    return { type: 'doc', content: toTree(arrangedWithout(text.parts, this.#inOrder(blocks), struck, cells)) }
   }
 
   /** Blocks in the order in which they would show in the containers that they have now. */

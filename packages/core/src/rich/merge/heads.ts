@@ -1,0 +1,37 @@
+/** The type and attributes of a container, merged from concurrent writes. */
+import type { JsonValue } from '../../codec/json.ts'
+import type { OrMap } from '../../types/or-map.ts'
+import { type Attributes, headOf, type NodeHead, readHead } from '../blocks.ts'
+import { maxima, membersOf, mergeAttributes, type Numbers, type Timed, timesAfter } from './attributes.ts'
+
+/** The type merges like an attribute with this name. */
+const TYPE = '$type'
+
+export interface TimedHead extends Required<NodeHead> {
+  readonly times: Numbers
+}
+
+const flat = ({ type, attrs }: NodeHead): Attributes => ({ ...attrs, [TYPE]: type })
+
+export function mergedHead(map: OrMap, id: string): TimedHead | undefined {
+  const latest = map.getLww(id)
+  const head = readHead(latest)
+  if (!head || !membersOf(latest).times) return head && { ...head, times: {} }
+  const merged = map
+    .writes(id)
+    .map(({ value }): Timed => ({ attrs: flat(readHead(value) ?? head), times: maxima(membersOf(value).times) }))
+    .reduceRight(mergeAttributes)
+  const { [TYPE]: type, ...attrs } = merged.attrs
+  return { type: type as string, attrs: Object.freeze(attrs), times: merged.times }
+}
+
+/** The value that changes a container. */
+export function changedHead(former: TimedHead, next: NodeHead, now: number): JsonValue {
+  return { ...headOf(next), times: timesAfter({ ...former, attrs: flat(former) }, flat(next), now) }
+}
+
+/** An item that was added to a list while that changed its kind has the type that the new kind takes. */
+export function typeInside(list: TimedHead | undefined, { type }: NodeHead): string {
+  const [, kind] = (list?.times[TYPE] && /^(task|bullet|ordered)_?list$/i.exec(list.type)) || []
+  return kind ? type.replace(/^(task|list)(?=_?item$)/i, kind === 'task' ? kind : 'list') : type
+}

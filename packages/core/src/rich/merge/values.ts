@@ -1,0 +1,60 @@
+/** The value of a mark or embed, merged from the formats over one unit. */
+import { isSameJson } from '../../codec/difference.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import { isObject } from '../../codec/json-shapes.ts'
+import type { Site } from '../../kernel/site.ts'
+import type { Attributes } from '../blocks.ts'
+import type { Wanted } from '../format-writer.ts'
+import type { Format } from '../formats.ts'
+import { EMBEDDED, isMark } from '../names.ts'
+import { maxima, membersOf, mergeAttributes, type Timed, timesAfter } from './attributes.ts'
+import { contentOf, editContent, type InlineContent, idsOf, mergeContent, readContent } from './inline-content.ts'
+
+export type Value = Pick<Format, 'name' | 'value' | 'history'>
+
+const timed = ({ name, value, history }: Value): Timed => ({
+  attrs: membersOf(name === EMBEDDED ? membersOf(value).attrs : value),
+  times: maxima(history?.times),
+})
+
+const inlineContent = ({ value, history }: Value): InlineContent => readContent(membersOf(value).content, history)
+
+/** Whether two values describe one thing, unlike two comments, or embeds of different types. */
+function isSameSubject({ name, value }: Value, other: JsonValue): boolean {
+  const identity = name === EMBEDDED ? 'type' : 'id'
+  return isObject(value) && isObject(other) && isSameJson(value[identity] ?? null, other[identity] ?? null)
+}
+
+/** A mark without a history replaces the older ones. */
+export function mergeValues(older: Value | undefined, newer: Value): Value {
+  if (!older?.history || (!newer.history && newer.name !== EMBEDDED) || !isSameSubject(older, newer.value)) return newer
+  const { name } = newer
+  const { attrs, times } = mergeAttributes(timed(older), timed(newer))
+  if (name !== EMBEDDED) return { name, value: attrs, history: { times } }
+  const merged = mergeContent(inlineContent(older), inlineContent(newer))
+  const { content: _replaced, ...head } = membersOf(newer.value)
+  const value = { ...head, attrs, ...(merged.tokens.length > 0 && { content: contentOf(merged) }) }
+  return { name, value, history: { times, ...idsOf(merged) } }
+}
+
+/** The last counter for inline content. Undo restores a value that has seen fewer, but others have seen more. */
+const counters = new WeakMap<Site, number>()
+
+/** What to store beside a value so that it merges. @param present the formats that it overwrites, the oldest first. */
+export function historyOf(
+  wanted: Wanted,
+  present: readonly Format[],
+  site: Site,
+  author: string,
+): Attributes | undefined {
+  const { name, value, from } = wanted
+  if (!isObject(value)) return undefined
+  const former = present.filter((each) => each.from <= from).reduce(mergeValues, { name, value: null })
+  const seen = maxima(...present.map(({ history }) => history?.times))
+  const times = timesAfter({ ...timed(former), times: seen }, timed(wanted).attrs, site.time())
+  if (isMark(name)) return { times }
+  if (name !== EMBEDDED || !isSameSubject(former, value)) return undefined
+  const edited = editContent(inlineContent(former), value.content, author, counters.get(site) ?? 0)
+  counters.set(site, edited.seen[author] as number)
+  return { times, ...idsOf(edited) }
+}

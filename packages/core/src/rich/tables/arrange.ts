@@ -1,0 +1,74 @@
+/** Makes tables rectangular after concurrent edits, with each cell in the row and column that its label names. */
+import type { OrMap } from '../../types/or-map.ts'
+import { type Block, PARAGRAPH, type Wrapper } from '../blocks.ts'
+import {
+  type Cell,
+  COLUMNS,
+  type Grid,
+  gridOf,
+  PLACES_MAX,
+  placeOf,
+  ROWS,
+  spanOf,
+  type Table,
+  tablesIn,
+} from './grid.ts'
+import { LABELLED, needsArranging } from './labels.ts'
+import { type Lines, shownLines } from './lines.ts'
+import { placeCells } from './place-cells.ts'
+
+/**
+ * Returns its argument if all tables show as they are stored. Blocks keep their other members.
+ * @param deleted the keys of further lines that count as deleted.
+ */
+export function arrangeTables(
+  map: OrMap,
+  blocks: readonly Block[],
+  deleted?: ReadonlySet<string>,
+  depth = 0,
+): readonly Block[] {
+  let result = blocks
+  for (const table of map.has(LABELLED) ? tablesIn(blocks, depth).reverse() : []) {
+    const grid = gridOf(table)
+    const outer =
+      grid && needsArranging(map, grid) ? arrange(table, grid, shownLines(map, grid, deleted)) : table.blocks
+    const arranged = arrangeTables(map, outer, deleted, table.path.length)
+    if (arranged !== table.blocks)
+      result = result.slice(0, table.first).concat(arranged, result.slice(table.first + table.blocks.length))
+  }
+  return result.length > 0 ? result : blocks
+}
+
+function arrange({ path, blocks }: Table, grid: Grid, { rows, width, claims }: Lines): readonly Block[] {
+  if (rows.length * width > grid.cells.length * PLACES_MAX) return blocks
+  const places = placeCells(claims)
+  const models = new Map(grid.rows.map(({ wrapper, cells }) => [wrapper, cells.at(-1) as Cell]))
+  const beginning = rows.map((row, top) =>
+    Array.from(
+      { length: width },
+      (_, left) => places.get(placeOf(top, left)) ?? emptyCell(models.get(row) as Cell, [top, left]),
+    ).filter(({ start }, left) => start[ROWS] === top && start[COLUMNS] === left),
+  )
+  return beginning.flatMap((cells, top) =>
+    cells.flatMap((cell) => {
+      // A row in which no cell begins has no blocks, and so does not show.
+      const height = beginning.slice(top, top + cell.span[ROWS]).filter(({ length }) => length > 0).length
+      const around = [...path, rows[top] as Wrapper, resized(cell.wrapper, height, cell.span[COLUMNS])]
+      return cell.blocks.map((block) => ({ ...block, inside: [...around, ...block.inside.slice(around.length)] }))
+    }),
+  )
+}
+
+/** BlockNote has a type of its own for the paragraphs of cells. */
+function emptyCell({ wrapper, blocks }: Cell, start: Cell['start']): Cell {
+  const type = blocks.find((block) => block.type.endsWith('Paragraph'))?.type ?? PARAGRAPH
+  return { wrapper: { type: wrapper.type, ref: {} }, blocks: [{ type, inside: [], runs: [] }], start, span: [1, 1] }
+}
+
+function resized(cell: Wrapper, rowspan: number, colspan: number): Wrapper {
+  const [height, width] = spanOf(cell)
+  if (height === rowspan && width === colspan) return cell
+  const { rowspan: _height, colspan: _width, colwidth, ...others } = cell.attrs ?? {}
+  const widths = width === colspan && colwidth ? { colwidth } : {}
+  return { ...cell, attrs: { ...others, ...widths, ...(rowspan > 1 && { rowspan }), ...(colspan > 1 && { colspan }) } }
+}

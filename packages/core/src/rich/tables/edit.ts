@@ -1,0 +1,42 @@
+/** Records what an edit does to rows and columns. A table gets its labels with the first such edit. */
+import { unrecorded } from '../../kernel/container.ts'
+import type { Block } from '../blocks.ts'
+import type { RichText } from '../rich-text.ts'
+import { cellsAround, type Grid, gridsIn, spanOf } from './grid.ts'
+import { writeLabels } from './label-writer.ts'
+import { columnsKey, deletedKey, type Label } from './labels.ts'
+
+function outlineOf(blocks: readonly Block[]): string {
+  return [...new Set(blocks.flatMap(cellsAround).map((cell) => `${cell.ref} ${spanOf(cell)}`))].join()
+}
+
+/** Runs a write that replaces some blocks of a text whose tables are settled. */
+export function editTables(
+  text: RichText,
+  present: readonly Block[],
+  wanted: readonly Block[],
+  write: () => void,
+): void {
+  if (outlineOf(present) === outlineOf(wanted)) {
+    write()
+    return
+  }
+  const { containers } = text.parts
+  const touched = new Set([...present, ...wanted].flatMap(({ inside }) => inside.map(({ ref }) => ref)))
+  const grids = (): Grid[] => gridsIn(text.blocks()).filter(({ id }) => touched.has(id))
+  const before = new Map<string, Label>()
+  const deleted = new Set<string>()
+  unrecorded(containers, () => {
+    for (const grid of grids().filter(({ isWhole }) => isWhole)) before.set(grid.id, writeLabels(containers, grid))
+  })
+  for (const [id, lines] of before) for (const line of lines.flat()) deleted.add(deletedKey({ id }, line))
+  write()
+  for (const grid of grids()) {
+    const former = before.get(grid.id)
+    const lines = grid.isWhole ? writeLabels(containers, grid, former) : former
+    for (const line of lines?.flat() ?? []) deleted.delete(deletedKey(grid, line))
+    // A table that the user has made irregular shows as it is stored.
+    if (!grid.isWhole) for (const row of grid.rows) containers.remove(columnsKey(row))
+  }
+  for (const key of deleted) containers.setLww(key, true)
+}

@@ -1,0 +1,119 @@
+/** The rows and cells of the tables among some blocks, in the places that their stored order gives them. */
+import { pushTo } from '../../lists.ts'
+import type { Block, NodeHead, Wrapper } from '../blocks.ts'
+
+export const ROWS = 0
+export const COLUMNS = 1
+export type Axis = typeof ROWS | typeof COLUMNS
+export type ByAxis<T> = readonly [rows: T, columns: T]
+
+export const byAxis = <T>(make: (axis: Axis) => T): ByAxis<T> => [make(ROWS), make(COLUMNS)]
+
+/** Tables with more places than this for each cell are left as they are stored. */
+export const PLACES_MAX = 200
+
+export interface Area {
+  readonly start: ByAxis<number>
+  readonly span: ByAxis<number>
+}
+
+export interface Cell extends Area {
+  readonly wrapper: Wrapper
+  readonly blocks: readonly Block[]
+}
+
+export interface Row {
+  readonly wrapper: Wrapper
+  readonly cells: readonly Cell[]
+}
+
+/** Neighbouring blocks of one table. */
+export interface Table {
+  /** Its containers, and itself. */
+  readonly path: readonly Wrapper[]
+  readonly first: number
+  readonly blocks: readonly Block[]
+}
+
+export interface Grid {
+  readonly id: string
+  /** Those in which a cell begins. */
+  readonly rows: readonly Row[]
+  readonly cells: readonly Cell[]
+  readonly size: ByAxis<number>
+  /** Whether each place has exactly one cell, and no row or cell is interrupted by another. */
+  readonly isWhole: boolean
+}
+
+const isTable = ({ type }: Wrapper): boolean => type === 'table'
+const isRow = ({ type }: NodeHead): boolean => /row$/i.test(type)
+
+/** The cells around a block, the outermost first. */
+export const cellsAround = ({ inside }: Pick<Block, 'inside'>): Wrapper[] =>
+  inside.flatMap((wrapper, depth) => (isTable(wrapper) && inside[depth + 2]) || [])
+
+/** The outermost tables from a depth on. */
+export function tablesIn(blocks: readonly Block[], depth = 0): Table[] {
+  const tables: Table[] = []
+  for (let first = 0, end = 1; first < blocks.length; first = end++) {
+    const { inside } = blocks[first] as Block
+    const at = inside.findIndex((wrapper, i) => i >= depth && isTable(wrapper))
+    if (at < 0) continue
+    while (end < blocks.length && blocks[end]?.inside[at]?.ref === inside[at]?.ref) end += 1
+    tables.push({ path: inside.slice(0, at + 1), first, blocks: blocks.slice(first, end) })
+  }
+  return tables
+}
+
+/** Includes nested tables. */
+export const gridsIn = (blocks: readonly Block[], depth = 0): Grid[] =>
+  tablesIn(blocks, depth).flatMap((table) => [gridOf(table) ?? [], gridsIn(table.blocks, table.path.length)].flat())
+
+export const spanOf = ({ attrs }: Wrapper): ByAxis<number> =>
+  byAxis((axis) => Math.max(1, Math.floor(Number(attrs?.[axis === ROWS ? 'rowspan' : 'colspan'])) || 1))
+
+/** A number for a place in a table. */
+export const placeOf = (row: number, column: number): number => column * 2 ** 20 + row
+
+export function placesIn({ start: [top, left], span: [height, width] }: Area): number[] {
+  const places: number[] = []
+  for (let i = 0; i < height * width; i += 1) places.push(placeOf(top + (i % height), left + Math.floor(i / height)))
+  return places
+}
+
+function childrenAt(blocks: readonly Block[], depth: number): Pick<Cell, 'wrapper' | 'blocks'>[] {
+  const groups = new Map<unknown, Block[]>()
+  for (const block of blocks) pushTo(groups, block.inside[depth]?.ref ?? block, block)
+  return Array.from(groups.values(), (group) => ({ wrapper: group[0]?.inside[depth] as Wrapper, blocks: group }))
+}
+
+/** Undefined if the table has anything but rows of cells. */
+export function gridOf({ path, blocks }: Table): Grid | undefined {
+  const depth = path.length
+  // A row that is wholly covered by the cells above it is a block.
+  const inCells = blocks.filter((block) => block.inside.length > depth || block.runs.length > 0 || !isRow(block))
+  if (inCells.some(({ inside }) => !inside[depth + 1] || !isRow(inside[depth] as Wrapper))) return undefined
+  const stored = childrenAt(blocks, depth).map((row) => ({
+    ...row,
+    cells: !row.wrapper ? [] : childrenAt(row.blocks, depth + 1),
+  }))
+  const spans = stored.flatMap((row) => row.cells.map(({ wrapper }) => spanOf(wrapper)))
+  const area = spans.reduce((sum, [height, width]) => sum + height * width, 0)
+  if (area > spans.length * PLACES_MAX) return undefined
+  const taken = new Set<number>()
+  const rows = stored.map(({ wrapper, cells }, top): Row => {
+    let left = 0
+    const placed = cells.map((each) => {
+      while (taken.has(placeOf(top, left))) left += 1
+      const cell: Cell = { wrapper: each.wrapper, blocks: each.blocks, start: [top, left], span: spanOf(each.wrapper) }
+      for (const place of placesIn(cell)) taken.add(place)
+      return cell
+    })
+    return { wrapper, cells: placed }
+  })
+  const cells = rows.flatMap((row) => row.cells)
+  const size = byAxis((axis) => cells.reduce((end, { start, span }) => Math.max(end, start[axis] + span[axis]), 0))
+  const isFilled = size[ROWS] === rows.length && area === taken.size && area === size[ROWS] * size[COLUMNS]
+  const isWhole = isFilled && cells.flatMap((cell) => cell.blocks).every((block, i) => block === inCells[i])
+  return { id: `${path.at(-1)?.ref}`, rows: rows.filter((row) => row.cells.length > 0), cells, size, isWhole }
+}

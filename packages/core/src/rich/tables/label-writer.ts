@@ -1,0 +1,101 @@
+/** Labels the cells of a whole table by their stored places. Lines keep the names that their cells know them by. */
+import { isSameJson } from '../../codec/difference.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import { unrecorded } from '../../kernel/container.ts'
+import type { OrMap } from '../../types/or-map.ts'
+import { ascending } from '../gaps.ts'
+import { type Axis, byAxis, COLUMNS, type Grid, ROWS } from './grid.ts'
+import {
+  columnsKey,
+  deletedKey,
+  fingerprint,
+  LABELLED,
+  type Label,
+  labelKey,
+  linesOf,
+  type Names,
+  rankKey,
+  rankOf,
+} from './labels.ts'
+import { labelIn } from './lines.ts'
+
+/** Returns the names of all lines. @param former those before the edit that is being recorded. */
+export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
+  const lines = byAxis((axis) => nameLines(map, grid, axis, former?.[axis]))
+  const moved = byAxis((axis) => writeRanks(map, grid, lines[axis]))
+  const known = new Set((former ?? lines).flat())
+  for (const line of lines.flat()) {
+    const key = deletedKey(grid, line)
+    // Undo of a new line then deletes it, with the empty cells that others have added to it.
+    if (!known.has(line)) update(map, key, true)
+    if (map.getLww(key)) map.setLww(key, false)
+  }
+  for (const cell of grid.cells) update(map, labelKey(cell), labelIn(lines, cell))
+  const columns = fingerprint(lines[COLUMNS])
+  for (const row of grid.rows) {
+    // The move of a row can override that of a column in it.
+    if (former && row.cells.some(({ start }) => moved[ROWS].has(start[ROWS]))) map.setLww(columnsKey(row), columns)
+    else update(map, columnsKey(row), columns)
+  }
+  update(map, LABELLED, true)
+  return lines
+}
+
+/** Also resolves concurrent values. The first value is not undone, because the labels of others may depend on it. */
+function update(map: OrMap, key: string, value: JsonValue): void {
+  const writes = map.writes(key)
+  if (writes.length === 0) unrecorded(map, () => map.setLww(key, value))
+  else if (writes.some((write) => !isSameJson(write.value, value))) map.setLww(key, value)
+}
+
+/** New names depend only on the table, so replicas that label it concurrently agree. */
+function nameLines(map: OrMap, { cells, size }: Grid, axis: Axis, former: Names = []): Names {
+  const names = new Array<string | undefined>(size[axis]).fill(undefined)
+  const used = new Set<string>()
+  const offer = (offered: Names, start: number): void => {
+    for (const [i, name] of offered.entries()) {
+      if (names[start + i] !== undefined || used.has(name)) continue
+      names[start + i] = name
+      used.add(name)
+    }
+  }
+  const narrowFirst = cells.toSorted((a, b) => a.span[axis] - b.span[axis])
+  for (const cell of narrowFirst) offer(linesOf(map, cell, axis) ?? [], cell.start[axis])
+  if (former.length === names.length) offer(former, 0)
+  const prefix = axis === ROWS ? 'r' : 'c'
+  if (used.size === 0) return names.map((_, line) => prefix + line)
+  for (const { wrapper, start, span } of narrowFirst) {
+    for (let line = start[axis]; line < start[axis] + span[axis]; line += 1)
+      for (let n = 0; names[line] === undefined; n += 1) offer([`${prefix}${n}:${wrapper.ref}`], line)
+  }
+  return names as Names
+}
+
+/** Gives as few lines as possible a rank between those of their neighbours, and returns their indices. */
+function writeRanks(map: OrMap, grid: Grid, lines: Names): Set<number> {
+  const isNew = (line: string): boolean => line.includes(':') && !map.has(rankKey(grid, line))
+  const present = lines.map((line) => (isNew(line) ? undefined : rankOf(map, grid, line)))
+  const staying = ascending([...new Set(present)].filter((rank) => rank !== undefined))
+  const ranks = interpolated(present.map((rank) => (rank !== undefined && staying.delete(rank) ? rank : undefined)))
+  const changed = new Set([...lines.keys()].filter((i) => ranks[i] !== present[i]))
+  for (const i of changed) {
+    const [key, rank] = [rankKey(grid, lines[i] as string), ranks[i] as number]
+    if (present[i] === undefined) update(map, key, rank)
+    else map.setLww(key, rank)
+  }
+  return changed
+}
+
+/** Fills the holes in ascending numbers. If their precision is used up, all are numbered again. */
+function interpolated(known: readonly (number | undefined)[]): number[] {
+  const ranks: number[] = []
+  for (let i = 0, next = 0; i < known.length; i += 1) {
+    while (next < known.length && (next < i || known[next] === undefined)) next += 1
+    const steps = next - i + 1
+    const low = ranks.at(-1) ?? (known[next] ?? 0) - steps
+    const rank = known[i] ?? low + ((known[next] ?? low + steps) - low) / steps
+    if (rank <= low || !Number.isFinite(rank)) return [...known.keys()]
+    ranks.push(rank)
+  }
+  return ranks
+}

@@ -1,0 +1,72 @@
+/** Labels say which rows and columns, together called lines, each cell is in. They are stored among the containers. */
+import { checksum32 } from '../../codec/checksum.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import { isArray } from '../../codec/json-shapes.ts'
+import { encodeUtf8 } from '../../codec/utf8.ts'
+import type { OrMap } from '../../types/or-map.ts'
+import { type Axis, type ByAxis, byAxis, type Cell, COLUMNS, type Grid, type Row } from './grid.ts'
+
+export type Names = readonly string[]
+export type Label = ByAxis<Names>
+
+/** Set once a text has labels. */
+export const LABELLED = '/tables'
+
+export const labelKey = ({ wrapper }: Cell): string => `${wrapper.ref}/at`
+export const rankKey = ({ id }: Grid, line: string): string => `${id}/${line}`
+export const deletedKey = ({ id }: Pick<Grid, 'id'>, line: string): string => `${id}/${line}/deleted`
+/** The fingerprint of the columns for which a row was last written. */
+export const columnsKey = ({ wrapper }: Row): string => `${wrapper.ref}/columns`
+
+export const fingerprint = (columns: Names): string =>
+  `${columns.length} ${checksum32(encodeUtf8(columns.join())).toString(36)}`
+
+/** The lines that a table had when it was labelled are named by their ranks, so these need not be stored. */
+export function rankOf(map: OrMap, grid: Grid, line: string): number {
+  const rank = map.getLww(rankKey(grid, line))
+  return typeof rank === 'number' ? rank : Number(line.slice(1)) || 0
+}
+
+/** Lines of equal rank keep the order of their first cells. */
+export function sortLines(labels: readonly Label[], axis: Axis, rank: (line: string) => number): string[] {
+  return [...new Set(labels.flatMap((label) => label[axis]))].sort((a, b) => rank(a) - rank(b))
+}
+
+const isNames = (value: JsonValue | undefined): value is Names =>
+  isArray(value) && value.every((name) => typeof name === 'string')
+
+/** Of concurrent labels, the one that fits the span of the cell. */
+export function linesOf(map: OrMap, cell: Cell, axis: Axis): Names | undefined {
+  const fitting = (value: JsonValue | undefined): Names | undefined => {
+    const names = isArray(value) ? value[axis] : undefined
+    return isNames(names) && names.length === cell.span[axis] ? names : undefined
+  }
+  const key = labelKey(cell)
+  return (
+    fitting(map.getLww(key)) ??
+    map
+      .writes(key)
+      .map(({ value }) => fitting(value))
+      .find(Boolean)
+  )
+}
+
+/** Undefined for a cell that was added or resized by a writer who keeps no labels. */
+export function labelOf(map: OrMap, cell: Cell): Label | undefined {
+  const [rows, columns] = byAxis((axis) => linesOf(map, cell, axis))
+  return rows && columns && [rows, columns]
+}
+
+/**
+ * Whether the labels decide where the cells show. Earlier releases, `set()` and the HTTP API change tables without
+ * updating labels, so a whole table shows as it is stored unless its rows have missed a change of the columns.
+ */
+export function needsArranging(map: OrMap, grid: Grid): boolean {
+  const [written, another] = new Set(grid.rows.flatMap((row) => map.writes(columnsKey(row)).map(({ value }) => value)))
+  if (written === undefined || !grid.isWhole) return written !== undefined
+  const labels = grid.cells.map((cell) => labelOf(map, cell)).filter((label) => label !== undefined)
+  if (labels.length < grid.cells.length) return false
+  const [rows, columns] = byAxis((axis) => sortLines(labels, axis, (line) => rankOf(map, grid, line)))
+  if (another !== undefined || [...rows, ...columns].some((line) => map.getLww(deletedKey(grid, line)))) return true
+  return typeof written === 'string' && written.startsWith(`${grid.size[COLUMNS]} `) && written !== fingerprint(columns)
+}

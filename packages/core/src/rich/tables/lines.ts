@@ -1,0 +1,86 @@
+/** Which rows and columns of a table show, in which order, and which of them each cell claims. */
+import type { OrMap } from '../../types/or-map.ts'
+import { PARAGRAPH, type Wrapper } from '../blocks.ts'
+import { type Area, type ByAxis, byAxis, type Cell, COLUMNS, type Grid, ROWS } from './grid.ts'
+import { deletedKey, type Label, labelOf, type Names, rankOf, sortLines } from './labels.ts'
+
+export interface Claim {
+  readonly cell: Cell
+  /** Ascending indices of the lines that show. */
+  readonly lines: ByAxis<readonly number[]>
+}
+
+export interface Lines {
+  readonly rows: readonly Wrapper[]
+  readonly width: number
+  readonly claims: readonly Claim[]
+}
+
+export const isEmpty = ({ blocks, wrapper }: Cell): boolean =>
+  blocks.length === 1 &&
+  blocks.every(
+    ({ type, runs, inside }) =>
+      runs.length === 0 && type.toLowerCase().endsWith(PARAGRAPH) && inside.at(-1)?.ref === wrapper.ref,
+  )
+
+/** A deleted line stays if a cell with content has no other. */
+export function shownLines(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>): Lines {
+  const isLive = (key: string): boolean => !map.getLww(key) && !deleted?.has(key)
+  const { labels, rows, rank } = completeLabels(map, grid)
+  const shown = byAxis((axis) => {
+    const all = sortLines(labels, axis, rank).filter((line) => axis === COLUMNS || rows.has(line))
+    const live = new Set(all.filter((line) => isLive(deletedKey(grid, line))))
+    for (const [i, { [axis]: lines }] of labels.entries()) {
+      if (!isEmpty(grid.cells[i] as Cell) && !lines.some((line) => live.has(line))) live.add(lines[0] as string)
+    }
+    return new Map(all.filter((line) => live.has(line)).map((line, index) => [line, index]))
+  })
+  const claims = labels.map((label, i) => ({
+    cell: grid.cells[i] as Cell,
+    lines: byAxis((axis) => label[axis].flatMap((line) => shown[axis].get(line) ?? []).sort((a, b) => a - b)),
+  }))
+  return {
+    rows: Array.from(shown[ROWS].keys(), (line) => rows.get(line) as Wrapper),
+    width: shown[COLUMNS].size,
+    claims: claims.filter(({ lines }) => lines.every(({ length }) => length > 0)),
+  }
+}
+
+/** A row without valid labels follows the one stored before it, and its cells fill the columns from the left. */
+function completeLabels(map: OrMap, grid: Grid) {
+  const ranks = new Map<string, number>()
+  const rank = (line: string): number => ranks.get(line) ?? rankOf(map, grid, line)
+  const invent = (line: string, value: number): string => {
+    ranks.set(line, value)
+    return line
+  }
+  const stored = grid.rows.map(({ cells }) => cells.map((cell) => labelOf(map, cell)))
+  const rows = new Map<string, Wrapper>()
+  let previous = -Number.MAX_VALUE
+  for (const [i, { wrapper }] of grid.rows.entries()) {
+    const own = stored[i]?.find(Boolean)?.[ROWS][0]
+    const line = own === undefined || rows.has(own) ? invent(`row ${i}`, previous) : own
+    rows.set(line, wrapper)
+    previous = rank(line)
+  }
+  const known = sortLines(
+    stored.flat().filter((label) => label !== undefined),
+    COLUMNS,
+    rank,
+  )
+  const columns = Array.from(
+    { length: grid.size[COLUMNS] },
+    (_, i) => known[i] ?? invent(`column ${i}`, Number.MAX_VALUE),
+  )
+  const lines: Label = [[...rows.keys()], columns]
+  const labels = grid.rows.flatMap(({ cells }, i) =>
+    stored[i]?.every((label) => label?.[ROWS][0] === lines[ROWS][i])
+      ? (stored[i] as Label[])
+      : cells.map(({ start, span }) => labelIn(lines, { start: [i, start[COLUMNS]], span })),
+  )
+  return { labels, rows, rank }
+}
+
+/** The label of a cell in its stored place. */
+export const labelIn = (lines: ByAxis<Names>, { start, span }: Area): Label =>
+  byAxis((axis) => lines[axis].slice(start[axis], start[axis] + span[axis]))

@@ -1,0 +1,48 @@
+/** Gives cells areas that do not overlap. Only empty cells are ever left out. */
+import { type Area, byAxis, type Cell, COLUMNS, placeOf, placesIn, ROWS } from './grid.ts'
+import { type Claim, isEmpty } from './lines.ts'
+
+const startOf = ({ lines }: Claim): Area['start'] => byAxis((axis) => lines[axis][0] as number)
+const sizeOf = ({ lines }: Claim): number => lines[ROWS].length * lines[COLUMNS].length
+
+function byPrecedence(a: Claim, b: Claim): number {
+  const order = placeOf(...startOf(a)) - placeOf(...startOf(b)) || sizeOf(b) - sizeOf(a)
+  return (
+    order ||
+    Number(isEmpty(a.cell)) - Number(isEmpty(b.cell)) ||
+    (`${a.cell.wrapper.ref}` < `${b.cell.wrapper.ref}` ? -1 : 1)
+  )
+}
+
+/** A cell that begins in a place that another one claims becomes part of that. */
+function joined(claims: readonly Claim[]): Cell[] {
+  const cells: Cell[] = []
+  const owners = new Map<number, number>()
+  for (const claim of claims.toSorted(byPrecedence)) {
+    const { cell, lines } = claim
+    const index = owners.get(placeOf(...startOf(claim))) ?? cells.length
+    const owner = cells[index]
+    const start = owner?.start ?? startOf(claim)
+    const span = byAxis((axis) => Math.max(owner?.span[axis] ?? 1, (lines[axis].at(-1) as number) + 1 - start[axis]))
+    const blocks = [...(owner?.blocks ?? []), ...(owner && isEmpty(cell) ? [] : cell.blocks)]
+    cells[index] = { wrapper: (owner ?? cell).wrapper, blocks, start, span }
+    for (const row of lines[ROWS]) for (const column of lines[COLUMNS]) owners.set(placeOf(row, column), index)
+  }
+  return cells
+}
+
+/** The cell in each place. A merged cell grows over lines that were added within it, up to a cell with content. */
+export function placeCells(claims: readonly Claim[]): Map<number, Cell> {
+  const cells = joined(claims)
+  const places = new Map(cells.filter((cell) => !isEmpty(cell)).map((cell) => [placeOf(...cell.start), cell]))
+  for (const cell of cells) {
+    const [top, left] = cell.start
+    const isFree = (area: Area): boolean => placesIn(area).every((place) => (places.get(place) ?? cell) === cell)
+    let [height, width] = [1, 0]
+    while (width < cell.span[COLUMNS] && isFree({ start: [top, left + width], span: [1, 1] })) width += 1
+    while (height < cell.span[ROWS] && isFree({ start: [top + height, left], span: [1, width] })) height += 1
+    const placed: Cell = { ...cell, span: [height, width] }
+    for (const place of placesIn(placed)) places.set(place, placed)
+  }
+  return places
+}

@@ -1,0 +1,46 @@
+/** Stores tables as they are arranged. That changes nothing that shows, so it is no part of an undo step. */
+import { unrecorded } from '../../kernel/container.ts'
+import type { PlannedWrite } from '../block-writer.ts'
+import type { Block } from '../blocks.ts'
+import { type Gap, type Plan, removalOf, reordering } from '../gaps.ts'
+import type { RichText } from '../rich-text.ts'
+import { isReproducible } from '../units.ts'
+import { gridsIn } from './grid.ts'
+import { writeLabels } from './label-writer.ts'
+import { columnsKey } from './labels.ts'
+import { type ArrangedBlock, arrangementOf } from './view.ts'
+
+/** Afterwards the stored blocks are those of `arrangedView`. Call it inside a change. */
+export function settleTables(text: RichText): void {
+  const { containers } = text.parts
+  const wanted = arrangementOf(text)
+  if (!wanted || isReproducible(containers)) return
+  unrecorded(containers, () => {
+    const present = text.blocks()
+    const options: PlannedWrite = { plan: planFor(present, wanted), namesContainers: true }
+    text.replace(0, present.length, wanted, options)
+    for (const grid of gridsIn(text.blocks()))
+      if (grid.isWhole && grid.rows.some((row) => containers.has(columnsKey(row)))) writeLabels(containers, grid)
+  })
+}
+
+function planFor(present: readonly Block[], wanted: readonly ArrangedBlock[]): Plan {
+  const { reorder, order } = reordering(
+    present.length,
+    wanted.flatMap(({ source }) => source ?? []),
+  )
+  const gaps: Gap[] = []
+  let next = 0
+  const addCells = (first: number): void => {
+    const texts: string[] = []
+    for (; next < wanted.length && wanted[next]?.source === undefined; next += 1) texts.push('')
+    if (texts.length > 0) gaps.push({ first, end: first, wanted: texts, isApart: true })
+  }
+  for (const [rank, block] of order.entries()) {
+    addCells(rank)
+    if (wanted[next]?.source === block) next += 1
+    else gaps.push(removalOf(present[block] as Block, rank))
+  }
+  addCells(order.length)
+  return { reorder, gaps, moves: [] }
+}

@@ -1,0 +1,71 @@
+/**
+ * Two people who replace the same word both keep their text, which would run together. The editor whose word comes
+ * first adds a space when the other arrives. No other editor does, so there is only one.
+ */
+import type { RichText } from '@joinery/core'
+import { concurrentTextBehind } from '@joinery/core/internal'
+import type { Node } from 'prosemirror-model'
+import { ReplaceStep } from 'prosemirror-transform'
+import { leafAt } from '../layout/leaves.ts'
+import { EMBED } from '../layout/units.ts'
+import type { Edit } from './edit.ts'
+
+/** A letter or digit of a script that separates words by spaces. */
+const LETTER = /(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Mymr}])[\p{L}\p{N}\p{M}]/u
+const REMEMBERED_MAX = 200
+
+const isLetter = (text = ''): boolean => LETTER.test(text)
+
+export interface WordEdit {
+  readonly deleted: string
+  readonly inserted: string
+}
+
+/** Undefined unless an edit is one step that begins and ends at the borders of words. */
+export function wordEditOf(doc: Node, { steps: [step, another] }: Edit): WordEdit | undefined {
+  if (!(step instanceof ReplaceStep) || another) return undefined
+  const children = step.slice.content.content
+  const leaf = leafAt(doc, step.from)
+  if (!leaf || children.some(({ isText }) => !isText)) return undefined
+  const [from, to, { size }] = [step.from - leaf.pos - 1, step.to - leaf.pos - 1, leaf.node.content]
+  const between = (start: number, end: number): string =>
+    leaf.node.textBetween(Math.max(0, start), Math.min(end, size), '', EMBED)
+  if (to > size || leaf.node.resolve(from).depth > 0 || isLetter(between(from - 1, from) + between(to, to + 1)))
+    return undefined
+  return { deleted: between(from, to), inserted: children.map(({ text }) => text).join('') }
+}
+
+/** The length of the one word that an edit replaces. It is written whole, so two replacements share no letters. */
+export function replacedLength({ deleted, inserted }: WordEdit): number | undefined {
+  return deleted !== '' && deleted !== inserted && [...deleted].every(isLetter) ? deleted.length : undefined
+}
+
+export class RetypedWords {
+  /** The ids of their first letters. */
+  #ids: string[] = []
+  /** A cursor where the last edit has deleted a word. */
+  #cleared: string | undefined
+
+  /** Call it after each edit is written. @param at its position in the text. */
+  note(text: RichText, edit: WordEdit | undefined, at: number | undefined): void {
+    const cleared = this.#cleared
+    this.#cleared = undefined
+    if (edit === undefined || at === undefined) return
+    const cursor = text.cursorAt(at, 'former')
+    if (!isLetter(edit.deleted) && cursor !== cleared) return
+    if (edit.inserted === '') this.#cleared = cursor
+    else this.#ids = [...this.#ids.slice(1 - REMEMBERED_MAX), text.parts.text.idAt(at)]
+  }
+
+  /** Cursors at the places that need a space. Each is returned once. */
+  takeCollisions({ parts: { text } }: RichText): string[] {
+    const found = new Set<number>()
+    this.#ids = this.#ids.filter((id) => {
+      const start = text.positionOf(id)
+      const end = start === undefined ? undefined : concurrentTextBehind(text, start)
+      if (end !== undefined && [...text.slice(end - 1, end + 1)].every(isLetter)) found.add(end)
+      return start !== undefined && end === undefined
+    })
+    return Array.from(found, (position) => text.cursorAt(position))
+  }
+}
