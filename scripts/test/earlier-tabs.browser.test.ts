@@ -1,19 +1,17 @@
 // Release test: builds the clients of earlier releases from the history.
 /** Tabs with the SDK of earlier releases, left open beside tabs with today's, on one origin in Chromium. */
+
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { build, type Plugin } from 'esbuild'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { STORAGE_FORMAT } from '../../packages/client/src/browser/bus.ts'
 import { type ServerProcess, startServer } from '../../packages/client/test/support/server-process.ts'
 import { format } from '../../packages/storage/src/indexeddb/database.ts'
 import { startBrowser, type TestBrowser } from '../browser/chromium.ts'
 import { root } from '../package/packages.mjs'
-import { extractRelease, RELEASES } from '../releases/history.mjs'
+import { RELEASES } from '../releases/history.mjs'
+import { bundle, bundleRelease } from './bundle.ts'
 
 const PAGE = `
   import { createClient } from '@joinery/client'
@@ -34,44 +32,9 @@ const origin = () => `http://127.0.0.1:${(site.address() as AddressInfo).port}`
 let browser: TestBrowser
 let server: ServerProcess
 
-/** Bundles the page with the packages of a checkout. */
-async function bundle(checkout: string): Promise<string> {
-  const packages: Plugin = {
-    name: 'packages',
-    setup: ({ onResolve }) =>
-      onResolve({ filter: /^@joinery\// }, ({ path }) => {
-        const [, name = '', ...rest] = path.split('/')
-        const folder = join(checkout, 'packages', name)
-        const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-        return {
-          path: join(folder, exports[['.', ...rest].join('/')]?.['@joinery/source'] ?? `src/${rest.join('/')}.ts`),
-        }
-      }),
-  }
-  const { outputFiles } = await build({
-    stdin: { contents: PAGE, resolveDir: root },
-    bundle: true,
-    write: false,
-    format: 'esm',
-    target: 'es2022',
-    tsconfigRaw: {},
-    nodePaths: [join(root, 'node_modules')],
-    plugins: [packages],
-  })
-  return outputFiles[0]?.text ?? ''
-}
-
 beforeAll(async () => {
-  for (const release of RELEASES) {
-    const folder = mkdtempSync(join(tmpdir(), 'joinery-release-'))
-    try {
-      extractRelease(release, folder, ['packages/*/src/*', 'packages/*/package.json'])
-      scripts.set(release, await bundle(folder))
-    } finally {
-      rmSync(folder, { recursive: true })
-    }
-  }
-  scripts.set('today', await bundle(root))
+  for (const release of RELEASES) scripts.set(release, await bundleRelease(release, PAGE))
+  scripts.set('today', await bundle(root, PAGE))
   await once(site.listen(0, '127.0.0.1'), 'listening')
   server = await startServer('memory:', undefined, ['--allow-origin', origin()])
   browser = await startBrowser()

@@ -1,0 +1,43 @@
+/** Bundles a module with the sources of today's packages, or of a release. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { build, type Plugin } from 'esbuild'
+import { root } from '../package/packages.mjs'
+import { extractRelease } from '../releases/history.mjs'
+
+export async function bundle(checkout: string, contents: string): Promise<string> {
+  const packages: Plugin = {
+    name: 'packages',
+    setup: ({ onResolve }) =>
+      onResolve({ filter: /^@joinery\// }, ({ path }) => {
+        const [, name = '', ...rest] = path.split('/')
+        const folder = join(checkout, 'packages', name)
+        const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+        return {
+          path: join(folder, exports[['.', ...rest].join('/')]?.['@joinery/source'] ?? `src/${rest.join('/')}.ts`),
+        }
+      }),
+  }
+  const { outputFiles } = await build({
+    stdin: { contents, resolveDir: root },
+    bundle: true,
+    write: false,
+    format: 'esm',
+    target: 'es2022',
+    tsconfigRaw: {},
+    nodePaths: [join(root, 'node_modules')],
+    plugins: [packages],
+  })
+  return outputFiles[0]?.text ?? ''
+}
+
+export async function bundleRelease(release: string, contents: string): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'joinery-release-'))
+  try {
+    extractRelease(release, folder, ['packages/*/src/*', 'packages/*/package.json'])
+    return await bundle(folder, contents)
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
