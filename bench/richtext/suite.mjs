@@ -62,7 +62,7 @@ ${markdown(outcomes)}
 
 ## Tables, lists and attributes
 
-Thirty further cases, with the commands of \`prosemirror-tables\`. They were written before any was run, but they target known weaknesses of Joinery, which was then changed to pass them. Attributes are in braces.
+Thirty further cases, with the commands of \`prosemirror-tables\`. They were written before any was run, but they target known weaknesses of Joinery, which passed 5 at first and was then changed to pass the others. Attributes are in braces.
 
 ${markdown(structures)}
 
