@@ -11,7 +11,7 @@ import { asOneEdit, editsOf } from '../write/edit.ts'
 import { isFormatting, reactionTo } from '../write/reaction.ts'
 import { Rebase } from '../write/rebase.ts'
 import { RetypedWords } from '../write/retyped.ts'
-import { Caret, moveCaret, textEnds } from './caret.ts'
+import { Caret, moveCaret, placeCaretAtStart, textEnds } from './caret.ts'
 import { readCaret } from './read-caret.ts'
 import { bindingAfter, dispatchRemote, isUndoable, markHandled, nextBatch, unhandled } from './transactions.ts'
 
@@ -89,6 +89,7 @@ export class Attachment {
     if (!view.composing) this.#separateWords()
     const { text } = this
     const { tr: rendered, binding } = this.#binding.render(text)
+    const isOpening = !this.#hasShown && this.#caret === undefined && view.state.doc.textContent === ''
     this.#hasShown = true
     if (!rendered.docChanged) {
       this.#binding = binding
@@ -97,6 +98,7 @@ export class Attachment {
       const { state } = view
       const { tr } = state
       for (const step of rendered.steps) tr.step(step)
+      if (isOpening) placeCaretAtStart(tr)
       // Text that undo restores at the caret goes before it.
       if (!isOwn || tr.mapping.mapResult(state.selection.head).deletedAcross)
         this.#caret?.restore(state, tr, binding, text)

@@ -52,6 +52,11 @@ export function textEnds({ selection }: EditorState): number[] {
   return isText ? [selection.anchor, selection.head] : []
 }
 
+/** In text: if a leading image were selected, the first key would replace it. */
+export function placeCaretAtStart(tr: Transaction): void {
+  tr.setSelection(Selection.findFrom(tr.doc.resolve(0), 1, true) ?? tr.selection)
+}
+
 /** Puts the caret at the end of the content that a transaction replaces. */
 export function moveCaret(tr: Transaction): void {
   let end = -1

@@ -337,3 +337,8 @@ describe('concurrent edits', () => {
     expect([textOf(b), a.getHTML()]).toEqual([expected, b.getHTML()])
   })
 })
+
+test('an editor opens with the caret at the start, also if the text has an empty paragraph', async () => {
+  const [editor] = await pair([node('heading', 'one'), p('two'), p(), p('three')])
+  expect(editor.state.selection.head).toBe(1)
+})
