@@ -40,6 +40,8 @@ export class UndoHistory {
   #isWanted = false
   /** Ends the step that was begun last. */
   #end: (() => void) | undefined
+  /** Ends the step of the group whose function is running. Steps that begin and end in it are a part of it. */
+  #endGroup: (() => void) | undefined
   /** How the change in progress is undone. */
   #manner: UndoManner = typedIn
 
@@ -74,13 +76,13 @@ export class UndoHistory {
       if (this.#end === end) this.end()
     }
     this.#end = end
-    this.manager?.beginStep()
+    if (!this.#endGroup) this.manager?.beginStep()
     return end
   }
 
   end(): void {
-    this.#end = undefined
-    this.#manager?.endStep()
+    this.#end = this.#endGroup
+    if (!this.#end) this.#manager?.endStep()
   }
 
   /** Runs something whose changes are undone together, up to the end of the promise if it returns one. */
@@ -90,11 +92,13 @@ export class UndoHistory {
     if (this.#manner !== typedIn) return run()
     if (manager?.isStepOpen) return this.as('joined', run)
     const end = this.begin()
+    this.#endGroup = end
     let result: R | undefined
     try {
       result = this.as('joined', run)
       return result instanceof Promise ? (result.finally(end) as R) : result
     } finally {
+      this.#endGroup = undefined
       if (!(result instanceof Promise)) end()
     }
   }

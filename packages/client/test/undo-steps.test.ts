@@ -198,3 +198,16 @@ it('what a listener changes in response is undone with the change', () => {
     { cards: [], votes: 0 },
   ])
 })
+
+it('a step within a group is a part of it', () => {
+  const add = (card: string) => doc.change(({ cards }) => cards.push(card))
+  doc.undo.group(() => {
+    add('a')
+    doc.undo.beginStep()
+    add('b')
+    doc.undo.endStep()
+    add('c')
+  })
+  add('d')
+  expect(undone()).toEqual([{ cards: ['a', 'b', 'c'] }, { cards: [] }])
+})
