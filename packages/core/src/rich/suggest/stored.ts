@@ -30,6 +30,8 @@ export interface SuggestionValue {
   readonly value?: JsonValue
   /** What the blocks shall be. */
   readonly block?: NodeHead
+  /** The mark or block as the author saw it. */
+  readonly was?: JsonValue
   /** In which containers they shall stand, the outermost first. */
   readonly inside?: readonly NamedWrapper[]
   /** Set for whole cells. `hasFirst` stands for a range from -1, which released clients cannot delete. */
@@ -160,6 +162,7 @@ function readValue(value: JsonValue): SuggestionValue | undefined {
     block,
     inside,
     cells,
+    was,
   } = (value ?? {}) as { readonly [name: string]: JsonValue }
   if (typeof by !== 'string' || typeof atMs !== 'number') return undefined
   const [head, path] = [readHead(block), readPath(inside)]
@@ -167,6 +170,7 @@ function readValue(value: JsonValue): SuggestionValue | undefined {
     by,
     atMs,
     ...(typeof mark === 'string' && { mark, value: shall }),
+    ...(was !== undefined && { was }),
     ...(head && { block: head }),
     ...(isObject(cells) && { cells: { hasFirst: cells.hasFirst === true } }),
     ...(path && { inside: path }),

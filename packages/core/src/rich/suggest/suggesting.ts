@@ -1,6 +1,7 @@
 /** Writes into a rich text as suggestions, which others accept or reject. */
 import { isSameJson, isSecondHalf } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
+import { isObject } from '../../codec/json-shapes.ts'
 import { refuse } from '../../errors.ts'
 import * as $ from '../../kernel/members.ts'
 import { type Block, isSameHead, type Marks, type NodeHead, type Wrapper } from '../blocks.ts'
@@ -10,6 +11,7 @@ import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { joinRanges } from '../suggested.ts'
 import { typeAt } from '../type-at.ts'
+import { headJson, markValues } from './accepted.ts'
 import { suggestCells } from './cells.ts'
 import { isSamePath, type NamedWrapper, nameContainers } from './containers.ts'
 import { type Replaced, type ReplaceOptions, suggestBlocks } from './replace.ts'
@@ -106,7 +108,11 @@ export class Suggesting {
     for (const { start, end } of own) this.#text.mark(start, end, name, value)
     for (const range of without(all, own)) {
       this.#takeBack(range, ({ mark }) => mark === name)
-      if (!this.#hasMark(range, name, value)) this.#format(range, { mark: name, value })
+      const present = markValues(this.#inStored.#blocksAt(range.start, range.end), range, name)
+      const isEverywhere = (one: JsonValue): boolean => present.every(([, each]) => isSameJson(each, one))
+      if (isEverywhere(value)) continue
+      const was = present[0]?.[1] ?? null
+      this.#format(range, { mark: name, value, ...(isObject(value) && isEverywhere(was) && { was }) })
     }
   }
 
@@ -186,7 +192,7 @@ export class Suggesting {
     }
     this.#takeBack(marker, (value) => value.block !== undefined)
     const range = { start: block.from - 1, end: block.to }
-    if (!isSameHead(block, { type, attrs })) this.#format(range, { block: { type, attrs } })
+    if (!isSameHead(block, { type, attrs })) this.#format(range, { block: { type, attrs }, was: headJson(block) })
   }
 
   #check(from: number, to: number): void {
@@ -243,17 +249,6 @@ export class Suggesting {
 
   #format({ start, end }: Range, formatting: Partial<SuggestionValue>): void {
     this.#stored.write(FORMATTED + this.#text.parts.newId(), { ...this.#author, ...formatting }, start, end)
-  }
-
-  #hasMark({ start, end }: Range, name: string, value: JsonValue): boolean {
-    return this.#inStored.#blocksAt(start, end).every(({ from, runs }) => {
-      let at = from
-      return runs.every(({ text, marks }) => {
-        const isOutside = at >= end || at + text.length <= start
-        at += text.length
-        return isOutside || isSameJson(marks[name] ?? null, value)
-      })
-    })
   }
 }
 

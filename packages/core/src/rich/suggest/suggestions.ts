@@ -1,4 +1,6 @@
 /** The suggestions in a rich text, to be read, accepted and rejected. */
+
+import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import * as $ from '../../kernel/members.ts'
 import { pushTo } from '../../lists.ts'
@@ -12,6 +14,7 @@ import { addRun, type Range } from '../runs.ts'
 import { covers, joinRanges, suggestedCells } from '../suggested.ts'
 import { arrangedWithout } from '../tables/suggested-lines.ts'
 import { toTree } from '../tree.ts'
+import { acceptedHead, acceptedValue, markValues } from './accepted.ts'
 import { type StoredPart, StoredSuggestions } from './stored.ts'
 
 /** What a suggestion does with a part of the text. */
@@ -64,7 +67,7 @@ export class Suggestions {
   }
 
   #partsOf({ name, value, ranges }: StoredPart, spans: readonly Span[]): SuggestedPart[] {
-    const { by: _by, atMs: _atMs, cells: _cells, ...formatting } = value
+    const { by: _by, atMs: _atMs, cells: _cells, was: _was, ...formatting } = value
     const { text } = this.#stored.index
     const kind = KINDS[name[0] as keyof typeof KINDS]
     return ranges.flatMap((range) => piecesOf(text, spans, range).map((piece) => ({ kind, ...piece, ...formatting })))
@@ -98,7 +101,7 @@ export class Suggestions {
     this.#stored.delete(joinRanges(parts().flatMap(({ ranges }) => ranges)))
   }
 
-  #format(name: string, { mark, value = null, block, inside }: StoredPart['value']): void {
+  #format(name: string, { mark, value = null, block, inside, was }: StoredPart['value']): void {
     const { text, index } = this.#stored
     const ranges = this.#rangesOf(name)
     const blocks = block || inside ? index.blocks() : []
@@ -108,15 +111,25 @@ export class Suggestions {
         text.replace(
           i,
           i + 1,
-          text.slice(i, i + 1).map((each) => (block ? { ...each, attrs: {}, ...block } : each)),
+          text.slice(i, i + 1).map((each) => (block ? { ...each, ...acceptedHead(each, was, block) } : each)),
         )
     }
     for (const { start, end } of this.#rangesOf(name).reverse()) {
       if (inside) this.#stored.putInto({ start, end }, inside)
-      if (mark !== undefined) text.mark(start, end, mark, value)
+      if (mark !== undefined) this.#mark({ start, end }, mark, was, value)
     }
     // A block that was deleted, and that somebody has written in, has got its border back: that moves what is behind.
     this.#stored.clear(name, this.#rangesOf(name))
+  }
+
+  #mark(range: Range, name: string, was: JsonValue | undefined, wanted: JsonValue): void {
+    const { text, index } = this.#stored
+    const present = markValues(text.slice(index.blockAt(range.start), index.blockAt(range.end) + 1), range, name)
+    text.mark(range.start, range.end, name, wanted)
+    for (const [{ start, end }, value] of present) {
+      const merged = acceptedValue(value, was, wanted)
+      if (!isSameJson(merged, wanted)) text.mark(start, end, name, merged)
+    }
   }
 
   #rangesOf(name: string): Range[] {
@@ -148,15 +161,15 @@ export class Suggestions {
   /** A block as it would be with some formatting. */
   #formatted(
     block: PlacedBlock,
-    { value: { mark, value = null, block: head, inside }, ranges }: StoredPart,
+    { value: { mark, value = null, block: head, inside, was }, ranges }: StoredPart,
   ): PlacedBlock {
     let changed = block
     for (const { start, end } of ranges) {
       const hasBorder = start < block.from && end >= block.from
-      if (head && hasBorder) changed = { ...changed, attrs: {}, ...head }
+      if (head && hasBorder) changed = { ...changed, ...acceptedHead(changed, was, head) }
       if (inside && hasBorder) changed = { ...changed, inside: this.#stored.pathOf(inside) }
       if (mark !== undefined && start < block.to && end > block.from) {
-        changed = { ...changed, runs: markRuns(changed, { start, end }, mark, value) }
+        changed = { ...changed, runs: markRuns(changed, { start, end }, mark, { was, value }) }
       }
     }
     return changed
@@ -183,14 +196,14 @@ function markRuns(
   { from, runs }: Pick<PlacedBlock, 'from' | 'runs'>,
   range: Range,
   mark: string,
-  value: JsonValue,
+  { was, value }: { readonly was: JsonValue | undefined; readonly value: JsonValue },
 ): Run[] {
   const changed: Run[] = []
   let at = from
   for (const run of runs) {
     const [start, end] = [range.start, range.end].map((border) => Math.min(Math.max(border - at, 0), run.text.length))
-    const { [mark]: _before, ...others } = run.marks
-    const marks = value === null ? others : { ...others, [mark]: value }
+    const { [mark]: present, ...others } = run.marks
+    const marks = value === null ? others : { ...others, [mark]: acceptedValue(present, was, value) }
     for (const [text, own] of [
       [run.text.slice(0, start), run.marks],
       [run.text.slice(start, end), marks],

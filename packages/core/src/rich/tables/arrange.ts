@@ -1,6 +1,6 @@
 /** Makes tables rectangular after concurrent edits, with each cell in the row and column that its label names. */
 import type { OrMap } from '../../types/or-map.ts'
-import { type Block, PARAGRAPH, type Wrapper } from '../blocks.ts'
+import { type Attributes, type Block, PARAGRAPH, type Wrapper } from '../blocks.ts'
 import {
   type Cell,
   COLUMNS,
@@ -69,6 +69,6 @@ function resized(cell: Wrapper, rowspan: number, colspan: number): Wrapper {
   const [height, width] = spanOf(cell)
   if (height === rowspan && width === colspan) return cell
   const { rowspan: _height, colspan: _width, colwidth, ...others } = cell.attrs ?? {}
-  const widths = width === colspan && colwidth ? { colwidth } : {}
+  const widths: Attributes = width === colspan && colwidth ? { colwidth } : {}
   return { ...cell, attrs: { ...others, ...widths, ...(rowspan > 1 && { rowspan }), ...(colspan > 1 && { colspan }) } }
 }
