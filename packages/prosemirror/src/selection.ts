@@ -1,13 +1,16 @@
 /** Positions of a rich text, and where they are in its editor. */
+import type { Selection } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
 import { attached } from './editor/attachment.ts'
 
 /** Answers the selected part of the text; undefined until the document is open. It needs `richTextPlugin` in the editor. */
-export function selectedText(view: EditorView): { readonly from: number; readonly to: number } | undefined {
+export function selectedText(
+  view: EditorView,
+  { from, to }: Pick<Selection, 'from' | 'to'> = view.state.selection,
+): { readonly from: number; readonly to: number } | undefined {
   const editor = attached.get(view)
   if (!editor?.isReady) return undefined
   const { shown, binding } = editor
-  const { from, to } = view.state.selection
   // Between blocks, as where everything is selected, there are no units.
   return { from: binding.unitAt(shown, from) ?? 0, to: binding.unitAt(shown, to) ?? shown.length }
 }

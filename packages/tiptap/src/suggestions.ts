@@ -1,16 +1,22 @@
 /** The commands for suggestions. */
 import { suggestions } from '@joinery/core/suggestions'
 import { isSuggesting, shownSuggestions, toggleSuggesting } from '@joinery/prosemirror/suggestions'
-import type { Command, RawCommands } from '@tiptap/core'
+import type { Command, CommandProps, RawCommands } from '@tiptap/core'
 import { afterDispatch, changeAsStep } from './effects.ts'
 import { type CollaborationOptions, textOf } from './options.ts'
 
 export function suggestionCommands(options: CollaborationOptions): Partial<RawCommands> {
+  // The editor's own list follows a moment later, and lacks what this chain suggests.
+  const hasSuggestion = ({ state, tr, dispatch }: CommandProps, only?: { readonly id: string }): boolean => {
+    if (only === undefined && tr.docChanged && isSuggesting(state)) return true
+    const open = dispatch ? suggestions(textOf(options)).all : shownSuggestions(state)
+    return open.some(({ id }) => only === undefined || id === only.id)
+  }
   const settle =
     (verdict: 'accept' | 'reject', only?: { readonly id: string }): Command =>
     (props) =>
       props.editor.isEditable &&
-      shownSuggestions(props.state).some(({ id }) => only === undefined || id === only.id) &&
+      hasSuggestion(props, only) &&
       afterDispatch(props, () => changeAsStep(options, () => suggestions(textOf(options))[verdict](only?.id)))
   return {
     toggleSuggesting:

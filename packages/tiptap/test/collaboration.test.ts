@@ -233,3 +233,26 @@ describe('a comment', () => {
     expect([errors, highlighted(editor)]).toEqual([[new Error('read-only')], []])
   })
 })
+
+describe('in a chain', () => {
+  async function withText() {
+    const editor = open('ada')
+    editor.document.change(({ body }) => body.insert(0, 'Sail at noon'))
+    await settled()
+    return editor
+  }
+
+  test('a comment stays with the text that was selected for it', async () => {
+    const editor = await withText()
+    editor.chain().setTextSelection({ from: 6, to: 8 }).addComment('when?').insertContentAt(1, 'X').run()
+    await settled()
+    expect(shownComments(editor.state)).toMatchObject([{ range: { from: 7, to: 9 } }])
+  })
+
+  test('what was just suggested can be accepted', async () => {
+    const editor = await withText()
+    editor.commands.setSuggesting(true)
+    editor.chain().insertContentAt(1, 'X').acceptAllSuggestions().run()
+    expect(editor.doc.root.body.toString()).toBe('XSail at noon')
+  })
+})

@@ -1,6 +1,7 @@
 /** The commands for comments. Writing one is not an undo step: undo would also remove the replies of others. */
 import { type CaretUser, selectedText } from '@joinery/prosemirror'
 import type { Editor, RawCommands } from '@tiptap/core'
+import type { Selection } from '@tiptap/pm/state'
 import { afterDispatch, changeAsStep } from '../effects.ts'
 import { ANONYMOUS, type CollaborationOptions, documentOf, textOf, threadsOf } from '../options.ts'
 import { shownComments } from './plugin.ts'
@@ -11,11 +12,14 @@ type NewComment = Omit<ShownComment, 'id'>
 export function commentCommands(options: CollaborationOptions, user: CaretUser | undefined): Partial<RawCommands> {
   const signed = (text: string): NewComment => ({ text, author: user?.name ?? ANONYMOUS, atMs: Date.now() })
   return {
-    addComment: (text) => (props) =>
-      options.comments !== undefined &&
-      !props.tr.selection.empty &&
-      selectedText(props.view) !== undefined &&
-      afterDispatch(props, () => startThread(props.editor, options, signed(text))),
+    addComment: (text) => (props) => {
+      const { tr, view, editor } = props
+      if (options.comments === undefined || tr.selection.empty || selectedText(view) === undefined) return false
+      // Later commands of the chain may edit, or select something else.
+      const [bookmark, steps] = [tr.selection.getBookmark(), tr.steps.length]
+      const selection = (): Selection => bookmark.map(tr.mapping.slice(steps)).resolve(view.state.doc)
+      return afterDispatch(props, () => startThread(editor, options, signed(text), selection()))
+    },
     replyToComment: (id, text) => (props) =>
       hasThread(props.editor, id) && afterDispatch(props, () => reply(options, id, signed(text))),
     resolveComment: (id) => (props) =>
@@ -25,8 +29,13 @@ export function commentCommands(options: CollaborationOptions, user: CaretUser |
 
 const hasThread = ({ state }: Editor, id: string): boolean => shownComments(state).some((thread) => thread.id === id)
 
-function startThread({ view, schema }: Editor, options: CollaborationOptions, comment: NewComment): void {
-  const [selected, text] = [selectedText(view), textOf(options)]
+function startThread(
+  { view, schema }: Editor,
+  options: CollaborationOptions,
+  comment: NewComment,
+  selection: Selection,
+): void {
+  const [selected, text] = [selectedText(view, selection), textOf(options)]
   const place = selected && { start: text.cursorAt(selected.from), end: text.cursorAt(selected.to, 'former') }
   let id = ''
   const create = (): void => {
@@ -34,7 +43,7 @@ function startThread({ view, schema }: Editor, options: CollaborationOptions, co
   }
   documentOf(options).change(create, { undo: false })
   if (!view.editable) return
-  const { tr, selection } = view.state
+  const { tr } = view.state
   for (const { $from, $to } of selection.ranges) tr.addMark($from.pos, $to.pos, schema.mark('comment', { id }))
   view.dispatch(tr.setMeta('addToHistory', false))
 }
