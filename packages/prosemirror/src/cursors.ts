@@ -4,6 +4,7 @@ import { type EditorState, Plugin, PluginKey, TextSelection } from 'prosemirror-
 import { Decoration, DecorationSet, type EditorView } from 'prosemirror-view'
 import { attached } from './editor/attachment.ts'
 import { readCaret } from './editor/read-caret.ts'
+import { widgetSide } from './editor/widgets.ts'
 
 const key = new PluginKey<DecorationSet>('joinery-cursors')
 
@@ -74,9 +75,7 @@ function decorations(view: EditorView, presence: CaretPresence): Decoration[] {
   const carets = caretsOf(presence, (cursor) => binding.positionOf(text, text.resolveCursor(cursor)))
   return carets.flatMap(({ session, anchor, head, ...user }) => {
     const key = `${session} ${user.name} ${user.color}`
-    // Chromium takes no keys before a widget that begins a code block, so there the user's own caret is behind it.
-    const { parent, parentOffset } = view.state.doc.resolve(head)
-    const side = parent.type.spec.code && parentOffset === 0 ? -10 : 10
+    const side = 10 * widgetSide(view.state.doc, head)
     const caret = Decoration.widget(head, () => caretOf(user), { key: `${key} ${side}`, side })
     if (anchor === head) return [caret]
     const style = `background-color: color-mix(in srgb, ${user.color} 25%, transparent)`

@@ -135,3 +135,14 @@ test('keys work in an empty code block that has the caret of another person', as
   await ada.keyboard.type('abc')
   await shows(ben, 'PRE(abc)')
 })
+
+test('keys work in an empty code block that a suggested block follows', async () => {
+  await ada.evaluate(() => view.dispatch(view.state.tr.setNodeMarkup(0, view.state.schema.nodes.code_block)))
+  await ada.evaluate(() => suggest())
+  await ada.evaluate(() => view.dispatch(view.state.tr.insert(2, view.state.schema.node('paragraph'))))
+  await ada.locator('pre .suggested-border').waitFor()
+  await ada.bringToFront()
+  await ada.evaluate('placeCaret(1)')
+  await ada.keyboard.type('ab\ncd')
+  await expect.poll(() => ben.evaluate(() => view.state.doc.textContent)).toBe('ab\ncd')
+})

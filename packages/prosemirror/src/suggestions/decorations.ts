@@ -2,6 +2,7 @@
 import type { SuggestedPart, Suggestion } from '@joinery/core/suggestions'
 import type { Mark, Node, Schema } from 'prosemirror-model'
 import { Decoration, type DecorationAttrs } from 'prosemirror-view'
+import { widgetSide } from '../editor/widgets.ts'
 import { isTable } from '../render/tables.ts'
 import { describe, formattingName } from './names.ts'
 
@@ -75,8 +76,10 @@ function borders(
     const cell = cellBeginningAt(doc, positionOf(from + index + 1))
     if (cell) return [Decoration.node(...cell, { ...attributes }, { suggestion: id })]
     const at = positionOf(from + index)
-    const spec = { side: 1, key: `${id} ${attributes.class}`, suggestion: id }
-    return at === undefined ? [] : [Decoration.widget(at, () => border(attributes), spec)]
+    if (at === undefined) return []
+    const side = widgetSide(doc, at)
+    const spec = { side, key: `${id} ${attributes.class} ${side}`, suggestion: id }
+    return [Decoration.widget(at, () => border(attributes), spec)]
   })
 }
 
