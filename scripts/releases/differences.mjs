@@ -100,6 +100,10 @@ export const differences = {
   ],
   '6d19412f': [
     {
+      reason: 'The cells of a new row stay in their columns when another column is added to their left.',
+      tests: { 'prosemirror/test/tables': /^buttons for rows and columns/ },
+    },
+    {
       reason: 'Clients offer newer versions of the protocol.',
       tests: { 'sync/test/session/recovery': /is offered less by who cannot inflate/ },
     },
