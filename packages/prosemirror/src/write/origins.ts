@@ -6,6 +6,7 @@ import type { StepMap } from 'prosemirror-transform'
 import { diff } from '../diff.ts'
 import type { Leaf, Located } from '../layout/leaves.ts'
 import { unitsOf } from '../layout/units.ts'
+import { isTable } from '../render/tables.ts'
 import { rearrangedCells } from './rearranged.ts'
 
 /** The former leaves whose beginning and end a leaf has. They differ after a join; after a split, one is missing. */
@@ -38,6 +39,7 @@ export class Origins {
     }
     this.#followSteps(old.changed, next.changed, maps.filter(movesTokens).reverse())
     this.#followCells(old.changed, next.changed)
+    this.#followCleared(old.changed, next.changed)
     this.#compareContent(old.changed, next.changed)
     for (const [leaf, { head, tail }] of this.#leaves) this.#pairParents(leaf, (head ?? tail) as Leaf)
     for (const [leaf, { head, isMoved }] of this.#leaves) if (head && !isMoved) this.#pairRebuilt(leaf, head)
@@ -86,6 +88,19 @@ export class Origins {
     for (const [leaf, former] of pairs) {
       this.#pairLeaf(leaf, { head: former, tail: former, isMoved: !staying.has(former.index) })
       this.#pairRebuilt(leaf, former)
+    }
+  }
+
+  /** Clearing a cell replaces its content by an empty paragraph, which continues its first text block. */
+  #followCleared(old: readonly Leaf[], next: readonly Leaf[]): void {
+    const added = next.filter((leaf) => !this.#leaves.has(leaf))
+    if (!added.every(({ node }) => node.isTextblock && isEmpty(node))) return
+    const free = old.filter((leaf) => leaf.node.isTextblock && !this.#taken.has(leaf))
+    const firsts = new Map(free.reverse().map((leaf) => [leaf.parents.at(-1), leaf]))
+    for (const leaf of added) {
+      const [table, , cell] = leaf.parents.slice(-3)
+      const origin = table && isTable(table.node.type) && cell?.node.childCount === 1 && this.ofContainer(cell)
+      if (origin) this.#pairLeaf(leaf, { head: firsts.get(origin), tail: firsts.get(origin) })
     }
   }
 

@@ -16,6 +16,7 @@ export interface Kept {
   readonly former: number
   readonly wanted: number
   readonly isMoved: boolean
+  readonly isInCell: boolean
 }
 
 export interface Lineage {
@@ -25,14 +26,15 @@ export interface Lineage {
   readonly added: ReadonlyMap<number, boolean>
 }
 
-/** Compares texts only between the blocks that are known to be unchanged. */
+/** Compares texts only between the blocks that are known to be unchanged, or to have stayed in their cells. */
 export function planAround(
   { kept, added }: Lineage,
   blocks: readonly Block[],
   wanted: readonly Block[],
 ): NonNullable<PlannedWrite['plan']> {
   const next = wanted.map(unitsOf)
-  const same = kept.filter((each) => unitsOf(blocks[each.former] as Block) === next[each.wanted])
+  const isEdited = (each: Kept): boolean => unitsOf(blocks[each.former] as Block) !== next[each.wanted]
+  const same = kept.filter((each) => each.isInCell || !isEdited(each))
   const staying = ascending(same.flatMap(({ former, isMoved }) => (isMoved ? [] : former)))
   const { reorder, order } = reordering(
     blocks.length,
@@ -60,10 +62,11 @@ export function planAround(
       end: first + gap.end,
     }))
   })
-  const plan = withMoves(
-    gaps.flatMap((gap) => withHomes(gap, present)),
-    old,
+  const edits = borders.flatMap(([first, i]) =>
+    old[first] === next[i] ? [] : { first, end: first + 1, wanted: next.slice(i, i + 1) },
   )
+  // Edits come last, so that text added to a block goes before the blocks added behind it.
+  const plan = withMoves([...gaps.flatMap((gap) => withHomes(gap, present)), ...edits], old)
   return { ...plan, reorder }
 }
 

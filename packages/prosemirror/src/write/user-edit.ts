@@ -66,7 +66,7 @@ export class UserEdit {
       const isInFormerTable = leaf.parents.some((parent) => isTable(parent.node.type) && origins.ofContainer(parent))
       const isWhole = head !== undefined && head === tail && layout.startOf(head.index) === 0
       if (isWhole && (isInFormerTable || !isMoved))
-        kept.push({ former: layout.blocksBefore(head.index) - first, wanted, isMoved })
+        kept.push({ former: layout.blocksBefore(head.index) - first, wanted, isMoved, isInCell: isInFormerTable })
       if (!this.#stored.has(head ?? tail)) added.set(wanted, leaf.node.isLeaf || isInFormerTable)
     }
     return { kept, added }

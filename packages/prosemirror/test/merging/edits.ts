@@ -85,10 +85,12 @@ export const at =
     fill(letters)(editor)
   }
 
-export const merge =
-  (first: string, last: string): Edit =>
+export const inCells =
+  (first: string, last: string, command: Command): Edit =>
   (editor) => {
     const cell = (word: string) => cellAround(editor.state.doc.resolve(behind(editor, word))) as ResolvedPos
     change((tr) => tr.setSelection(new CellSelection(cell(first), cell(last))))(editor)
-    editor.run(mergeCells)
+    editor.run(command)
   }
+
+export const merge = (first: string, last: string): Edit => inCells(first, last, mergeCells)

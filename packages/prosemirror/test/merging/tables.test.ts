@@ -3,6 +3,7 @@ import {
   addColumnAfter,
   addColumnBefore,
   addRowAfter,
+  deleteCellSelection,
   deleteColumn,
   deleteRow,
   deleteTable,
@@ -13,7 +14,7 @@ import { describe, expect, test } from 'vitest'
 import { toggleSuggesting } from '../../src/suggestions.ts'
 import { setContent } from '../editor.ts'
 import { behind, table } from '../tiptap/editors.ts'
-import { at, type Edit, fill, merge, merged, ORDERS, open, outline, schema, stored, typing } from './edits.ts'
+import { at, type Edit, fill, inCells, merge, merged, ORDERS, open, outline, schema, stored, typing } from './edits.ts'
 
 const start = [table(['a', 'b', 'c'], ['d', 'e', 'f'])]
 const edits = {
@@ -30,12 +31,19 @@ const edits = {
   'merge down': merge('a', 'd'),
   'merge right': merge('a', 'b'),
   'merge others': merge('b', 'c'),
+  clear: inCells('a', 'e', deleteCellSelection),
+  'clear all': inCells('a', 'f', deleteCellSelection),
+  'typing in the middle': typing('e', '!'),
   typing: typing('d', '!'),
 } satisfies Record<string, Edit>
 type Name = keyof typeof edits
 
 describe.each(ORDERS)('replicas %s', (names) => {
   test.each<[Name, Name, string]>([
+    ['clear', 'typing in the middle', '||c / |!|f'],
+    ['clear all', 'typing', '|| / !||'],
+    ['clear', 'column', '|1||c / |2||f'],
+    ['clear', 'clear all', '|| / ||'],
     ['column', 'row', 'a|1|b|c / x||y|z / d|2|e|f'],
     ['column', 'typing', 'a|1|b|c / d!|2|e|f'],
     ['delete column', 'empty row', 'b|c / | / e|f'],
