@@ -16,6 +16,7 @@ import { movedBehind, originsOf, ranksOf } from './order.ts'
 import { addSlot } from './places.ts'
 import type { RichIndex } from './rich-index.ts'
 import { deletesFirst, type StoredBlock } from './stored-blocks.ts'
+import { deleteCellsOnUndo } from './tables/undo.ts'
 import { insertUnits, typeAt } from './type-at.ts'
 
 export interface WriteOptions {
@@ -86,6 +87,7 @@ export class BlockWriter {
       const blocks = this.#index.blocks(first, first + wanted.length)
       this.#formats.writeAll(formatChanges(blocks, wanted, knows))
       this.#writeContainers(blocks, wanted, [former, following], first < end && !namesContainers)
+      deleteCellsOnUndo(this.#index, this.#formats, [former, ...present, following], first, first + wanted.length)
     }
     if (this.#isTyping(first, end, wanted)) write()
     else {

@@ -1,6 +1,7 @@
 /** Writes formats over ranges of a rich text. */
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
+import { unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import { after, type Stamp } from '../kernel/writes.ts'
@@ -103,6 +104,15 @@ export class FormatWriter {
     const { name, value, from, history } = wanted
     const format = [name, value, this.#begin(from, author), this.#end(wanted, author)]
     this.#formats.setLww(key, history ? [...format, history] : format, stamp)
+  }
+
+  /** Leaves a format only in the undo step, so that undo adds it and redo removes it. @param last may be hidden. */
+  addOnUndo({ name, value, from }: Omit<Wanted, 'to'>, last: number): void {
+    const key = this.#newId()
+    const author = authorOf(key)
+    const format = [name, value, this.#begin(from, author), this.#index.anchors.name(last, true, author)]
+    unrecorded(this.#formats, () => this.#formats.setLww(key, format))
+    this.#formats.remove(key)
   }
 
   #joined(wanted: readonly Wanted[]): Wanted[] {
