@@ -111,10 +111,19 @@ export class Origins {
     for (const leaf of next) {
       this.#pairLeaf(leaf, { head: byStart.get(former(leaf.pos)), tail: byEnd.get(former(endOf(leaf))) })
     }
+    for (const [i, leaf] of next.entries()) this.#followPushedItem(leaf, next[i - 1])
     const containers = new Map(old.flatMap(({ parents }) => parents).map((parent) => [parent.pos, parent]))
     for (const parent of new Set(next.flatMap(({ parents }) => parents))) {
       this.#pairContainer(parent, containers.get(former(parent.pos)))
     }
+  }
+
+  /** After Enter at the start of an item, the empty one has its opening token, but the one with the text continues it. */
+  #followPushedItem(leaf: Leaf, previous: Leaf | undefined): void {
+    const { tail } = this.ofLeaf(leaf)
+    if (!previous || !isEmpty(previous.node) || isEmpty(leaf.node) || this.ofLeaf(previous).head !== tail) return
+    const [item, empty, former] = [leaf, previous, tail].map((each) => each?.parents.at(-1))
+    if (item && empty?.node.childCount === 1 && item.node.type === former?.node.type) this.#pairContainer(item, former)
   }
 
   /** Pairs leaves that were replaced by equal ones, then moved ones, then those that were replaced one for one. */

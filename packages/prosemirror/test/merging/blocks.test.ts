@@ -1,3 +1,4 @@
+import { splitListItem } from '@tiptap/pm/schema-list'
 import { splitBlock } from 'prosemirror-commands'
 import { describe, expect, test } from 'vitest'
 import { behind, node, p } from '../tiptap/editors.ts'
@@ -37,6 +38,17 @@ describe.each(ORDERS)('replicas %s', (names) => {
     at(word, splitBlock, 'x')(a)
     typing(word, '!')(b)
     expect(outline(await merged(a, b))).toBe(expected)
+  })
+
+  test.each(['one', 'two'])('a tick stays with the task "%s" beside Enter at its start', async (word) => {
+    const [a, b] = await open([node('taskList', node('taskItem', p('one')), node('taskItem', p('two')))], names)
+    const start = behind(a, word) - word.length
+    change((tr) => tr.setNodeAttribute(start - 2, 'checked', true))(a)
+    b.select(start).run(splitListItem(b.state.doc.resolve(start).node(-1).type))
+    fill('x')(b)
+    const list = (await merged(a, b)).child(0)
+    expect(outline(list)).toBe('one,two'.replace(word, `x,${word}`))
+    expect(list.children.filter(({ attrs }) => attrs.checked).map(outline)).toEqual([word])
   })
 
   test('two replacements of a word stay two words, also while typing goes on', async () => {
