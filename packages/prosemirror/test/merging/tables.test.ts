@@ -10,6 +10,7 @@ import {
   moveTableColumn,
   moveTableRow,
 } from '@tiptap/pm/tables'
+import { splitBlock } from 'prosemirror-commands'
 import { describe, expect, test } from 'vitest'
 import { toggleSuggesting } from '../../src/suggestions.ts'
 import { setContent } from '../editor.ts'
@@ -34,6 +35,8 @@ const edits = {
   clear: inCells('a', 'e', deleteCellSelection),
   'clear all': inCells('a', 'f', deleteCellSelection),
   'typing in the middle': typing('e', '!'),
+  paragraph: at('a', splitBlock, 'x'),
+  'lower paragraph': at('d', splitBlock, 'x'),
   typing: typing('d', '!'),
 } satisfies Record<string, Edit>
 type Name = keyof typeof edits
@@ -51,6 +54,10 @@ describe.each(ORDERS)('replicas %s', (names) => {
     ['delete row', 'empty column', 'a||b|c'],
     ['delete row', 'typing', 'a|b|c / !||'],
     ['delete table', 'empty row', ''],
+    ['move column', 'paragraph', 'b|c|a,x / e|f|d'],
+    ['move column', 'lower paragraph', 'b|c|a / e|f|d,x'],
+    ['move row', 'paragraph', 'd|e|f / a,x|b|c'],
+    ['move row', 'lower paragraph', 'd,x|e|f / a|b|c'],
     ['move column', 'typing', 'b|c|a / e|f|d!'],
     ['move column', 'row', 'b|c|a / y|z|x / e|f|d'],
     ['move column', 'move row', 'e|f|d / b|c|a'],

@@ -41,7 +41,8 @@ export function arrangeTables(
 
 function arrange({ path, blocks }: Table, grid: Grid, { rows, width, claims }: Lines): readonly Block[] {
   if (rows.length * width > grid.cells.length * PLACES_MAX) return blocks
-  const places = placeCells(claims)
+  const ranks = new Map(blocks.map((block, rank) => [block, rank]))
+  const places = placeCells(claims.map((claim) => ({ ...claim, cell: reunited(claim.cell, ranks) })))
   const models = new Map(grid.rows.map(({ wrapper, cells }) => [wrapper, cells.at(-1) as Cell]))
   const beginning = rows.map((row, top) =>
     Array.from(
@@ -57,6 +58,16 @@ function arrange({ path, blocks }: Table, grid: Grid, { rows, width, claims }: L
       return cell.blocks.map((block) => ({ ...block, inside: [...around, ...block.inside.slice(around.length)] }))
     }),
   )
+}
+
+/** The move of a cell leaves behind the blocks that others add to it. The stored text has the parts in their order. */
+function reunited(cell: Cell, ranks: ReadonlyMap<Block | undefined, number>): Cell {
+  const parts: (Block & { readonly from?: number })[][] = []
+  for (const [i, block] of cell.blocks.entries()) {
+    if (ranks.get(cell.blocks[i - 1]) !== (ranks.get(block) as number) - 1) parts.push([])
+    parts.at(-1)?.push(block)
+  }
+  return { ...cell, blocks: parts.sort(([a], [b]) => (a?.from ?? 0) - (b?.from ?? 0)).flat() }
 }
 
 /** BlockNote has a type of its own for the paragraphs of cells. */

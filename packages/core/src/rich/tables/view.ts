@@ -16,6 +16,8 @@ export interface BlockView extends Pick<RichText, 'versions' | 'structure' | 'bl
 export interface ArrangedBlock extends Block {
   /** Its number among the stored blocks. */
   readonly source?: number
+  /** Where it begins in the stored text. */
+  readonly from?: number
 }
 
 type Arrangement = readonly ArrangedBlock[] | undefined
@@ -35,7 +37,8 @@ export function arrangementOf(text: RichText): Arrangement {
   const index = RichIndex.of(text.parts)
   const known = cache.get(index)
   if (known && stateOf(index, known.blocks).every((each, i) => each === known.state[i])) return known.blocks
-  const stored = index.blocks().map(({ type, attrs, runs, inside }, source) => ({
+  const stored = index.blocks().map(({ type, attrs, runs, inside, from }, source) => ({
+    from,
     type,
     attrs,
     runs,
@@ -56,7 +59,7 @@ export function arrangedView(text: RichText): BlockView {
     structure: blocks,
     slice(first, end) {
       const all = end - first > 1 ? text.blocks() : []
-      return blocks.slice(first, end).map(({ source, ...block }) => ({
+      return blocks.slice(first, end).map(({ source, from: _stored, ...block }) => ({
         ...(source !== undefined && (all[source] ?? text.slice(source, source + 1)[0])),
         ...block,
       }))
