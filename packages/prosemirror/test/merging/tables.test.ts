@@ -149,3 +149,10 @@ test.each<Name>(['move row', 'move column', 'merge down', 'merge right'])('sugge
   b.doc.change(({ body }) => suggestions(body).reject())
   expect([a.state.doc, b.state.doc].map(outline)).toEqual(expected)
 })
+
+test('a row that moves down keeps a concurrent paragraph behind its text', async () => {
+  const [a, b] = await open([table(['a', 'b'], ['c', 'd'], ['e', 'f'])])
+  at('a', moveTableRow({ from: 0, to: 2 }))(a)
+  edits.paragraph(b)
+  expect(outline(await merged(a, b))).toBe('c|d / e|f / a,x|b')
+})
