@@ -102,6 +102,20 @@ test('the answers are those of the documents after any changes, restarts and cra
   )
 }, 120_000)
 
+test('a catalog starts and answers whichever name in an index is damaged', async () => {
+  const inner = closing(memoryStore())
+  await filled(inner, 3)
+  for (const member of ['about', 'sum', 'packed', 'snapshots', 'images', 'numbers', 'texts']) {
+    const value: Store['value'] = async (name) => {
+      const stored = await inner.value(name)
+      return name.startsWith(INDEX) ? stored?.replace(`"${member}":`, `"0${member.slice(1)}":`) : stored
+    }
+    const again = await catalog('a', { store: replaced(inner, { value }), early: true })
+    expect(again.query({ sort: 'size' }).items.map(({ id }) => id)).toEqual(['i0', 'i1', 'i2'])
+    await again.stop()
+  }
+})
+
 /** A store that notes which documents are read. */
 function watched(inner: Store): { readonly store: Store; readonly read: Set<string> } {
   const read = new Set<string>()

@@ -71,10 +71,9 @@ export class IndexValues {
     const names = [PREFIX + shard, changesOf(shard)]
     const [value, changes] = (await Promise.all(names.map((name) => this.#store.value(name)))).map(valueIn)
     const content = this.#about<IndexedState>(value)
-    if (content === undefined || value?.packed === undefined) return undefined
-    const later = this.#about<IndexChanges>(changes)
-    const { snapshots, images } = value.packed
-    return { content, packed: { snapshots: opened(snapshots), images: opened(images) }, later }
+    const [snapshots, images] = [value?.packed?.snapshots, value?.packed?.images].map(opened)
+    if (content === undefined || snapshots === undefined || images === undefined) return undefined
+    return { content, packed: { snapshots, images }, later: this.#about<IndexChanges>(changes) }
   }
 
   async write(shard: Shard, content: IndexedState, { snapshots, images }: PackedKinds): Promise<void> {
@@ -116,6 +115,8 @@ function closed({ numbers, texts }: Packed): { readonly numbers: string; readonl
   return { numbers: Buffer.from(buffer, byteOffset, length).toString('base64'), texts }
 }
 
-function opened({ numbers, texts }: ReturnType<typeof closed>): Packed {
-  return { numbers: Buffer.from(numbers, 'base64'), texts }
+/** No checksum covers the names of the members. */
+function opened(stored: Partial<ReturnType<typeof closed>> | undefined): Packed | undefined {
+  if (typeof stored?.numbers !== 'string' || typeof stored.texts !== 'string') return undefined
+  return { numbers: Buffer.from(stored.numbers, 'base64'), texts: stored.texts }
 }
