@@ -29,6 +29,8 @@ export {
   textPathOf,
   unwrite,
 } from './engine-access.ts'
+export { type Forwarded, forwardEdits } from './forward/forward.ts'
+export { isDropped, isReplaced, listName, watchLists } from './forward/watch.ts'
 export { matchElements, unmoved } from './kernel/match-elements.ts'
 export { anchoringIn } from './kernel/spec.ts'
 export { dotCounterMax } from './limits.ts'
@@ -36,7 +38,7 @@ export { pushTo } from './lists.ts'
 export { isPlain } from './reads/is-plain.ts'
 export { readTools } from './reads/read-tools.ts'
 export { byRootField } from './reads/root-fields.ts'
-export { markReinstated, presentIndices, reinstate } from './reinstate.ts'
+export { hasCopy, markReinstated, presentIndices, reinstate } from './reinstate.ts'
 export type { PlannedWrite } from './rich/block-writer.ts'
 export { EMPTY_CONTAINER, isSameHead, unitsOf } from './rich/blocks.ts'
 export { documentAttributeKey } from './rich/containers.ts'

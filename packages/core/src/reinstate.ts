@@ -49,6 +49,12 @@ function copiesOf(target: Undoable<unknown>, element: number): number {
   return count
 }
 
+/** Whether a sequence has a copy of the element with an id. O(1). */
+export function hasCopy(target: Undoable<unknown>, id: string): boolean {
+  const element = findElementId(target[$.place].site, id)
+  return element !== undefined && target[$.restored].get(element) !== undefined
+}
+
 /** For each element of the source, the index at which the target shows it or its copy. */
 export function presentIndices(target: Undoable<unknown>, source: Rga | Text): (number | undefined)[] {
   const indices = new Array<number | undefined>(source.length).fill(undefined)

@@ -17,7 +17,7 @@ import { announceCopy, isMark } from './restored.ts'
 type List = ListContent<unknown, JsonValue>
 
 /** A value, or the type of a container with its copied content and whether others had edited that. */
-type Content = readonly [value: JsonValue] | readonly [tag: number, copied: JsonValue, shared: boolean]
+export type Content = readonly [value: JsonValue] | readonly [tag: number, copied: JsonValue, shared: boolean]
 
 /** The count is 0, so that a version without assignments, which takes this for an insertion, deletes nothing. */
 type Undoing = readonly [does: 'assign', element: string, count: 0, former: Content, written: Content, replaced: string]

@@ -18,6 +18,7 @@ import { encodeDelta, encodeState, joinEncoded } from './frame.ts'
 import * as $ from './members.ts'
 import type { Patch, Path } from './patch.ts'
 import { RetiredMembers } from './retired.ts'
+import type { Ids, Run } from './runs.ts'
 import { Site } from './site.ts'
 
 /** A container that holds others. */
@@ -92,8 +93,16 @@ export interface Transfer {
   locate(text: Container, id: string): number | undefined
 }
 
+/** Learns what received changes do in lists and texts, including what does not show. @internal */
+export interface SequenceListener {
+  joined(sequence: Container, inserted: readonly { readonly run: Run }[], deleted: readonly Ids[]): void
+  edited(list: Container, element: number, container: Container): void
+}
+
 /** A site, with what its containers need of each other. The names of its members are part of released types and stay. */
 export class ContainerSite extends Site {
+  /** @internal */
+  listener: SequenceListener | undefined
   /** Makes containers of the types that arrive from elsewhere. */
   types: TypeTable | undefined
   /** Makes the state of a counter below a removable key. Maps set it, so that bundles without maps do not hold its code. */

@@ -330,6 +330,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
       for (const [dot, child] of containers) {
         site.mentioned.add(dotActor(dot))
         if (isByOthers) beforeOthersEdit(child, dotActor(dot), author)
+        if (isDelta) site.listener?.edited(this, dot, child)
         const isNew = this.#children.find(dot) !== child
         if (isNew && !(isDelta && this.#isTooLate(dot))) this.#children.set(dot, child)
       }

@@ -251,7 +251,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   }
 
   #readDelta(input: Decoder): Apply {
-    const { standalone } = this[$.place].site
+    const { standalone, listener } = this[$.place].site
     const entries = readDelta(input, this.#content)
     const gone = readIds(input)
     const waiting = readEntries(input, this.#content)
@@ -267,6 +267,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
       for (const ids of gone) this.#delete(ids)
       if (waiting.length > 0 || this.#waiting.length > 0) this.#release(waiting)
       this[$.learnRestored]()
+      listener?.joined(this, entries, gone)
     }
   }
 

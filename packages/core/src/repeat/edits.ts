@@ -9,12 +9,13 @@ import type { ChangeOptions } from '../document/doc-types.ts'
 import type { Anchoring } from '../kernel/container.ts'
 import type { Spec } from '../kernel/spec.ts'
 import { specIn } from '../kernel/spec-in.ts'
+import type { Stamp } from '../kernel/writes.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Tree } from '../types/tree.ts'
 import { RepeatedElements } from './elements.ts'
 import * as $ from './keys.ts'
 import { RepeatedNodes } from './nodes.ts'
-import { isSame, type Repetition, type Target } from './target.ts'
+import { isSame, type Merging, type Repetition, type Target } from './target.ts'
 
 type AnyDoc = Pick<SchemaDoc, 'find'>
 
@@ -32,6 +33,7 @@ export interface RepeatOptions {
   readonly isDiscarding?: boolean
   /** Of the schema, if it has a rich text. */
   readonly anchoring?: Anchoring | undefined
+  readonly merging?: Merging
 }
 
 export class RepeatedEdits {
@@ -43,7 +45,8 @@ export class RepeatedEdits {
   readonly #edit = {
     steps: undefined as Repetition['steps'],
     isDiscarding: false,
-    repeat: this.#repeat.bind(this),
+    merging: undefined as Repetition['merging'],
+    repeat: this.repeatIn.bind(this),
     skip: (): void => {
       this.isComplete = false
       this.isDependent = true
@@ -55,7 +58,8 @@ export class RepeatedEdits {
   readonly #elements = new RepeatedElements(this.#edit)
   readonly #nodes = new RepeatedNodes(this.#edit)
 
-  constructor({ isDiscarding = false, anchoring }: RepeatOptions = {}) {
+  constructor({ isDiscarding = false, anchoring, merging }: RepeatOptions = {}) {
+    this.#edit.merging = merging
     this.#edit.isDiscarding = isDiscarding
     this.#anchoring = anchoring
   }
@@ -83,10 +87,11 @@ export class RepeatedEdits {
     // A field that is empty now may have had something.
     const tag = (is[$.find](name) ?? was?.[$.find](name))?.[$.tag]
     const field = tag && is[$.childAt](name, tag)
-    if (field) this.#repeat(was?.[$.find](name, field[$.tag]), field, to[$.childAt](name, field[$.tag]))
+    if (field) this.repeatIn(was?.[$.find](name, field[$.tag]), field, to[$.childAt](name, field[$.tag]))
   }
 
-  #repeat(was: Target | undefined, is: Target, to: Target | undefined): void {
+  /** Repeats the difference between two values in a third, during a change of its document. */
+  repeatIn(was: Target | undefined, is: Target, to: Target | undefined): void {
     const tag = is[$.tag]
     if (to === undefined) {
       if (!isSame(was, is)) this.#edit.skip()
@@ -94,7 +99,7 @@ export class RepeatedEdits {
     else if (tag === tags.ormap) this.#keys(was, is, to)
     else if (tag === tags.rga || tag === tags.text) this.#elements.repeat(was, is, to)
     else if (tag === tags.struct) this.#fields(was, is, to)
-    else if (!isSame(was, is) && !this.#reverts(is, to)) this.#write(was?.toJSON(), is, to)
+    else if (!isSame(was, is) && !this.#reverts(is, to)) this.#write(was, is, to)
   }
 
   /** Whether an edit only returns a value to what it is without the discarded edits. */
@@ -108,7 +113,8 @@ export class RepeatedEdits {
     for (const name of names.sort().reverse()) this.#field(was, is, to, name)
   }
 
-  #write(before: JsonValue | undefined, is: Target, to: Target): void {
+  #write(was: Target | undefined, is: Target, to: Target): void {
+    const before = was?.toJSON()
     const now = this.#elements.renamed(is.toJSON())
     switch (is[$.tag]) {
       case tags.ewflag:
@@ -117,13 +123,12 @@ export class RepeatedEdits {
         else to.disable()
         break
       case tags.lww:
-        if (is.value !== undefined) to.set(now)
-        else if (to[$.place].removable) to.observedReset()
-        else if (to.value !== undefined) to.set(null)
+        setLww(to, is.value === undefined ? undefined : now, this.#edit.merging?.stamp(was, is, to))
         break
       case tags.mvreg:
         // One edit writes one value.
-        to.set((now as JsonValue[])[0] ?? null)
+        if (isSame(now, [])) to.observedReset()
+        else to.set((now as JsonValue[])[0] as JsonValue)
         break
       default:
         if (is[$.tag] <= tags.bcounter) this.#count(to, Number(now), Number(before ?? 0))
@@ -152,8 +157,13 @@ export class RepeatedEdits {
 
   #keys(was: Target | undefined, is: Target, to: Target): void {
     const keys = new Set(is.keys())
-    for (const key of was?.keys() ?? []) if (!keys.has(key)) to.remove(this.#elements.renamed(key))
+    for (const key of was?.keys() ?? []) if (!keys.has(key)) this.#remove(was as Target, to, key)
     for (const key of keys) if (was === undefined || this.#edit.steps?.has(key) !== false) this.#key(was, is, to, key)
+  }
+
+  #remove(was: Target, to: Target, key: string): void {
+    const name = this.#elements.renamed(key)
+    if (!this.#edit.merging?.isEdited(was[$.find](key), to[$.find](name))) to.remove(name)
   }
 
   #key(was: Target | undefined, is: Target, to: Target, key: string): void {
@@ -164,13 +174,18 @@ export class RepeatedEdits {
     // One key may have values of several types, of which the one that was written last shows.
     const hasShown = former !== undefined && was?.[$.find](key)?.[$.tag] === tag
     if (hasShown && isSame(former, value)) return
-    if (tag === tags.lww) to.setLww(name, this.#anchored(is, to, key, this.#elements.renamed(value.toJSON())))
-    else if (hasShown ? tag === tags.struct && present === undefined : this.#reverts(value, present)) this.#edit.skip()
+    const isReplaced = present && was?.[$.find](key, present[$.tag]) && !is[$.find](key, present[$.tag])
+    if (isReplaced) this.#remove(was as Target, to, key)
+    if (tag === tags.lww) {
+      const stamp = this.#edit.merging?.stamp(former, value, present)
+      if (stamp !== false) to.setLww(name, this.#anchored(is, to, key, this.#elements.renamed(value.toJSON())), stamp)
+    } else if (hasShown ? tag === tags.struct && present === undefined : this.#reverts(value, present))
+      this.#edit.skip()
     else {
       const made = to.open(name, specIn(to[$.place].site.types, tag) as Spec<Target>)
       // So that the key is there even if the value has no content.
       if (!hasShown) made[$.touch]()
-      this.#repeat(former, value, made)
+      this.repeatIn(former, value, made)
     }
   }
 
@@ -181,4 +196,11 @@ export class RepeatedEdits {
     if (moved !== value) this.#edit.adapt()
     return moved
   }
+}
+
+function setLww(to: Target, value: JsonValue | undefined, stamp: Stamp | false | undefined): void {
+  if (stamp === false) return
+  if (value !== undefined) to.set(value, stamp)
+  else if (to[$.place].removable) to.observedReset()
+  else if (to.value !== undefined) to.set(null)
 }

@@ -33,6 +33,7 @@ export class RepeatedElements {
   repeat(was: Target | undefined, is: Target, to: Target): void {
     const [before, now] = [was?.ids() ?? [], is.ids()]
     const isList = is[$.tag] === tags.rga
+    for (const [id, copy] of (was && this.#edit.merging?.pairs(was, to)) ?? []) this.#pair([id], [copy])
     if (!isList && isSame(before, now)) return
     const present = to.ids()
     // Undo copies the texts in a list element without recording their former ids.
@@ -99,6 +100,7 @@ export class RepeatedElements {
       while (is[$.tag] === tags.text && isNew(at + 1)) at += 1
       const made = this.#insert(is, to, last, from, at + 1)
       this.#pair(added.slice(from, at + 1) as string[], made)
+      this.#edit.merging?.inserted(is, to, added[from] as string, made[0] as string)
       last = made.at(-1)
     }
   }

@@ -25,12 +25,13 @@ export class RepeatedNodes {
       return
     }
     if (was && differ(was, is) && differ(was, to)) this.#edit.adapt()
+    const shown = this.#edit.merging && new Set(Array.from(to, ({ id }) => id))
     const parents = [is[$.shape].root]
     for (const parent of parents) {
       this.#children(trees, parent)
       for (const child of parent.children) parents.push(child)
     }
-    if (was) removeNodes(was, is, to)
+    if (was) removeNodes(was, is, to, shown)
   }
 
   #children(trees: Trees, { id: parent, parent: above, children }: TreeNode): void {
@@ -41,11 +42,14 @@ export class RepeatedNodes {
       const { id, slot } = node
       const [former, isKnown] = [was?.[$.shape].get(id), to[$.shape].get(id) !== undefined]
       if (!former?.shows && !to.restore(id) && isKnown) this.#edit.skip()
-      if (!isKnown && !former?.shows && former?.slot !== slot) this.#orphans.add(id)
-      if (isKnown ? former?.slot !== slot : this.#orphans.has(id)) this.#place(to, node, above && parent, after)
+      // A copy may lack a deleted node, or have other siblings around it.
+      const isPlaced = former?.slot !== slot || (this.#edit.merging && !former.shows)
+      if (!isKnown && !former?.shows && isPlaced) this.#orphans.add(id)
+      if (isKnown ? isPlaced : this.#orphans.has(id)) this.#place(to, node, above && parent, after)
       this.#content(isKnown || !to.has(id) ? trees : [undefined, is, to], id)
       const present = to[$.shape].get(id)
-      if (to.has(id) && present?.parent?.id === parent && (present.slot === slot || this.#placed.has(id))) after = id
+      const isInPlace = present?.slot === slot || this.#placed.has(id) || this.#edit.merging
+      if (to.has(id) && present?.parent?.id === parent && isInPlace) after = id
     }
   }
 
@@ -84,12 +88,16 @@ function differ(one: Tree, other: Tree): boolean {
   return `${a}` !== `${b}`
 }
 
-/** Repeats deletions and purges. A folder stays if it has a node that a missing edit had moved out of it. */
-function removeNodes(was: Tree, is: Tree, to: Tree): void {
+/**
+ * Repeats deletions and purges. A folder stays if it has a node that a missing edit had moved out of it.
+ * @param shown the nodes of `to` before the edit, which may have restored a folder and then deleted a part of it.
+ */
+function removeNodes(was: Tree, is: Tree, to: Tree, shown?: ReadonlySet<string>): void {
   const nodes = [...to[$.shape].root.children]
   for (const node of nodes) for (const child of node.children) nodes.push(child)
   const kept = new Set<TreeNode | undefined>()
   for (const node of nodes.toReversed()) if (is.has(node.id) || kept.has(node)) kept.add(node).add(node.parent)
-  for (const node of nodes) if (!kept.has(node) && was.has(node.id)) to.delete(node.id)
+  for (const node of nodes)
+    if (!kept.has(node) && (was.has(node.id) || shown?.has(node.id) === false)) to.delete(node.id)
   for (const { id } of was[$.shape].all()) if (is[$.shape].get(id) === undefined) to.purge(id)
 }

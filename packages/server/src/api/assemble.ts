@@ -26,6 +26,7 @@ import { TransferCache } from '../documents/transfer-cache.ts'
 import { Turns } from '../documents/turns.ts'
 import { type FileService, fileService } from '../files/service.ts'
 import type { DocumentHistory } from '../history.ts'
+import { ForwardedEdits } from '../late/forwarded-edits.ts'
 import { LateChanges } from '../late/late-changes.ts'
 import { observedStore } from '../metrics/observed-store.ts'
 import { DocumentPeers } from '../peers/document-peers.ts'
@@ -120,7 +121,7 @@ export function assemble(options: DocumentServiceOptions): Parts {
       driftMsMax: limits.clockDriftMsMax,
       newDocument,
       previews,
-      late: new LateChanges({ store, pasts, nowMs, onWarning }),
+      late: new ForwardedEdits(new LateChanges({ store, pasts, nowMs, onWarning }), { store, nowMs, onWarning }),
       commit: (key, write) => committer.commit(key, write),
       isDraining: () => live.draining,
       remainsOf: async (key, copy) => ((await isLeftOut(store, key, copy)) ? () => true : keptVersions?.heldFor(key)),

@@ -2,7 +2,7 @@
 import { isSnapshot, openChange } from '@joinery/core'
 import { type DocumentHead, type DocumentKey, type LogEntry, readLog, type Store, StoreError } from '@joinery/sync'
 import type { EditTracer } from '../tracing/edit-tracer.ts'
-import { documentAttributes, isOfServer } from './attributes.ts'
+import { documentAttributes } from './attributes.ts'
 import { labelOf } from './document-name.ts'
 import { type ExistingDocument, type LoadedDocument, noteArrival } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
@@ -146,10 +146,10 @@ function apply({ doc, arrivals, bytes }: ExistingDocument, head: DocumentHead, {
 
 /**
  * Whether an outcome can be stored unchanged after what others have stored meanwhile. Not after a snapshot that was brought back, and not after changes of
- * the same authors: these may have been sent through both servers. Nor edits of a rich text after a request, as they may need a repair.
+ * the same authors: these may have been sent through both servers. Nor if it may need a repair.
  */
 export function canFollow(outcome: Outcome<unknown>, missed: readonly LogEntry[]): boolean {
-  if (outcome.editsRichText && missed.some(isOfServer)) return false
+  if (outcome.needsRepairAfter?.(missed)) return false
   const authors = new Set(outcome.headers?.map((header) => header?.actor))
   return missed.every(({ change }) => !isSnapshot(change) && !authors.has(openChange(change).header.actor))
 }

@@ -3,6 +3,7 @@ import type { ChangeHeader, Doc } from '@joinery/core'
 import {
   type DocumentHead,
   type DocumentKey,
+  type LogEntry,
   type NewEntry,
   plainValueOf,
   type Commit as StoreCommit,
@@ -47,8 +48,8 @@ export interface Outcome<A> {
    * need not be made again.
    */
   readonly isWhole?: boolean
-  /** Such changes may need a repair if they follow a request that their author had not seen. */
-  readonly editsRichText?: boolean
+  /** Whether they may need a repair after these entries, which the document has just taken in. */
+  readonly needsRepairAfter?: (missed: readonly LogEntry[]) => boolean
   /** The answer, given the head after the commit. */
   readonly answer: (head: DocumentHead) => A
 }

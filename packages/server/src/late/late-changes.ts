@@ -1,17 +1,16 @@
 /** Adds repairs to a commit whose changes have edited a rich text without knowing of a request. */
 import { type ActorId, type ChangeHeader, Doc, isSnapshot, type Struct } from '@joinery/core'
 import { partsAt } from '@joinery/core/internal'
-import type { Store } from '@joinery/sync'
-import { SERVER } from '../documents/arrivals.ts'
-import { writeEntryAttributes } from '../documents/attributes.ts'
+import type { LogEntry, Store } from '@joinery/sync'
+import { isOfServer } from '../documents/attributes.ts'
 import { labelOf } from '../documents/document-name.ts'
 import type { Repairs } from '../documents/inbox.ts'
 import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
 import type { Outcome } from '../documents/outcome.ts'
 import type { PastStates } from '../documents/past-states.ts'
 import { isServerActor } from '../documents/recovery.ts'
-import { applyOwnChange } from '../documents/revision.ts'
 import { copyActor } from '../since/copy-actor.ts'
+import { withRepairs } from './entries.ts'
 import { tailBefore } from './log-tail.ts'
 import { applyLate } from './repair.ts'
 import { RichTextWatch } from './watch.ts'
@@ -34,6 +33,8 @@ interface Run {
   readonly texts: Set<Struct>
 }
 
+const hasRequest = (entries: readonly LogEntry[]): boolean => entries.some(isOfServer)
+
 export class LateChanges implements Repairs {
   readonly #options: LateChangesOptions
 
@@ -47,27 +48,15 @@ export class LateChanges implements Repairs {
     const watch = new RichTextWatch(loaded.doc)
     const admitted = watch.during(admit)
     if (!watch.sawEdits) return admitted
-    const outcome = { ...admitted, editsRichText: true }
+    const outcome = { ...admitted, needsRepairAfter: hasRequest }
     const runs = runsOf(outcome.headers ?? [], watch)
     if (runs.length === 0 || outcome.entries.some(({ change }) => isSnapshot(change))) return outcome
     return this.#repaired({ ...loaded, doc: loaded.doc }, outcome, runs)
   }
 
   async #repaired<A>(loaded: ExistingDocument, outcome: Outcome<A>, runs: readonly Run[]): Promise<Outcome<A>> {
-    const { entries, sources = [] } = outcome
-    const changes = entries.map(({ change }) => change)
-    const repairs = await this.#repairs(loaded, changes, runs)
-    if (repairs.length === 0) return outcome
-    for (const repair of repairs) applyOwnChange(loaded.doc, repair)
-    const time = new Date(this.#options.nowMs()).toISOString()
-    const attributes = writeEntryAttributes({ node: SERVER, time, op: { type: 'none' } })
-    return {
-      ...outcome,
-      entries: [...entries, ...repairs.map((change) => ({ change, attributes }))],
-      // Of no session, so that the late author gets them, too.
-      sources: [...sources, ...repairs.map(() => this)],
-      isWhole: false,
-    }
+    const changes = outcome.entries.map(({ change }) => change)
+    return withRepairs(outcome, await this.#repairs(loaded, changes, runs), this.#options.nowMs())
   }
 
   /** Replays the commit on a copy, which is repaired after each late run. */

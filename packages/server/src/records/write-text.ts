@@ -27,19 +27,26 @@ export function writeText(target: Text, text: string): void {
 /** @param present the part of the text from `start` on that is replaced. */
 export function rewriteRange(target: Text, start: number, present: string, text: string): void {
   if (present === text) return
-  const matches = present === '' || text === '' ? [] : longest(matchesOf(present, text))
   let [from, to] = [0, 0]
-  for (const match of [...matches, { from: present.length, to: text.length, length: 0 }]) {
-    replace(target, start + to, present.slice(from, match.from), text.slice(to, match.to))
+  for (const match of commonRanges(present, text)) {
+    target.delete(start + to, match.from - from)
+    target.insert(start + to, text.slice(to, match.to))
     from = match.from + match.length
     to = match.to + match.length
   }
 }
 
-function replace(target: Text, position: number, present: string, text: string): void {
-  const { start, end } = textDifference(present, text)
-  target.delete(position + start, present.length - start - end)
-  target.insert(position + start, text.slice(start, text.length - end))
+/** The ranges that two texts have in common, ascending. Some are empty, and the last one ends with both texts. */
+export function* commonRanges(present: string, text: string): Generator<Match> {
+  const matches = present === '' || text === '' ? [] : longest(matchesOf(present, text))
+  let [from, to] = [0, 0]
+  for (const match of [...matches, { from: present.length, to: text.length, length: 0 }]) {
+    const { start, end } = textDifference(present.slice(from, match.from), text.slice(to, match.to))
+    yield { from, to, length: start }
+    yield { from: match.from - end, to: match.to - end, length: end + match.length }
+    from = match.from + match.length
+    to = match.to + match.length
+  }
 }
 
 /** Ascending in both texts. Lines that differ are compared word by word, as far as `ALIGNED_MAX` allows. */

@@ -11,7 +11,7 @@ import { editsOf, joined } from './edits.ts'
 import { ScopeSet } from './scope-set.ts'
 import { type Scope, Scopes } from './scopes.ts'
 import { isOutdated, isTransferred } from './transfers.ts'
-import { undeletedAbove } from './undeleted.ts'
+import { isInUndeleted } from './undeleted.ts'
 import { setsRecord, stepsOf, writesDifference } from './whole-values.ts'
 
 /** Edits of one operation that make one change. */
@@ -85,7 +85,7 @@ class Planner {
       this.#shapes.some(([doc, shape]) => writesDifference(doc, type, op, shape)) ||
       namesDeleted(present, past, type, op) ||
       namesMoved(present, past, type, op) ||
-      scopes.some(({ path }) => undeletedAbove(present, past, path.slice(0, -1)) !== undefined)
+      scopes.some((scope) => isInUndeleted(present, past, scope))
     )
   }
 

@@ -1,13 +1,15 @@
 /**
  * Undo brings a deleted record of a list back as a new element, which the changes of the copy do not reach. So they are
  * merged in a second copy, whose record first gets the present content, and the result is written to the new element.
+ * The same goes for the texts and lists below a restored key.
  */
-import { type Container, counterpart, type Doc, isSameJson, Rga, Struct } from '@joinery/core'
-import { childOf, type Found, fieldsOf, placeOf } from '@joinery/core/internal'
+import { type Container, counterpart, type Doc, isSameJson, Rga, Struct, Text } from '@joinery/core'
+import { below, childOf, type Found, fieldsOf, hasCopy, jsonOf, placeOf, presentIndices } from '@joinery/core/internal'
 import type { WriteContext } from '../records/context.ts'
 import { contentOf, isContainer } from '../records/places.ts'
 import { childAt } from '../records/pointers.ts'
 import { restore } from '../records/restore.ts'
+import { isRichText } from '../rich-text/stored.ts'
 import type { OfflineCopy } from './offline-copy.ts'
 import type { Scope } from './scopes.ts'
 
@@ -17,14 +19,31 @@ function isUndeleted(found: Found, present: Doc): boolean {
   return now instanceof Struct && now.id !== found.id
 }
 
-/** The outermost record on a path that undo has brought back. */
-export function undeletedAbove(present: Doc, seen: Doc, path: Scope['path']): Container | undefined {
+/** Whether all that remains of a text or list are copies, and none of them is an assigned value. */
+function isCopiedWhole(found: Found, present: Doc): boolean {
+  const seen = found instanceof Struct && isRichText(found) ? childOf(found, 'text') : found
+  if (!(seen instanceof Text || seen instanceof Rga) || seen.length === 0) return false
+  const now = counterpart(seen, present) as Text | Rga | undefined
+  if (now === undefined || ![0, seen.length - 1].every((index) => hasCopy(now, seen.idAt(index)))) return false
+  const isRestored = (at: number, index: number): boolean =>
+    now.idAt(at) !== seen.idAt(index) &&
+    (seen instanceof Text || isSameJson(jsonOf(below(seen, index)), jsonOf(below(now, at)) ?? null))
+  return presentIndices(now, seen).every((at, index) => at === undefined || isRestored(at, index))
+}
+
+function outermost(seen: Doc, path: Scope['path'], matches: (found: Found) => boolean): Container | undefined {
   let at = seen.find([])
   for (const step of path) {
     at = childAt(at, step)
-    if (isUndeleted(at, present)) return at
+    if (matches(at)) return at
   }
   return undefined
+}
+
+/** Whether an edit is in a record, text or list that undo has brought back. */
+export function isInUndeleted(present: Doc, seen: Doc, { path }: Scope): boolean {
+  const record = outermost(seen, path.slice(0, -1), (found) => isUndeleted(found, present))
+  return (record ?? outermost(seen, path, (found) => isCopiedWhole(found, present))) !== undefined
 }
 
 function childrenOf(found: Found): Container[] {
@@ -36,8 +55,9 @@ const withDescendants = (container: Container): Container[] => [
   ...childrenOf(container).flatMap(withDescendants),
 ]
 
-/** The outermost lists in a value that have such records. */
+/** The outermost lists and texts in a value that have such records, or were copied whole. */
 function listsIn(found: Found, present: Doc): Container[] {
+  if (isCopiedWhole(found, present)) return [found as Container]
   const content = childrenOf(found)
   if (content.some((element) => isUndeleted(element, present))) return [found as Rga]
   return content.flatMap((element) => listsIn(element, present))
@@ -45,8 +65,11 @@ function listsIn(found: Found, present: Doc): Container[] {
 
 /** The containers of the copy that have to be merged in this way for an edit. */
 function affected(present: Doc, seen: Doc, { path }: Scope): Container[] {
-  const record = undeletedAbove(present, seen, path)
-  if (record === undefined) return listsIn(path.reduce<Found>(childAt, seen.find([])), present)
+  const record = outermost(seen, path, (found) => isUndeleted(found, present))
+  if (record === undefined) {
+    const copied = outermost(seen, path, (found) => isCopiedWhole(found, present))
+    return copied ? [copied] : listsIn(path.reduce<Found>(childAt, seen.find([])), present)
+  }
   const name = path[depthOf(record)]
   // The record itself may be moved or deleted.
   if (name === undefined) return [placeOf(record).parent as Rga]

@@ -24,6 +24,29 @@ test('a write to a record that undo has brought back keeps the edits of others',
   ])
 })
 
+test.each(['undo', 'restore'])('a write reaches the texts and lists of a key that %s has brought back', async (how) => {
+  const shape = struct({ t: text(), r: richText(), p: list(struct({ x: lww<number>() })), q: list<number>() })
+  const at = new Requests({ m: orMap(shape) }, ({ m }) =>
+    m.set('k', { t: 'one two four', r: fromMarkdown('Title\n\nPay 200\n\nEnd'), p: [{ x: 1 }, { x: 2 }], q: [1, 2] }),
+  )
+  const p = [{ x: 9 }, { x: 2 }]
+  if (how === 'undo') at.editAndUndo(({ m }) => m.delete('k'))
+  else {
+    at.edit(({ m }) => m.delete('k'))
+    at.restore(1)
+  }
+  at.edit(({ m }) => m.get('k')?.t.insert(0, 'zero '))
+  const r = { markdown: 'Title\n\nPay 300 now\n\nEnd' }
+  await at.send([set(['m', 'k'], { t: 'one two three four', r, p, q: [2, 1] })], 1)
+  const record = at.device.root.m.get('k')!
+  expect({ ...record.toJSON(), r: `${record.r}` }).toEqual({
+    t: 'zero one two three four',
+    r: 'Title\nPay 300 now\nEnd',
+    p: [{ x: 9 }, { x: 2 }],
+    q: [2, 1],
+  })
+})
+
 test('such a record can be deleted beside another write', async () => {
   const at = rows()
   const [first, second] = at.device.root.l.ids() as [string, string]

@@ -2,7 +2,8 @@
 import type { Block, RichText } from '@joinery/core'
 import { toMarkdown } from '@joinery/prosemirror/markdown'
 import { expect, test } from 'vitest'
-import { openSocket, until } from '../live/harness.ts'
+import { heldSockets } from '../late/held-sockets.ts'
+import { until } from '../live/harness.ts'
 import { openBoard, schema } from './board.ts'
 import { normal, table } from './rich-text-stories.ts'
 
@@ -14,25 +15,18 @@ async function openHeld(markdown: string, nodeId = 'tablet') {
   const { at, doc: other, call, ops } = await openBoard()
   const write = (value: string) => ops([{ path: ['body'], of: 'richtext', type: 'set', markdown: value }])
   await write(markdown)
-  let waiting: (() => void)[] | undefined
-  const openHeldSocket = (url: string) => {
-    const socket = openSocket(url)
-    const send = socket.send.bind(socket)
-    socket.send = (data) => void (waiting?.push(() => send(data)) ?? send(data))
-    return socket
-  }
-  const doc = at.client('backend', { nodeId, openSocket: openHeldSocket }).open('board', schema)
+  const held = heldSockets()
+  const doc = at.client('backend', { nodeId, openSocket: held.openSocket }).open('board', schema)
   await doc.loaded
   const shown = () => [doc, other].map(({ root }) => toMarkdown(root.body.toJSON()))
   return {
     write,
     edit(mutate: (body: RichText) => void) {
-      waiting ??= []
+      held.hold()
       doc.change(({ body }) => mutate(body))
     },
     async expectAfterArrival(wanted: string) {
-      for (const send of waiting?.splice(0) ?? []) send()
-      waiting = undefined
+      held.release()
       await doc.saved()
       expect((await call('GET', '/richtext?path=body')).json.value).toBe(normal(wanted))
       await until(() => shown().every((each) => each === normal(wanted)))

@@ -1,0 +1,56 @@
+/** Reports the copies of list elements that received changes announce, and the elements that they edit. */
+import { packDot } from '../causality/dot.ts'
+import type { SchemaDoc } from '../document/doc.ts'
+import type { Container } from '../kernel/container.ts'
+import * as $ from '../kernel/members.ts'
+import { isMark } from '../kernel/restored.ts'
+import { firstDot, type Ids, type Run } from '../kernel/runs.ts'
+import { addressOf } from '../kernel/shared-edit-marks.ts'
+import { Rga } from '../types/rga.ts'
+
+/** The elements from `first` on replace earlier ones. */
+export interface CopiedRun {
+  readonly first: number
+  readonly count: number
+  /** An assignment deletes the original in the same change. A restoration copies what was deleted before. */
+  readonly isAssignment: boolean
+}
+
+export interface ListListener {
+  /** Called before the edit is applied to the container of the element. */
+  edited(list: Rga, element: number, container: Container): void
+  copied(list: Rga, run: CopiedRun): void
+}
+
+/** A document has one listener. */
+export function watchLists(doc: Pick<SchemaDoc, 'find'>, listener: ListListener): void {
+  const { site } = (doc.find([]) as Container)[$.place]
+  site.listener = {
+    edited: (list, element, container) => listener.edited(list as Rga, element, container),
+    joined(list, entries, deleted) {
+      if (!(list instanceof Rga)) return
+      const runs = entries.map(({ run }) => run)
+      for (const run of runs) {
+        if (run.deleted && isMark(list[$.sequence], run)) listener.copied(list, announcedBy(run, [deleted, runs]))
+      }
+    },
+  }
+}
+
+/** @param written the ids that the change has deleted or inserted. */
+function announcedBy(mark: Run, written: readonly (readonly Ids[])[]): CopiedRun {
+  const { count, placement } = mark
+  const original = packDot(placement.parentActor, placement.parentCounter)
+  const hasOriginal = (ids: Ids): boolean => original >= firstDot(ids) && original < firstDot(ids) + ids.count
+  return { first: firstDot(mark) + count, count, isAssignment: written.some((ids) => ids.some(hasOriginal)) }
+}
+
+/** Whether a copy has lost against a concurrent one. */
+export const isDropped = (list: Rga, element: number): boolean => list[$.restored].dropped.get(element) !== undefined
+
+/** Whether an element was deleted and copied. The copy may be deleted, too. */
+export const isReplaced = (list: Rga, element: number): boolean =>
+  list[$.shownAt](element) === undefined && list[$.standIn](element) !== element
+
+/** Identifies a list in all replicas. */
+export const listName = (list: Rga): string => JSON.stringify(addressOf(list))

@@ -1,0 +1,62 @@
+/** Notices the changes after which the copy of a list element may lack edits. Only a replay of the log can tell for sure. */
+import type { ChangeHeader, Doc, Head, Rga } from '@joinery/core'
+import { type Forwarded, isDropped, isReplaced, listName, watchLists } from '@joinery/core/internal'
+import { revisionOf } from '../documents/revision.ts'
+
+export class CopyWatch {
+  readonly #doc: Doc
+  /** The heads of the document before the first restoration since `reset`. */
+  #heads: readonly Head[] | undefined
+  /** The lists in which a change since `reset` has edited or assigned an element that a copy replaces. */
+  readonly #lists = new Set<Rga>()
+  /** What the last replay has found. Concurrent assignments are common, and need none in other lists. */
+  #restored: { readonly lists: ReadonlySet<string>; readonly revision: string | undefined } | undefined
+  #isWaiting = false
+
+  constructor(doc: Doc) {
+    this.#doc = doc
+    watchLists(doc, {
+      edited: (list, element) => {
+        if (isReplaced(list, element)) this.#lists.add(list)
+      },
+      copied: (list, { first, isAssignment }) => {
+        if (!isAssignment) {
+          this.#heads ??= doc.heads()
+          this.#restored = undefined
+        } else if (isDropped(list, first)) this.#lists.add(list)
+      },
+    })
+  }
+
+  reset(): void {
+    this.#heads = undefined
+    if (this.#lists.size > 0) this.#lists.clear()
+  }
+
+  /** Whether anything was noticed since `reset`. */
+  get isAlerted(): boolean {
+    return this.#heads !== undefined || this.#lists.size > 0
+  }
+
+  /** @param headers of the changes since `reset`. */
+  needsReplay(headers: readonly (ChangeHeader | undefined)[]): boolean {
+    if (this.#heads !== undefined && (this.#isWaiting || !followAll(headers, this.#heads))) return true
+    const known = this.#restored?.revision === revisionOf(this.#doc) ? this.#restored?.lists : undefined
+    return [...this.#lists].some((list) => known?.has(listName(list)) ?? true)
+  }
+
+  noteReplay({ restoredLists, isWaiting }: Forwarded): void {
+    this.#isWaiting = isWaiting
+    this.#restored = { lists: restoredLists, revision: revisionOf(this.#doc) }
+  }
+}
+
+/** Whether changes have one author, who had seen all that these heads stand for. */
+function followAll(headers: readonly (ChangeHeader | undefined)[], heads: readonly Head[]): boolean {
+  const [first] = headers
+  if (first === undefined || headers.some((header) => header?.actor !== first.actor)) return false
+  return heads.every(
+    ({ actor, counter }) =>
+      actor === first.actor || first.deps.some((dep) => dep.actor === actor && dep.counter >= counter),
+  )
+}

@@ -1,0 +1,111 @@
+/** Adds a repair to a commit that makes the edits of a deleted list element concurrent with its restoration. */
+import { Doc, isSnapshot } from '@joinery/core'
+import { forwardEdits } from '@joinery/core/internal'
+import { type DocumentHead, type LogEntry, type NewEntry, readLog, type Store } from '@joinery/sync'
+import { documentAttributes } from '../documents/attributes.ts'
+import { labelOf } from '../documents/document-name.ts'
+import type { Repairs } from '../documents/inbox.ts'
+import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
+import type { Outcome } from '../documents/outcome.ts'
+import { commonRanges } from '../records/write-text.ts'
+import { copyActor } from '../since/copy-actor.ts'
+import { CopyWatch } from './copy-watch.ts'
+import { isRepair, withRepairs } from './entries.ts'
+
+/** A compaction may replace the snapshot while the log is read. */
+const READS_MAX = 3
+
+export interface ForwardedEditsOptions {
+  readonly store: Pick<Store, 'log' | 'snapshot'>
+  readonly nowMs: () => number
+  readonly onWarning: ((message: string, cause: unknown) => void) | undefined
+}
+
+interface StoredLog {
+  readonly parts: readonly Uint8Array[]
+  readonly entries: readonly LogEntry[]
+}
+
+export class ForwardedEdits implements Repairs {
+  readonly #inner: Repairs
+  readonly #options: ForwardedEditsOptions
+  readonly #watches = new WeakMap<Doc, CopyWatch>()
+
+  /** @param inner the repairs that come first. */
+  constructor(inner: Repairs, options: ForwardedEditsOptions) {
+    this.#inner = inner
+    this.#options = options
+  }
+
+  admit<A>(loaded: LoadedDocument | undefined, admit: () => Outcome<A>): Outcome<A> | Promise<Outcome<A>> {
+    if (loaded?.doc === undefined) return this.#inner.admit(loaded, admit)
+    const { doc, head } = loaded
+    if (!this.#watches.has(doc)) this.#watches.set(doc, new CopyWatch(doc))
+    const watch = this.#watches.get(doc) as CopyWatch
+    watch.reset()
+    const review = (admitted: Outcome<A>): Outcome<A> | Promise<Outcome<A>> => {
+      const needsRepairAfter = (missed: readonly LogEntry[]) =>
+        watch.isAlerted || admitted.needsRepairAfter?.(missed) === true
+      const outcome = { ...admitted, needsRepairAfter }
+      const { entries, headers = [] } = outcome
+      if (!watch.isAlerted || entries.length === 0 || entries.some(hasSnapshot)) return outcome
+      return watch.needsReplay(headers) ? this.#repaired({ doc, head }, outcome, watch) : outcome
+    }
+    const admitted = this.#inner.admit(loaded, admit)
+    return admitted instanceof Promise ? admitted.then(review) : review(admitted)
+  }
+
+  async #repaired<A>(
+    { doc, head }: Pick<ExistingDocument, 'doc' | 'head'>,
+    outcome: Outcome<A>,
+    watch: CopyWatch,
+  ): Promise<Outcome<A>> {
+    const { store, nowMs, onWarning } = this.#options
+    // The changes are valid without a repair, and refusing them would lose their author's work.
+    const onError = (error: unknown): void =>
+      onWarning?.(`edits of a deleted record in ${labelOf(head.key)} could not be repeated in its restored copy`, error)
+    let repair: Uint8Array | undefined
+    try {
+      const stored = await storedLog(store, head, doc)
+      const entries = [...stored.entries, ...outcome.entries]
+      const forwarded = forwardEdits({
+        parts: stored.parts,
+        changes: entries.map(({ change }) => change),
+        firstNew: stored.entries.length,
+        isForwarded: (index) => isRepair(entries[index] as NewEntry),
+        actor: copyActor(doc, doc),
+        matchTexts: commonRanges,
+        onError,
+      })
+      watch.noteReplay(forwarded)
+      repair = forwarded.change
+    } catch (error) {
+      onError(error)
+    }
+    return withRepairs(outcome, repair === undefined ? [] : [repair], nowMs())
+  }
+}
+
+const hasSnapshot = ({ change }: Pick<NewEntry, 'change'>): boolean => isSnapshot(change)
+
+/** The document up to its last snapshot, which may be an entry of the log, and the entries after that. */
+async function storedLog(
+  store: ForwardedEditsOptions['store'],
+  head: DocumentHead,
+  { actor }: Doc,
+): Promise<StoredLog> {
+  const { key, incarnation, version } = head
+  for (let reads = 0; reads < READS_MAX; reads += 1) {
+    const found = await store.snapshot(key)
+    const snapshot = found?.incarnation === incarnation ? found : undefined
+    const entries = await readLog(store, head, {
+      after: snapshot?.version ?? documentAttributes(head).base,
+      upTo: version,
+    })
+    if (entries === undefined) continue
+    const start = entries.findLastIndex(hasSnapshot) + 1
+    const first = snapshot?.bytes ?? new Doc({ actor, incarnation }).snapshot()
+    return { parts: [first, ...entries.slice(0, start).map(({ change }) => change)], entries: entries.slice(start) }
+  }
+  throw new Error('the log does not continue the snapshot')
+}

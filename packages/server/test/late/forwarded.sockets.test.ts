@@ -1,0 +1,35 @@
+/** Clients whose edit and undo cross on their way to the server. */
+import { defineSchema, list, pnCounter, struct, text } from '@joinery/core'
+import { expect, test } from 'vitest'
+import { startPeople } from '../live/people.ts'
+import { heldSockets } from './held-sockets.ts'
+
+const schema = defineSchema({ cards: list(struct({ title: text(), votes: pnCounter() })) })
+
+test.each(['undo', 'restore', 'late undo'])('an edit of a deleted record outlasts its %s', async (how) => {
+  const at = await startPeople()
+  const held = heldSockets()
+  const online = at.client('backend', { nodeId: 'phone' }).open('board', schema)
+  await online.loaded
+  online.change(({ cards }) => cards.push({ title: 'one three', votes: 1 }), { undo: false })
+  await online.saved()
+  const { version } = (await at.call('backend', 'GET', 'docs/board')).json
+  const offline = at.client('backend', { nodeId: 'tablet', openSocket: held.openSocket }).open('board', schema)
+  await offline.loaded
+
+  held.hold()
+  const [undoer, editor] = how === 'late undo' ? [offline, online] : [online, offline]
+  const { undo } = undoer
+  editor.change(({ cards }) => cards.get(0)?.title.insert(4, 'two '))
+  editor.change(({ cards }) => cards.get(0)?.votes.increment())
+  undoer.change(({ cards }) => cards.delete(0))
+  if (how !== 'restore') undo.undo()
+  await online.saved()
+  if (how === 'restore') await at.call('backend', 'POST', 'docs/board/restore', { version })
+  held.release()
+  await offline.saved()
+
+  const wanted = { cards: [{ title: 'one two three', votes: 2 }] }
+  expect((await at.call('backend', 'GET', 'docs/board')).json.value).toEqual(wanted)
+  await expect.poll(() => [online.toJSON(), offline.toJSON()]).toEqual([wanted, wanted])
+})
