@@ -60,6 +60,11 @@ export function* removedValuesIn(map: OrMap): Iterable<Container> {
   for (const { key, child } of map.slots.all()) if (child && !map.has(key) && !child.isBottom()) yield child
 }
 
+/** The time of the write that makes a key show; 0 if it is absent. */
+export function lastEditTime(map: OrMap, key: string): number {
+  return map.presence(key)?.time ?? 0
+}
+
 /** Whether another replica has made the last edit of a key, and after a given time. */
 export function isEditedElsewhereAfter(map: OrMap, key: string, timeMicros: number): boolean {
   const last = map.presence(key)

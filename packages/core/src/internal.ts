@@ -22,6 +22,7 @@ export {
   isEditedElsewhereAfter,
   isUnwritten,
   keepPresent,
+  lastEditTime,
   partsAt,
   placeOf,
   removedValuesIn,

@@ -1,6 +1,15 @@
 /** Operations on the typed values of a map. Those of `@joinery/sync` would write plain JSON in their place. */
-import { Doc, type JsonValue, OrMap, Struct, specOf } from '@joinery/core'
-import { below, childOf, fits, isEditedElsewhereAfter, isObject, type JsonObject } from '@joinery/core/internal'
+import { Doc, type JsonValue, OrMap, type Stamp, Struct, specOf } from '@joinery/core'
+import {
+  below,
+  childOf,
+  fits,
+  isEditedElsewhereAfter,
+  isObject,
+  type JsonObject,
+  keepPresent,
+  lastEditTime,
+} from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
 import { applyOperation, type Operation, OperationError } from '@joinery/sync'
 import { array, member, onlyMembers, stampOf, text } from '@joinery/sync/internal'
@@ -33,7 +42,7 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
   return set(map, op, shape, context)
 }
 
-/** A register beside another value would show only until the next edit of that value. */
+/** A register in front of another value would show only until the next edit of that value. */
 function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): boolean {
   onlyMembers(op, 'key', 'value', 'ts_unix_ns')
   const [key, value] = [text(op, 'key'), member(op, 'value')]
@@ -45,12 +54,26 @@ function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): bo
     return true
   }
   if (!setsContainer(map, op)) return false
+  if (timeMicros !== undefined && timeMicros < (map.writes(key)[0]?.timeMicros ?? 0)) return true
   if (map.getLww(key) !== undefined) map.open(key, specFor('lww')).observedReset()
-  if (writeTyped(map, key, value, shape.inner, context)) return true
-  const isJson = fits(below(map, key), value)
-  if (isJson) writeJson(map, [key], value, context)
-  else removeKey(map, key, context)
-  return isJson
+  if (!writeTyped(map, key, value, shape.inner, context)) {
+    if (!fits(below(map, key), value)) {
+      removeKey(map, key, context)
+      return false
+    }
+    writeJson(map, [key], value, context)
+  }
+  writeHiddenRegister(map, key, value, stampOf(op, context))
+  return true
+}
+
+/** Released programs read the value of a `set` with `getLww`, and rely on its timestamp against an earlier `set`. */
+function writeHiddenRegister(map: OrMap, key: string, value: JsonValue, stamp: Stamp): void {
+  const shown = childOf(map, key)
+  if (shown === undefined || map.getLww(key) !== undefined) return
+  keepPresent(shown)
+  const latest = lastEditTime(map, key) - 1
+  map.setLww(key, value, { ...stamp, timeMicros: Math.min(latest, stamp.timeMicros ?? latest) })
 }
 
 function merge(map: OrMap, members: Operation, shape: Shape, context: WriteContext): void {

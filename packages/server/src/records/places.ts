@@ -19,12 +19,12 @@ export function* contentOf(found: Found): Iterable<Found> {
   if (found instanceof Tree) yield* found
   else if (found instanceof Rga) for (let i = 0; i < found.length; i += 1) yield below(found, i)
   else if (found instanceof OrMap) {
-    let hasContainers = false
+    const typed = new Set<string | number>()
     for (const container of containersIn(found)) {
-      hasContainers = true
+      typed.add(placeOf(container).step)
       yield container
     }
     // Listing the keys takes long in a large map, and plain values alone say nothing.
-    if (hasContainers) yield* found.keys().map((key) => found.getLww(key) as Found)
+    if (typed.size > 0) yield* found.keys().map((key) => (typed.has(key) ? undefined : (found.getLww(key) as Found)))
   }
 }

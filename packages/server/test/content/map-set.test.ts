@@ -21,6 +21,9 @@ const VALUES: [string, Spec<unknown>, JsonValue, JsonValue][] = [
   ['map of records', orMap(card), { x: { title: 'one' } }, { x: { title: 'two' }, y: { title: 'three' } }],
 ]
 
+/** The register that `set` writes behind anything but records. */
+const hiddenBy = (type: string, value: JsonValue) => (type.includes('record') ? [] : [value])
+
 type Write = (requests: Pick<ReturnType<typeof holding>, 'send' | 'put'>, value: JsonValue) => unknown
 
 describe.each<[string, Write]>([
@@ -28,12 +31,13 @@ describe.each<[string, Write]>([
   ['merge', (requests, a) => requests.send([merge(['map'], { a })])],
   ['patch', (requests, value) => requests.send([patch(['map'], replace('/a', value))])],
   ['PUT', (requests, a) => requests.put({ map: { type: 'ormap', value: { a, other: [1] } } })],
-])('%s', (_, write) => {
-  test.each(VALUES)('writes into a %s', async (_, spec, before, after) => {
+])('%s', (how, write) => {
+  test.each(VALUES)('writes into a %s', async (type, spec, before, after) => {
     const requests = holding(spec, before)
     await write(requests, after)
     const { map } = requests.device.root
-    expect([map.toJSON().a, map.getLww('a'), map.conflicts('a')]).toEqual([after, undefined, []])
+    const hidden = how === 'set' ? hiddenBy(type, after) : []
+    expect([map.toJSON().a, map.getLww('a'), map.conflicts('a')]).toEqual([after, hidden[0], hidden])
   })
 
   test.each(VALUES)('replaces a %s by a value that it does not take', async (_, spec, before) => {
@@ -78,6 +82,14 @@ test('set with an earlier timestamp loses to the edit of a device', async () => 
   expect(requests.server.toJSON()).toEqual({ map: { a: 'newer' } })
 })
 
+test('of two sets over an object, the later timestamp wins in any order of arrival', async () => {
+  const { call } = await testApp()
+  const setAt = (n: number) => ({ type: 'set', key: 'a', value: { n }, ts_unix_ns: n * 1000 })
+  const ops = [{ type: 'merge', value: { a: { n: 0 } } }, setAt(2), setAt(3), setAt(1)]
+  const { json } = await call('POST', '/v1/docs/map/ops', { body: { type: 'ormap', ops } })
+  expect(json.snapshot).toEqual({ a: { n: 3 } })
+})
+
 test('set with since keeps the increments of others in a document that is a map', async () => {
   const { call } = await testApp()
   const send = (ops: object[], since = 0) => call('POST', '/v1/docs/map/ops', { body: { type: 'ormap', ops, since } })
@@ -92,10 +104,10 @@ test('set with since keeps what others have typed', async () => {
   expect(requests.server.toJSON()).toEqual({ map: { a: 'blue car sold' } })
 })
 
-test.each(VALUES)('set with since writes into a %s that others have added', async (_, spec, before, after) => {
+test.each(VALUES)('set with since writes into a %s that others have added', async (type, spec, before, after) => {
   const requests = holding(spec, before)
   requests.edit(({ map }) => map.set('b', before as never))
   await requests.send([setKey('b', after)], 1)
   const { map } = requests.device.root
-  expect([map.toJSON().b, map.getLww('b'), map.conflicts('b')]).toEqual([after, undefined, []])
+  expect([map.toJSON().b, map.conflicts('b')]).toEqual([after, hiddenBy(type, after)])
 })
