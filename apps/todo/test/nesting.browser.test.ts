@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 /** Sub-items in Chromium: two people, with the keyboard and by dragging. */
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, it } from 'vitest'

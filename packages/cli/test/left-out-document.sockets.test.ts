@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 /** A document that the backup of a damaged store left out has lost its grants, and its files are still there. */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'

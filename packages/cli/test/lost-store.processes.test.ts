@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 /** A server exits when its store has to be reopened, so that its supervisor restarts it. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'

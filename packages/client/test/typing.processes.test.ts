@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 /** `typing/` compiles: mistakes are refused, and programs like them are not. */
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'

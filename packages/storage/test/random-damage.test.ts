@@ -1,3 +1,4 @@
+// Release test: random histories take long.
 import { closeSync, cpSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Store } from '@joinery/sync'

@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 import type { Commit, DocumentHead, LogEntry, Store, StoredSnapshot } from '@joinery/sync'
 import { expect, test } from 'vitest'
 import { memoryMedium, memoryStore } from '../src/memory.ts'

@@ -1,3 +1,4 @@
+// Release test: random histories take long.
 /**
  * Tabs of one browser at random. Whatever was durable is there in the end, once, and in the order in which its tab wrote it; also where the
  * line to the server breaks, and where somebody else deletes the document and begins it anew: then it is in the new one, or set aside, or was

@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 /** Documents with very many parts or actors: anything with quadratic cost would never end here. */
 import { describe, expect, it } from 'vitest'
 import { readWtf8, writeWtf8 } from '../../src/codec/wtf8.ts'

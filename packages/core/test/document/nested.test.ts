@@ -1,3 +1,4 @@
+// Release test: random histories take long.
 import { documentTypes, testDocument } from '@joinery/testing'
 import { afterEach, describe, test } from 'vitest'
 

@@ -1,3 +1,4 @@
+// Release test: random histories take long.
 /** Undo takes back what one did oneself: what others wrote stays, and what was there before comes back whole. */
 import { describe, expect, it } from 'vitest'
 import {

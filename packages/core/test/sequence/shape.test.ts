@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 /** Shapes that ruin careless structures, at a size where a quadratic one would not finish. */
 import { describe, expect, test } from 'vitest'
 import { type Placement, Sequence } from '../../src/sequence/sequence.ts'

@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 /** The table that finds the row of a key, beside a plain `Map`, on the same random steps. */
 import { expect, it } from 'vitest'
 import { KeyRows, NONE } from '../../src/kernel/key-rows.ts'

@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 /** Texts with the usual nodes of TipTap that are read, edited and written back while nobody else writes. */
 import { actorId, Doc, HybridClock, type RichNode, replicaId, type Struct, specOf } from '@joinery/core'
 import { fromHtml } from '@joinery/prosemirror/html'

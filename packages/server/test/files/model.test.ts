@@ -1,3 +1,4 @@
+// Release test: random histories take long.
 /** No acknowledged file that a document refers to is ever missing, and no foreign object is touched. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

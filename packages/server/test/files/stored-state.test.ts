@@ -1,3 +1,4 @@
+// Release test: random histories take long.
 /** In random concurrent histories of every type, each hash that a public member returns counts as a reference. */
 import { Doc, type JsonValue } from '@joinery/core'
 import { newActor } from '@joinery/core/system'

@@ -1,3 +1,4 @@
+// Release test: random histories take long.
 /** Deleting a record and undoing that changes nothing for a colleague who edits it meanwhile, in any order of arrival. */
 import { defineSchema, type FieldSpecs, list, orMap, struct } from '@joinery/core'
 import { historyRuns, seededRandom } from '@joinery/testing'

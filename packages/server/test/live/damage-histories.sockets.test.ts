@@ -1,3 +1,4 @@
+// Release test: random histories take long.
 /** Whatever a document has been through, an owner's device that has all of it repairs any one damaged record. */
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

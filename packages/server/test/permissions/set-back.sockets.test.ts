@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 /** A store goes back in time, and devices have changes that it lacks. */
 import { defineSchema, list } from '@joinery/core'
 import { expect, test } from 'vitest'

@@ -1,3 +1,4 @@
+// Release test: takes over ten seconds.
 /**
  * Two histories under one actor, where changes are not signed: a node whose disk was put back or copied writes under dots that it used
  * before. Each of these was a counter-example to a simpler rule.
