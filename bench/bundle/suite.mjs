@@ -69,10 +69,12 @@ const bundles = [
 
 const at = (name) => `${name}@${versionOf(name)}`
 const installed = () => {
-  const what = pack(() => false)
+  const [whole, web] = pack((name) => name === 'web')
+  const what = [whole]
   return [
     { subject: 'joinery', has: 'library, client, hooks, sync server with SQLite and LevelDB, catalog, cluster', what },
     { subject: 'joinery', has: 'the same without the stores', what, flags: ['--omit=optional'] },
+    { subject: '@joinery/web', has: 'library, client, hooks and editor bindings', what: [`joinery@file:${web}`] },
     { subject: 'yjs', has: 'with y-websocket and y-indexeddb', what: ['yjs', 'y-websocket', 'y-indexeddb'].map(at) },
     { subject: 'tinybase', has: 'everything except peer dependencies', what: [at('tinybase')] },
     { subject: 'automerge-repo', has: 'without connection and storage', what: [at('@automerge/automerge-repo')] },

@@ -4,7 +4,7 @@
  */
 import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { nameInJoinery, packages, placeInJoinery, publishedExports, readManifest, root } from './packages.mjs'
+import { commonFields, nameInJoinery, packages, placeInJoinery, publishedExports, root } from './packages.mjs'
 
 /** Its command and its modules are `joinery` itself. */
 const WITHOUT_ALIAS = 'cli'
@@ -23,8 +23,7 @@ function exportedPaths({ name, manifest }) {
 
 /** Writes each into a folder of its own. @param {string} into @returns {string[]} the folders */
 export function writeAliases(into) {
-  const { version, license, type, sideEffects, engines, keywords, publishConfig } =
-    /** @type {Record<string, unknown>} */ (/** @type {unknown} */ (readManifest(root)))
+  const common = commonFields()
   return packages()
     .filter(({ name }) => name !== WITHOUT_ALIAS)
     .map((one) => {
@@ -41,23 +40,15 @@ export function writeAliases(into) {
         exports[path] = `${module}.js`
       }
       const { name, description } = one.manifest
+      const peers = (INSTALLED_WITH[one.name] ?? []).map((peer) => [peer, one.manifest.peerDependencies?.[peer]])
       const manifest = {
         name,
-        version,
         description,
-        keywords,
-        license,
-        type,
-        sideEffects,
-        engines,
-      }
-      const peers = (INSTALLED_WITH[one.name] ?? []).map((peer) => [peer, one.manifest.peerDependencies?.[peer]])
-      const rest = {
-        publishConfig,
+        ...common,
         exports: { ...exports, './package.json': './package.json' },
-        dependencies: { joinery: version, ...Object.fromEntries(peers) },
+        dependencies: { joinery: common.version, ...Object.fromEntries(peers) },
       }
-      writeFileSync(join(folder, 'package.json'), `${JSON.stringify({ ...manifest, ...rest }, null, 2)}\n`)
+      writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
       writeFileSync(join(folder, 'README.md'), readme(name, description))
       copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'))
       return folder

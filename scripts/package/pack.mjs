@@ -5,13 +5,16 @@ import { basename, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { writeAliases } from './aliases.mjs'
 import { root } from './packages.mjs'
+import { writeWebPackage } from './web.mjs'
 
 /** @param {(name: string) => boolean} [wanted] which packages beside `joinery` @returns {string[]} the tarballs, that of `joinery` first */
 export function pack(wanted = () => true) {
   const release = join(root, 'release')
   rmSync(release, { recursive: true, force: true })
   mkdirSync(release)
-  const others = writeAliases(join(release, 'packages')).filter((folder) => wanted(basename(folder)))
+  const into = join(release, 'packages')
+  const others = writeAliases(into).filter((folder) => wanted(basename(folder)))
+  if (wanted('web')) others.push(writeWebPackage(join(into, 'web')))
   return [root, ...others].map((folder) => {
     const answer = execFileSync('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', release], {
       cwd: folder,

@@ -27,6 +27,13 @@ const NOT_FOR_USERS = 'test-servers'
 /** @param {string} folder @returns {Manifest} */
 export const readManifest = (folder) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
 
+/** The fields that every published manifest takes from that of `joinery`. */
+export function commonFields() {
+  const { version, license, type, sideEffects, engines, keywords, publishConfig } =
+    /** @type {Record<string, unknown>} */ (/** @type {unknown} */ (readManifest(root)))
+  return { version, keywords, license, type, sideEffects, engines, publishConfig }
+}
+
 /** @returns {Package[]} */
 export const packages = () =>
   readdirSync(join(root, 'packages'))
