@@ -20,10 +20,17 @@ export interface PageServer {
 
 const page = '<!doctype html><meta charset="utf-8"><title>test</title><script type="module" src="/page.js"></script>'
 
+export interface PageOptions {
+  /** Serves each module behind an `import()` as `/chunks/NAME-HASH.js`, and shared code as `/chunks/chunk-HASH.js`. */
+  readonly splitting?: boolean
+}
+
 /** Bundles the script and serves it on a free port of the loopback. */
-export async function servePage(script: URL): Promise<PageServer> {
+export async function servePage(script: URL, { splitting = false }: PageOptions = {}): Promise<PageServer> {
   const { outputFiles } = await build({
-    entryPoints: [fileURLToPath(script)],
+    entryPoints: { page: fileURLToPath(script) },
+    chunkNames: 'chunks/[name]-[hash]',
+    splitting,
     bundle: true,
     write: false,
     outdir: '/',
@@ -36,10 +43,10 @@ export async function servePage(script: URL): Promise<PageServer> {
     sourcemap: 'external',
     logLevel: 'silent',
   })
-  const textOf = (ending: string) => outputFiles.find(({ path }) => path.endsWith(ending))!.text
-  const code = textOf('.js')
+  const textOf = (url: string | undefined) => outputFiles.find(({ path }) => path === url)?.text
   const server = createServer((request, response) => {
-    const isScript = request.url === '/page.js'
+    const code = textOf(request.url)
+    const isScript = code !== undefined
     // A page that is not there stays that: Chromium asks for an icon.
     response.statusCode = isScript || request.url === '/' ? 200 : 404
     response.setHeader('content-type', isScript ? 'text/javascript; charset=utf-8' : 'text/html; charset=utf-8')
@@ -49,7 +56,7 @@ export async function servePage(script: URL): Promise<PageServer> {
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
-  const map = new SourceMap(JSON.parse(textOf('.map')))
+  const map = new SourceMap(JSON.parse(textOf('/page.js.map')!))
   return {
     port,
     url: `http://127.0.0.1:${port}/`,

@@ -3,6 +3,7 @@ import type { ActorId } from '@joinery/core'
 import type { IndexedDbStoreOptions } from '@joinery/storage/indexeddb'
 import { defaultIndexedDbLimits } from '@joinery/storage/indexeddb/limits'
 import { afterRunning } from '@joinery/storage/indexeddb/timeout'
+import { openBasicStore } from '@joinery/storage/internal/basic-indexeddb'
 import { type Store, StoreError } from '@joinery/sync'
 import type { Shelf, StorageProvider } from '../storage-provider.ts'
 import { Bus, type TabsPlatform } from './bus.ts'
@@ -79,11 +80,8 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
   }
 }
 
-/** Only the tab that has the storage open needs this code. A page that cannot load it works in memory, and tries again. */
+/** Not loaded on demand: a tab may be elected long after it was opened, when a deployment has removed its chunks. */
 async function openIndexedDb(options: IndexedDbStoreOptions): Promise<Store> {
-  const { openBasicStore } = await import('@joinery/storage/internal/basic-indexeddb').catch((cause: unknown) => {
-    throw new StoreError('STORE_IO', 'a part of the application could not be loaded', { cause })
-  })
   const store: SharedStore = await openBasicStore(options)
   return store as Store
 }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import type { BrowserContext, Page } from 'playwright-core'
 import { afterAll, afterEach, beforeAll } from 'vitest'
 import { startBrowser, type TestBrowser } from '../../../../scripts/browser/chromium.ts'
-import { type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
+import { type PageOptions, type PageServer, servePage } from '../../../../scripts/browser/page-server.ts'
 import { patienceMs } from '../../../../scripts/vitest/patience.ts'
 import { schema } from '../live/edits.mjs'
 import { open, until } from '../live/support.ts'
@@ -84,13 +84,13 @@ export function otherOrigin(url: string): string {
   return url.replace('127.0.0.1', 'localhost')
 }
 
-export function sdkPages(): SdkPages {
+export function sdkPages(pageOptions?: PageOptions): SdkPages {
   let browser: TestBrowser
   let pages: PageServer
   let server: ServerProcess
   let line: CuttableLine
   const begin = async (): Promise<void> => {
-    pages = await servePage(new URL('sdk-page.ts', import.meta.url))
+    pages = await servePage(new URL('sdk-page.ts', import.meta.url), pageOptions)
     const origins = [pages.url, otherOrigin(pages.url)].map((url) => url.replace(/\/$/, ''))
     server = await startServer(
       'memory:',

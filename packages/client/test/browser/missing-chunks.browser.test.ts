@@ -1,0 +1,60 @@
+// Release test: takes several seconds in a browser.
+/** A page whose bundler splits code, and which cannot load the chunks behind `import()`. */
+import { expect, it } from 'vitest'
+import { sdkPages, type Tab } from './pages.ts'
+
+const { line, newTab, started, stored } = sdkPages({ splitting: true })
+const named = (name: string) => ({ nodeId: name, database: name, id: name })
+
+/** Makes further chunks unavailable, as a deployment does. */
+const removeChunks = ({ page }: Tab) => page.route('**/chunks/*', (route) => route.fulfill({ status: 404 }))
+
+async function startedWithoutChunks(name: string): Promise<Tab> {
+  const tab = await newTab()
+  await removeChunks(tab)
+  expect(await tab.start({ url: line().url, ...named(name) })).toBeUndefined()
+  return tab
+}
+
+it('keeps offline edits for the next visit, and sends them when the network returns', async () => {
+  line().cut()
+  const first = await startedWithoutChunks('alone')
+  await first.edit(['offline'])
+  await first.durable()
+  await first.leave()
+  const next = await startedWithoutChunks('alone')
+  expect(await next.state()).toMatchObject({ items: ['offline'], pending: 1, durable: true })
+  line().restore()
+  expect(await next.saved()).toBeUndefined()
+  expect((await stored('alone')).items).toEqual(['offline'])
+})
+
+it('takes over from the storage tab', async () => {
+  const first = await started(named('deployed'))
+  const second = await started(named('deployed'))
+  await removeChunks(second)
+  await first.leave()
+  await second.edit(['after'])
+  await second.until(({ pending }) => pending === 0, 'the server')
+  expect((await stored('deployed')).items).toEqual(['after'])
+})
+
+it('shares the storage and the connection with a newer tab', async () => {
+  line().cut()
+  const stale = await startedWithoutChunks('beside')
+  await stale.edit(['stale'])
+  const fresh = await started(named('beside'))
+  await fresh.until(({ durable, items }) => durable && items.includes('stale'), 'the shared storage')
+  await fresh.edit(['fresh'])
+  line().restore()
+  expect(await Promise.all([stale.saved(), fresh.saved()])).toEqual([undefined, undefined])
+  expect((await stored('beside')).items).toEqual(['stale', 'fresh'])
+})
+
+it('rejects a call that needs a chunk, and continues to sync', async () => {
+  const tab = await startedWithoutChunks('rejected')
+  await expect(tab.discard()).rejects.toThrow('a part of the application could not be loaded')
+  await tab.edit(['kept'])
+  expect(await tab.saved()).toBeUndefined()
+  expect((await stored('rejected')).items).toEqual(['kept'])
+})
