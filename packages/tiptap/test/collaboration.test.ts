@@ -206,6 +206,17 @@ describe('a comment', () => {
     expect(shownComments(ada.state)).toMatchObject([{ quote: '', range: undefined }])
   })
 
+  test('has its range and quote in the transaction that changes its text', async () => {
+    const { ada, sync } = await pair()
+    comment(ada, 'noon', 'Too late?')
+    await sync()
+    type(ada, ' home', 'Sail')
+    type(ada, 'o', 'no')
+    expect(shownComments(ada.state)).toMatchObject([{ quote: 'nooon', range: rangeOf(ada, 'nooon') }])
+    ada.commands.deleteRange(rangeOf(ada, 'nooon'))
+    expect(shownComments(ada.state)).toMatchObject([{ quote: '', range: undefined }])
+  })
+
   test('overlaps a concurrent one', async () => {
     const { ada, ben, sync } = await pair()
     comment(ada, 'at noon', 'When?')

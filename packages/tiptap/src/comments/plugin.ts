@@ -3,7 +3,7 @@ import { type EditorState, Plugin, PluginKey, type PluginView } from '@tiptap/pm
 import { Decoration, DecorationSet, type EditorView } from '@tiptap/pm/view'
 import { type CollaborationOptions, documentOf, textOf, threadsOf } from '../options.ts'
 import { highlightOf } from './mark.ts'
-import { type Located, locate, NO_THREADS, type ShownThread } from './shown.ts'
+import { type Located, locate, mapThreads, NO_THREADS, type ShownThread } from './shown.ts'
 
 interface State {
   readonly located: Located
@@ -12,7 +12,7 @@ interface State {
 
 const key = new PluginKey<State>('joinery-comments')
 
-/** Returns the open threads in the order of the text. They are updated in a transaction right after each change. */
+/** Returns the open threads in the order of the text. New ones arrive in a transaction right after the change. */
 export const shownComments = (state: EditorState): readonly ShownThread[] =>
   (key.getState(state)?.located ?? NO_THREADS).threads
 
@@ -21,7 +21,11 @@ export function commentsPlugin(options: CollaborationOptions): Plugin<State> {
     key,
     state: {
       init: () => ({ located: NO_THREADS, decorations: DecorationSet.empty }),
-      apply: (tr, state) => tr.getMeta(key) ?? { ...state, decorations: state.decorations.map(tr.mapping, tr.doc) },
+      apply: (tr, state) =>
+        tr.getMeta(key) ?? {
+          located: mapThreads(state.located, tr),
+          decorations: state.decorations.map(tr.mapping, tr.doc),
+        },
     },
     props: { decorations: (state) => key.getState(state)?.decorations },
     view: (view) => follow(view, options),

@@ -1,8 +1,10 @@
 /** Finds where the stored threads are in an editor. */
+
 import { CoreError, type RichText } from '@joinery/core'
 import { editorPosition } from '@joinery/prosemirror'
 import type { Range } from '@tiptap/core'
 import type { Node } from '@tiptap/pm/model'
+import type { Transform } from '@tiptap/pm/transform'
 import type { EditorView } from '@tiptap/pm/view'
 import type { CommentThreads } from './threads.ts'
 
@@ -39,12 +41,26 @@ export function locate(view: EditorView, text: RichText, stored: readonly Stored
   const marked = markedRanges(doc)
   const threads = stored.map((thread): ShownThread => {
     const range = marked.get(thread.id) ?? cursorRange(view, text, thread)
-    const quote = range ? doc.textBetween(range.from, range.to, ' ') : ''
-    return { ...commentOf(thread), replies: thread.children.map(commentOf), range, quote }
+    return { ...commentOf(thread), replies: thread.children.map(commentOf), range, quote: quoteOf(doc, range) }
   })
   const startOf = ({ range }: ShownThread): number => range?.from ?? doc.content.size
   return { threads: threads.sort((a, b) => startOf(a) - startOf(b)), marked: [...marked.keys()] }
 }
+
+/** Moves the threads with an edit, until they are located again. */
+export function mapThreads(located: Located, { doc, docChanged, mapping }: Transform): Located {
+  if (!docChanged || located.threads.length === 0) return located
+  const threads = located.threads.map((thread) => {
+    if (!thread.range) return thread
+    const [from, to] = [mapping.map(thread.range.from), mapping.map(thread.range.to, -1)]
+    const range = from < to ? { from, to } : undefined
+    return { ...thread, range, quote: quoteOf(doc, range) }
+  })
+  return { ...located, threads }
+}
+
+const quoteOf = (doc: Node, range: Range | undefined): string =>
+  range ? doc.textBetween(range.from, range.to, ' ') : ''
 
 const commentOf = ({ id, text = '', author = '', atMs = 0 }: Stored): ShownComment => ({ id, text, author, atMs })
 
