@@ -29,6 +29,8 @@ export class Containers {
   readonly #read = new Set<string>()
   /** Another object after each change of a container that was read. */
   version: object = {}
+  /** Counts the changes of all keys, including the labels of tables. */
+  revision = 0
 
   constructor(map: OrMap, newId: () => string) {
     this.#map = map
@@ -40,7 +42,8 @@ export class Containers {
     }
     map.observer = {
       changed: (key) => {
-        if (this.#read.has(key.split('/')[0] as string)) cleared()
+        this.revision += 1
+        if (this.#read.has(key.endsWith(AROUND) ? key.slice(0, -AROUND.length) : key)) cleared()
       },
       cleared,
     }

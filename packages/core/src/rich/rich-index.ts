@@ -27,12 +27,20 @@ interface Order {
   readonly lines: readonly number[] | undefined
 }
 
+/** The versions of the blocks, and what they were computed from. */
+interface Versions {
+  readonly lines: readonly Line[]
+  readonly shown: Order['lines']
+  readonly blocks: readonly object[]
+}
+
 /** Where a line shows: its index in the order, the number of its first block, and its position. */
 type Row = [rank: number, block: number, position: number]
 
 export class RichIndex extends FormatIndex {
   readonly containers: Containers
   #order: Order | undefined
+  #versions: Versions | undefined
   #isTorn = false
 
   /** The index of a text, which all handles share. */
@@ -49,15 +57,26 @@ export class RichIndex extends FormatIndex {
 
   /** An object for each block that shows, which stays the same as long as the content of the block does. */
   versions(): readonly object[] {
-    const { all } = this.lines
-    if (!this.#hasLoose()) return this.#shown()?.map((line) => all[line] as Line) ?? this.lines.share()
-    this.#readMissing(this.order)
-    return this.order.flatMap((line) => ((all[line] as Line).content as Content).blocks)
+    const [lines, shown] = [this.lines.share(), this.#shown()]
+    if (this.#versions?.lines !== lines || this.#versions.shown !== shown) {
+      const blocks = this.#hasLoose() ? this.#contents() : (shown?.map((line) => lines[line] as Line) ?? lines)
+      this.#versions = { lines, shown, blocks }
+    }
+    return this.#versions.blocks
+  }
+
+  /** Runs at every key, where `flatMap` would cost several times as much. */
+  #contents(): StoredBlock[] {
+    const [{ order }, { all }] = [this, this.lines]
+    const blocks: StoredBlock[] = []
+    this.#readMissing(order)
+    for (const line of order) for (const block of ((all[line] as Line).content as Content).blocks) blocks.push(block)
+    return blocks
   }
 
   /** Number of blocks. */
   get size(): number {
-    return this.#hasLoose() ? this.seek(() => true)[1] : (this.#shown() ?? this.lines.all).length
+    return this.#hasLoose() ? this.versions().length : (this.#shown() ?? this.lines.all).length
   }
 
   /** Whether the blocks are the lines of the text, in their order. */

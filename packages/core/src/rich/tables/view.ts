@@ -1,8 +1,10 @@
 /** The blocks of a text with its tables arranged, as editors show them. */
+import type { OrMap } from '../../types/or-map.ts'
 import type { Block } from '../blocks.ts'
 import { REMOVED } from '../names.ts'
 import { RichIndex } from '../rich-index.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
+import type { StoredBlock } from '../stored-blocks.ts'
 import { arrangeTables } from './arrange.ts'
 import { LABELLED } from './labels.ts'
 
@@ -22,21 +24,57 @@ export interface ArrangedBlock extends Block {
 
 type Arrangement = readonly ArrangedBlock[] | undefined
 
-const cache = new WeakMap<RichIndex, { readonly state: readonly unknown[]; readonly blocks: Arrangement }>()
-
-/** What an arrangement depends on. Whether one is needed does not depend on the text of blocks. */
-function stateOf(index: RichIndex, blocks: Arrangement): unknown[] {
-  const loose = index.rare.filter(({ name, from, to }) => name === REMOVED && from < to).map(({ key }) => key)
-  return [index.layout, index.containers.version, index.size, loose.join(), blocks && index.lines.share()]
+interface Cached {
+  /** Stays the same array while blocks only change their text. */
+  readonly state: readonly unknown[]
+  readonly blocks: Arrangement
+  /** Of the stored blocks, if they need arranging. */
+  readonly versions: readonly object[]
 }
+
+const cache = new WeakMap<RichIndex, Cached>()
+
+/** What decides whether an arrangement is needed. */
+function stateOf(index: RichIndex): unknown[] {
+  const loose = index.rare.filter(({ name, from, to }) => name === REMOVED && from < to).map(({ key }) => key)
+  return [index.layout, index.containers.version, index.containers.revision, index.size, loose.join()]
+}
+
+/** Updates the text of arranged blocks. Undefined if a cell may have become empty, or has ceased to be. */
+function withNewText(index: RichIndex, known: Cached): Cached | undefined {
+  if (!known.blocks) return known
+  const versions = index.versions()
+  if (versions === known.versions) return known
+  const blocks = known.blocks.slice()
+  for (let i = 0; i < versions.length; i += 1) {
+    if (versions[i] === known.versions[i]) continue
+    const at = shownIndex(blocks, i)
+    const [former, { type, attrs, runs }] = [blocks[at], index.blocks(i, i + 1)[0] as StoredBlock]
+    if (former?.type !== type || (former.runs.length === 0) !== (runs.length === 0)) return undefined
+    blocks[at] = { ...former, attrs, runs }
+  }
+  return { ...known, blocks, versions }
+}
+
+const shownIndex = (blocks: readonly ArrangedBlock[], stored: number): number =>
+  blocks.findIndex(({ source }) => source === stored)
 
 /** Undefined if all tables show as they are stored. */
 export function arrangementOf(text: RichText): Arrangement {
-  const { containers } = text.parts
-  if (!containers.has(LABELLED)) return undefined
-  const index = RichIndex.of(text.parts)
-  const known = cache.get(index)
-  if (known && stateOf(index, known.blocks).every((each, i) => each === known.state[i])) return known.blocks
+  return upToDate(text)?.blocks
+}
+
+function upToDate({ parts }: RichText): Cached | undefined {
+  if (!parts.containers.has(LABELLED)) return undefined
+  const index = RichIndex.of(parts)
+  const [known, state] = [cache.get(index), stateOf(index)]
+  const isValid = known?.state.every((each, i) => each === state[i])
+  const next = (known && isValid && withNewText(index, known)) || { state, ...arrangeAll(index, parts.containers) }
+  cache.set(index, next)
+  return next
+}
+
+function arrangeAll(index: RichIndex, containers: OrMap): Omit<Cached, 'state'> {
   const stored = index.blocks().map(({ type, attrs, runs, inside, from }, source) => ({
     from,
     type,
@@ -46,17 +84,16 @@ export function arrangementOf(text: RichText): Arrangement {
     inside: index.containers.around(inside),
   }))
   const arranged = arrangeTables(containers, stored)
-  const blocks = arranged === stored ? undefined : arranged
-  cache.set(index, { state: stateOf(index, blocks), blocks })
-  return blocks
+  return arranged === stored ? { blocks: undefined, versions: [] } : { blocks: arranged, versions: index.versions() }
 }
 
 export function arrangedView(text: RichText): BlockView {
-  const blocks = arrangementOf(text)
-  if (!blocks) return text
+  const known = upToDate(text)
+  if (!known?.blocks) return text
+  const { blocks, state } = known
   return {
     versions: blocks,
-    structure: blocks,
+    structure: state,
     slice(first, end) {
       const all = end - first > 1 ? text.blocks() : []
       return blocks.slice(first, end).map(({ source, from: _stored, ...block }) => ({
@@ -66,7 +103,7 @@ export function arrangedView(text: RichText): BlockView {
     },
     blockAt(position) {
       const stored = text.blockAt(position)
-      const shown = blocks.findIndex(({ source }) => source === stored)
+      const shown = shownIndex(blocks, stored)
       return shown < 0 ? Math.min(stored, blocks.length - 1) : shown
     },
   }
