@@ -1,6 +1,7 @@
 /**
  * Replaces blocks of a rich text and writes only the difference, so that concurrent edits of others are kept and merge as both meant them.
  */
+
 import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Text } from '../types/text.ts'
@@ -16,6 +17,7 @@ import { movedBehind, originsOf, ranksOf } from './order.ts'
 import { addSlot } from './places.ts'
 import type { RichIndex } from './rich-index.ts'
 import { deletesFirst, type StoredBlock } from './stored-blocks.ts'
+import type { JoinedBlock } from './tables/place-cells.ts'
 import { deleteCellsOnUndo } from './tables/undo.ts'
 import { insertUnits, typeAt } from './type-at.ts'
 
@@ -352,8 +354,9 @@ export class BlockWriter {
         match.match(containers.around(inside), (wanted[i] as Block).inside)
     const changes: Wanted[] = []
     for (const [i, { from, to, inside }] of present.entries()) {
-      const innermost = match.apply((wanted[i] as Block).inside)
-      if (innermost !== inside) changes.push({ name: INSIDE, value: innermost ?? null, from: from - 1, to })
+      const { inside: around, isJoined: yields }: JoinedBlock = wanted[i] as Block
+      const innermost = match.apply(around)
+      if (innermost !== inside) changes.push({ name: INSIDE, value: innermost ?? null, from: from - 1, to, yields })
     }
     this.#formats.writeAll(changes)
   }

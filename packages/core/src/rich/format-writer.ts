@@ -1,15 +1,17 @@
 /** Writes formats over ranges of a rich text. */
+
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
-import { after, type Stamp } from '../kernel/writes.ts'
+import { after, repeatedTime, type Stamp } from '../kernel/writes.ts'
 import { pushTo } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { MARKER, MARKER_BEFORE } from './blocks.ts'
 import type { Format } from './formats.ts'
-import { historyOf, type Value } from './merge/values.ts'
+import { isSource } from './merge/inherited.ts'
+import { historyOf, unchangedAttributes, type Value } from './merge/values.ts'
 import { isMark } from './names.ts'
 import type { RichIndex } from './rich-index.ts'
 import { coveredBy } from './runs.ts'
@@ -21,6 +23,8 @@ export interface Wanted extends Value {
   readonly from: number
   /** The unit behind the last one. */
   readonly to: number
+  /** Whether it is backdated where possible, so that a format which undo restores shows instead. */
+  readonly yields?: boolean | undefined
 }
 
 const authorOf = (key: string): string => key.split('.')[1] as string
@@ -64,13 +68,17 @@ export class FormatWriter {
 
   /** @param present formats of the same name there: those that are wholly covered are replaced. */
   #write(wanted: Wanted, present: readonly Format[]): void {
-    const { value, from, to } = wanted
+    const { name, value, from, to } = wanted
     const { site } = this.#formats[$.place]
     let isNeeded = value !== null
-    let timeMicros = 0
     const overwritten = present.filter((format) => format.to > from && format.from < to)
+    const isPlain = isReproducible(this.#formats)
+    const inherited = !isPlain && this.#grows(name) ? unchangedAttributes(wanted, overwritten) : []
+    const isReplaced = (format: Format): boolean =>
+      format.from >= from && format.to <= to && !isSource(format, wanted, inherited)
+    let timeMicros = wanted.yields && overwritten.every(isReplaced) ? repeatedTime(0, site.time()) : 0
     for (const format of overwritten) {
-      if (format.from >= from && format.to <= to) this.#formats.remove(format.key)
+      if (isReplaced(format)) this.#formats.remove(format.key)
       else {
         isNeeded = true
         const { write } = format
@@ -82,7 +90,8 @@ export class FormatWriter {
     }
     if (!isNeeded) return
     const key = this.#newId()
-    const history = isReproducible(this.#formats) ? undefined : historyOf(wanted, overwritten, site, authorOf(key))
+    const times = isPlain ? undefined : historyOf(wanted, overwritten, site, authorOf(key))
+    const history = inherited.length > 0 ? { ...times, inherited } : times
     this.add({ ...wanted, history }, key, timeMicros > 0 ? { timeMicros } : undefined)
   }
 

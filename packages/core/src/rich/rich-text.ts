@@ -8,6 +8,7 @@
  * a format has it. Blocks that somebody splits keep their type on both sides. If somebody writes in a block that others delete, that text stays. Space: some
  * 60 bytes per format.
  */
+
 import { isSameJson } from '../codec/difference.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
@@ -24,6 +25,7 @@ import { Positions } from './positions.ts'
 import { RichIndex, type RichParts } from './rich-index.ts'
 import type { Range } from './runs.ts'
 import { leaveOut, suggestedCells, suggestedRanges } from './suggested.ts'
+import { alignTables } from './tables/align.ts'
 import { settleTables } from './tables/settle.ts'
 import { arrangedWithout } from './tables/suggested-lines.ts'
 import { fromTree, type RichNode, toTree } from './tree.ts'
@@ -259,6 +261,7 @@ export class RichText extends Handle {
       (type) => inline.has(type),
       (type) => this.isOverlapping(type),
     )
+    alignTables(this, blocks)
     this.#blocks.write(0, this.#index.size, blocks)
   }
 

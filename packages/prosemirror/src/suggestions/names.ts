@@ -11,7 +11,9 @@ function blockName({ type, attrs }: NodeHead): string {
 
 /** Such as “bullet list in blockquote”. An item is named only if it is checked. */
 function containerNames(inside: readonly NodeHead[]): string {
-  if (inside.at(-1)?.attrs?.checked === true) return 'completed task'
+  const { checked, rowspan = 1, colspan = 1 } = inside.at(-1)?.attrs ?? {}
+  if (checked === true) return 'completed task'
+  if (rowspan !== 1 || colspan !== 1) return `merged cell, ${rowspan} high and ${colspan} wide`
   const names = inside.filter(({ type }) => !/item/i.test(type)).map(blockName)
   return names.length === 0 ? 'no list or quote' : names.reverse().join(' in ')
 }

@@ -129,7 +129,8 @@ export class Origins {
   /** Pairs leaves that were replaced by equal ones, then moved ones, then those that were replaced one for one. */
   #compareContent(old: readonly Leaf[], next: readonly Leaf[]): void {
     if (old.every((leaf) => this.#taken.has(leaf))) return
-    const isFree = (former: Leaf, leaf: Leaf): boolean => !this.#taken.has(former) && !this.#leaves.has(leaf)
+    const isFree = (former: Leaf, leaf: Leaf): boolean =>
+      !this.#taken.has(former) && !this.#leaves.has(leaf) && isEmptyCell(former) === isEmptyCell(leaf)
     const pairInOrder = (from: number, to: number, nextFrom: number): void => {
       for (const [i, former] of old.slice(from, to).entries()) {
         const leaf = next[nextFrom + i] as Leaf
@@ -147,7 +148,8 @@ export class Origins {
   }
 
   #findMoves(old: readonly Leaf[], next: readonly Leaf[]): void {
-    const keyOf = ({ node }: Leaf): string => JSON.stringify([node.type.name, node.attrs, unitsOf(node)])
+    const keyOf = (leaf: Leaf): string =>
+      JSON.stringify([leaf.node.type.name, leaf.node.attrs, unitsOf(leaf.node), isEmptyCell(leaf)])
     const deleted = new Map<string, Leaf[]>()
     for (const leaf of old.toReversed()) if (!this.#taken.has(leaf)) pushTo(deleted, keyOf(leaf), leaf)
     for (const leaf of next) {
@@ -158,6 +160,10 @@ export class Origins {
 }
 
 const isEmpty = (node: Node): boolean => node.childCount === 0
+
+/** Such a leaf never continues the empty paragraph that its table replaces. */
+export const isEmptyCell = ({ node, parents }: Leaf): boolean =>
+  node.isTextblock && isEmpty(node) && parents.some((parent) => isTable(parent.node.type))
 
 /** A step that changes the type or attributes of a node replaces its two tokens one for one. It stays the same node. */
 function movesTokens(map: StepMap): boolean {

@@ -1,4 +1,5 @@
 /** The stored blocks with a user's edit applied to them. */
+
 import type { Block, NodeHead, RichText, Run } from '@joinery/core'
 import { firstWhere, isSameHead } from '@joinery/core/internal'
 import { ReplaceStep } from 'prosemirror-transform'
@@ -9,6 +10,7 @@ import { isTable } from '../render/tables.ts'
 import { Containers, chainOf, type Link } from './containers.ts'
 import { Comparison, type Edit, type Replacement } from './edit.ts'
 import { type FormerRuns, mergeHead, mergeRuns, sliceRuns } from './merge.ts'
+import { isEmptyCell } from './origins.ts'
 import type { Kept, Lineage } from './plan.ts'
 import { headOf, runOf } from './stored-form.ts'
 
@@ -65,9 +67,9 @@ export class UserEdit {
       const wanted = edited.blocksBefore(leaf.index) - first
       const isInFormerTable = leaf.parents.some((parent) => isTable(parent.node.type) && origins.ofContainer(parent))
       const isWhole = head !== undefined && head === tail && layout.startOf(head.index) === 0
-      if (isWhole && (isInFormerTable || !isMoved))
+      if (isWhole && (isInFormerTable || leaf.node.isLeaf || !isMoved))
         kept.push({ former: layout.blocksBefore(head.index) - first, wanted, isMoved, isInCell: isInFormerTable })
-      if (!this.#stored.has(head ?? tail)) added.set(wanted, leaf.node.isLeaf || isInFormerTable)
+      if (!this.#stored.has(head ?? tail)) added.set(wanted, leaf.node.isLeaf || isInFormerTable || isEmptyCell(leaf))
     }
     return { kept, added }
   }

@@ -117,3 +117,16 @@ test.each([
   steps.undo()
   expect((await merged(a, b)).nodeAt(position)?.attrs).toEqual({ font: 'serif', size: null })
 })
+
+test.each([
+  [0, 'y,a,b,c,d'],
+  [3, 'a,y,b,c,d'],
+  [9, 'a,b,c,y,d'],
+  [12, 'a,b,c,d,y'],
+])('an image that is moved to %i keeps a concurrent attribute', async (to, expected) => {
+  const picture = { type: 'image', attrs: { src: 'x' } }
+  const [a, b] = await open([p('a'), p('b'), picture, p('c'), p('d')])
+  change((tr) => tr.delete(6, 7).insert(to, schema.nodeFromJSON(picture)))(a)
+  change((tr) => tr.setNodeAttribute(6, 'src', 'y'))(b)
+  expect(outline(await merged(a, b))).toBe(expected)
+})

@@ -20,7 +20,7 @@ export const schema = getSchema([
   StarterKit,
   TableKit,
   TaskList,
-  TaskItem,
+  TaskItem.configure({ nested: true }),
   Image,
   Style,
   Footnote.extend(attributes),

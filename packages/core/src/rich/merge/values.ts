@@ -1,4 +1,5 @@
 /** The value of a mark or embed, merged from the formats over one unit. */
+
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isObject } from '../../codec/json-shapes.ts'
@@ -8,6 +9,7 @@ import type { Wanted } from '../format-writer.ts'
 import type { Format } from '../formats.ts'
 import { EMBEDDED, isMark } from '../names.ts'
 import { maxima, membersOf, mergeAttributes, type Timed, timesAfter } from './attributes.ts'
+import { hasSameAttribute, withInherited } from './inherited.ts'
 import { contentOf, editContent, type InlineContent, idsOf, mergeContent, readContent } from './inline-content.ts'
 
 export type Value = Pick<Format, 'name' | 'value' | 'history'>
@@ -25,8 +27,26 @@ function isSameSubject({ name, value }: Value, other: JsonValue): boolean {
   return isObject(value) && isObject(other) && isSameJson(value[identity] ?? null, other[identity] ?? null)
 }
 
-/** A mark without a history replaces the older ones. */
 export function mergeValues(older: Value | undefined, newer: Value): Value {
+  const merged = mergeByTimes(older, withInherited(older, newer))
+  const isEmptied = newer.history?.inherited && Object.keys(membersOf(merged.value)).length === 0
+  return isEmptied ? { ...merged, value: null } : merged
+}
+
+const valueAt = (name: string, formats: readonly Format[], unit: number): Value =>
+  formats.filter(({ from, to }) => from <= unit && to > unit).reduce(mergeValues, { name, value: null })
+
+/** The attributes that a whole range has already. A mark with an id cannot lose single ones. */
+export function unchangedAttributes(wanted: Wanted, present: readonly Format[]): string[] {
+  const names = Object.keys(membersOf(wanted.value))
+  if (names.length === 0 || names.includes('id')) return []
+  const borders = present.flatMap(({ from, to }) => [from, to]).filter((at) => at > wanted.from && at < wanted.to)
+  const units = [...new Set([wanted.from, ...borders])]
+  return names.filter((name) => units.every((at) => hasSameAttribute(valueAt(wanted.name, present, at), wanted, name)))
+}
+
+/** A mark without a history replaces the older ones. */
+function mergeByTimes(older: Value | undefined, newer: Value): Value {
   if (!older?.history || (!newer.history && newer.name !== EMBEDDED) || !isSameSubject(older, newer.value)) return newer
   const { name } = newer
   const { attrs, times } = mergeAttributes(timed(older), timed(newer))
@@ -49,7 +69,7 @@ export function historyOf(
 ): Attributes | undefined {
   const { name, value, from } = wanted
   if (!isObject(value)) return undefined
-  const former = present.filter((each) => each.from <= from).reduce(mergeValues, { name, value: null })
+  const former = valueAt(name, present, from)
   const seen = maxima(...present.map(({ history }) => history?.times))
   const times = timesAfter({ ...timed(former), times: seen }, timed(wanted).attrs, site.time())
   if (isMark(name)) return { times }

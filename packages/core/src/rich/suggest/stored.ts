@@ -2,6 +2,7 @@
  * Suggestions as they are stored: formats of the text like all others, with the name `+ID` over what is suggested for insertion, `~ID` over what is to be deleted,
  * and `*ID` over what is to be formatted. `*ID/N` is one of several blocks that are moved into or out of containers together. The text that is suggested for insertion is in the text already.
  */
+
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isObject } from '../../codec/json-shapes.ts'
@@ -19,6 +20,7 @@ import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { covers, rangesOf, suggestedCells } from '../suggested.ts'
 import { suggestedLines } from '../tables/suggested-lines.ts'
+import { type ContainerChange, readChanges } from './container-changes.ts'
 import { makePath, type NamedWrapper, presentPath, readPath } from './containers.ts'
 
 /** What is stored for a suggestion. */
@@ -34,6 +36,8 @@ export interface SuggestionValue {
   readonly was?: JsonValue
   /** In which containers they shall stand, the outermost first. */
   readonly inside?: readonly NamedWrapper[]
+  /** Replaces `inside` if the blocks stay in their containers. */
+  readonly changes?: readonly ContainerChange[] | undefined
   /** Set for whole cells. `hasFirst` stands for a range from -1, which released clients cannot delete. */
   readonly cells?: { readonly hasFirst: boolean }
 }
@@ -162,6 +166,7 @@ function readValue(value: JsonValue): SuggestionValue | undefined {
     block,
     inside,
     cells,
+    changes,
     was,
   } = (value ?? {}) as { readonly [name: string]: JsonValue }
   if (typeof by !== 'string' || typeof atMs !== 'number') return undefined
@@ -173,6 +178,6 @@ function readValue(value: JsonValue): SuggestionValue | undefined {
     ...(was !== undefined && { was }),
     ...(head && { block: head }),
     ...(isObject(cells) && { cells: { hasFirst: cells.hasFirst === true } }),
-    ...(path && { inside: path }),
+    ...(path && { inside: path, changes: readChanges(changes) }),
   }
 }

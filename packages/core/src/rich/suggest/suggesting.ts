@@ -1,4 +1,5 @@
 /** Writes into a rich text as suggestions, which others accept or reject. */
+
 import { isSameJson, isSecondHalf } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isObject } from '../../codec/json-shapes.ts'
@@ -13,6 +14,7 @@ import { joinRanges } from '../suggested.ts'
 import { typeAt } from '../type-at.ts'
 import { headJson, markValues } from './accepted.ts'
 import { suggestCells } from './cells.ts'
+import { type ChangedBlock, containerChanges } from './container-changes.ts'
 import { isSamePath, type NamedWrapper, nameContainers } from './containers.ts'
 import { type Replaced, type ReplaceOptions, suggestBlocks } from './replace.ts'
 import { type StoredPart, StoredSuggestions, type SuggestionValue } from './stored.ts'
@@ -143,15 +145,24 @@ export class Suggesting {
 
   /** Suggests containers for blocks. They are accepted or rejected together. */
   putInto(blocks: readonly SurroundedBlock[]): void {
+    this.#putInto(blocks)
+  }
+
+  #putInto(blocks: readonly ChangedBlock[]): void {
     const id = this.#text.parts.newId()
-    for (const [i, { block, inside }] of blocks.entries()) {
+    for (const [i, { block, inside, changes }] of blocks.entries()) {
       const start = this.#positions.stored(block.from) - 1
       const range = { start, end: start + 1 + block.to - block.from }
       if (this.hasInserted(block)) this.#stored.putInto(range, inside)
       else {
         this.#takeBack({ start, end: start + 1 }, (value) => value.inside !== undefined)
-        if (isSamePath(block.inside, inside)) continue
-        this.#stored.write(`${FORMATTED}${id}/${i}`, { ...this.#author, inside }, range.start, range.end)
+        if (!changes && isSamePath(block.inside, inside)) continue
+        this.#stored.write(
+          `${FORMATTED}${id}/${i}`,
+          { ...this.#author, inside, ...(changes && { changes }) },
+          range.start,
+          range.end,
+        )
       }
     }
   }
@@ -165,12 +176,21 @@ export class Suggesting {
   /** Suggests what makes some blocks what is wanted, for editors. See `RichText.replace`. */
   replace(first: number, end: number, wanted: readonly Block[], options: ReplaceOptions): Replaced {
     if (suggestCells(this.#text, this.#author, [first, end], wanted, options)) return { caret: undefined }
+    if (this.#inStored.#changeContainers(first, end, wanted)) return { caret: undefined }
     const positions = this.#positions
     const [at, caret] = [options.at, options.caret].map((each) => (each === undefined ? each : positions.stored(each)))
     const done = suggestBlocks(this.#text, this.#inStored, [first, end], wanted, { ...options, at, caret })
     if (!done.hidden) return done
     const [shown, from, to] = [done.caret, done.hidden.from, done.hidden.to].map((index = 0) => positions.shown(index))
     return { caret: shown, hidden: { from, to } } as Replaced
+  }
+
+  /** Returns false for any other edit, and for blocks that the same person has only suggested. */
+  #changeContainers(first: number, end: number, wanted: readonly Block[]): boolean {
+    const changed = containerChanges(this.#text, this.#text.slice(first, end), wanted)
+    const existing = changed.filter(({ block }) => !this.hasInserted(block))
+    if (existing.length > 0) this.#putInto(existing)
+    return existing.length > 0
   }
 
   /** Suggests to replace units by their ids with text behind another one, or at the start. See `RichText.replaceIds`. */

@@ -12,9 +12,11 @@ import type { Positions, Span } from '../positions.ts'
 import type { PlacedBlock, RichDocument, RichText } from '../rich-text.ts'
 import { addRun, type Range } from '../runs.ts'
 import { covers, joinRanges, suggestedCells } from '../suggested.ts'
+import { settleTables, storeArrangement } from '../tables/settle.ts'
 import { arrangedWithout } from '../tables/suggested-lines.ts'
 import { toTree } from '../tree.ts'
 import { acceptedHead, acceptedValue, markValues } from './accepted.ts'
+import { acceptChange, changedContainer } from './container-changes.ts'
 import { type StoredPart, StoredSuggestions } from './stored.ts'
 
 /** What a suggestion does with a part of the text. */
@@ -67,7 +69,7 @@ export class Suggestions {
   }
 
   #partsOf({ name, value, ranges }: StoredPart, spans: readonly Span[]): SuggestedPart[] {
-    const { by: _by, atMs: _atMs, cells: _cells, was: _was, ...formatting } = value
+    const { by: _by, atMs: _atMs, cells: _cells, was: _was, changes: _changes, ...formatting } = value
     const { text } = this.#stored.index
     const kind = KINDS[name[0] as keyof typeof KINDS]
     return ranges.flatMap((range) => piecesOf(text, spans, range).map((piece) => ({ kind, ...piece, ...formatting })))
@@ -75,10 +77,16 @@ export class Suggestions {
 
   /** Does what one suggestion says, or all of them. Of a deletion, only the text that is here now is deleted. */
   accept(id?: string): void {
+    const { text } = this.#stored
+    const changes = this.#select(id).flatMap(({ value }) => value.changes ?? [])
+    const resizesCells = changes.some(({ label }) => label)
+    if (resizesCells) settleTables(text)
+    for (const change of changes) acceptChange(text, change)
     const parts = this.#select(id)
     for (const { name, ranges } of parts) if (name[0] === INSERTED) this.#stored.keep(name, ranges)
     for (const { name, value } of parts) if (name[0] === FORMATTED) this.#format(name, value)
     this.#delete(id, STRUCK)
+    if (resizesCells) storeArrangement(text)
   }
 
   /** Leaves the text as it was without one suggestion, or without all of them. */
@@ -101,7 +109,7 @@ export class Suggestions {
     this.#stored.delete(joinRanges(parts().flatMap(({ ranges }) => ranges)))
   }
 
-  #format(name: string, { mark, value = null, block, inside, was }: StoredPart['value']): void {
+  #format(name: string, { mark, value = null, block, inside, was, changes }: StoredPart['value']): void {
     const { text, index } = this.#stored
     const ranges = this.#rangesOf(name)
     const blocks = block || inside ? index.blocks() : []
@@ -115,7 +123,7 @@ export class Suggestions {
         )
     }
     for (const { start, end } of this.#rangesOf(name).reverse()) {
-      if (inside) this.#stored.putInto({ start, end }, inside)
+      if (inside && !changes) this.#stored.putInto({ start, end }, inside)
       if (mark !== undefined) this.#mark({ start, end }, mark, was, value)
     }
     // A block that was deleted, and that somebody has written in, has got its border back: that moves what is behind.
@@ -142,9 +150,11 @@ export class Suggestions {
     const parts = this.#stored.parts()
     const struck = joinRanges(parts.flatMap(({ name, ranges }) => (name[0] === STRUCK ? ranges : [])))
     const formatted = parts.filter(({ name }) => name[0] === FORMATTED)
+    const changes = parts.flatMap(({ value }) => value.changes ?? [])
     const blocks = text
       .blocks()
       .map((block) => formatted.reduce((changed, part) => this.#formatted(changed, part), block))
+      .map((block) => ({ ...block, inside: block.inside.map((each) => changes.reduce(changedContainer, each)) }))
     const cells = suggestedCells(this.#stored.index.suggested, STRUCK)
     return { type: 'doc', content: toTree(arrangedWithout(text.parts, this.#inOrder(blocks), struck, cells)) }
   }
@@ -161,13 +171,13 @@ export class Suggestions {
   /** A block as it would be with some formatting. */
   #formatted(
     block: PlacedBlock,
-    { value: { mark, value = null, block: head, inside, was }, ranges }: StoredPart,
+    { value: { mark, value = null, block: head, inside, was, changes }, ranges }: StoredPart,
   ): PlacedBlock {
     let changed = block
     for (const { start, end } of ranges) {
       const hasBorder = start < block.from && end >= block.from
       if (head && hasBorder) changed = { ...changed, ...acceptedHead(changed, was, head) }
-      if (inside && hasBorder) changed = { ...changed, inside: this.#stored.pathOf(inside) }
+      if (inside && !changes && hasBorder) changed = { ...changed, inside: this.#stored.pathOf(inside) }
       if (mark !== undefined && start < block.to && end > block.from) {
         changed = { ...changed, runs: markRuns(changed, { start, end }, mark, { was, value }) }
       }

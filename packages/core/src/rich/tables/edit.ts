@@ -1,10 +1,12 @@
-/** Records what an edit does to rows and columns. A table gets its labels with the first such edit. */
+/** Records what an edit does to rows and columns. A table without labels gets them with the first such edit. */
 import { unrecorded } from '../../kernel/container.ts'
 import type { Block } from '../blocks.ts'
 import type { RichText } from '../rich-text.ts'
-import { cellsAround, type Grid, gridsIn, spanOf } from './grid.ts'
+import { cellsAround, gridsIn, spanOf } from './grid.ts'
 import { writeLabels } from './label-writer.ts'
 import { columnsKey, deletedKey, type Label } from './labels.ts'
+
+const NO_LINES: Label = [[], []]
 
 function outlineOf(blocks: readonly Block[]): string {
   return [...new Set(blocks.flatMap(cellsAround).map((cell) => `${cell.ref} ${spanOf(cell)}`))].join()
@@ -23,16 +25,18 @@ export function editTables(
   }
   const { containers } = text.parts
   const touched = new Set([...present, ...wanted].flatMap(({ inside }) => inside.map(({ ref }) => ref)))
-  const grids = (): Grid[] => gridsIn(text.blocks()).filter(({ id }) => touched.has(id))
+  const grids = gridsIn(text.blocks())
+  const existing = new Set(grids.map(({ id }) => id))
   const before = new Map<string, Label>()
   const deleted = new Set<string>()
   unrecorded(containers, () => {
-    for (const grid of grids().filter(({ isWhole }) => isWhole)) before.set(grid.id, writeLabels(containers, grid))
+    for (const grid of grids.filter(({ id, isWhole }) => isWhole && touched.has(id)))
+      before.set(grid.id, writeLabels(containers, grid))
   })
   for (const [id, lines] of before) for (const line of lines.flat()) deleted.add(deletedKey({ id }, line))
   write()
-  for (const grid of grids()) {
-    const former = before.get(grid.id)
+  for (const grid of gridsIn(text.blocks()).filter(({ id }) => touched.has(id) || !existing.has(id))) {
+    const former = existing.has(grid.id) ? before.get(grid.id) : NO_LINES
     const lines = grid.isWhole ? writeLabels(containers, grid, former) : former
     for (const line of lines?.flat() ?? []) deleted.delete(deletedKey(grid, line))
     // A table that the user has made irregular shows as it is stored.

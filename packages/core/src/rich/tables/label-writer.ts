@@ -1,11 +1,14 @@
 /** Labels the cells of a whole table by their stored places. Lines keep the names that their cells know them by. */
+
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { unrecorded } from '../../kernel/container.ts'
 import type { OrMap } from '../../types/or-map.ts'
+import type { Wrapper } from '../blocks.ts'
 import { ascending } from '../gaps.ts'
 import { type Axis, byAxis, COLUMNS, type Grid, ROWS } from './grid.ts'
 import {
+  chosenKey,
   columnsKey,
   deletedKey,
   fingerprint,
@@ -16,6 +19,7 @@ import {
   type Names,
   rankKey,
   rankOf,
+  readLabel,
 } from './labels.ts'
 import { labelIn } from './lines.ts'
 
@@ -30,7 +34,13 @@ export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
     if (!known.has(line)) update(map, key, true)
     if (map.getLww(key)) map.setLww(key, false)
   }
-  for (const cell of grid.cells) update(map, labelKey(cell), labelIn(lines, cell))
+  const keepsLines = isSameJson(former, lines)
+  for (const cell of grid.cells) {
+    const [{ wrapper }, label] = [cell, labelIn(lines, cell)]
+    if (keepsLines) chooseLabel(map, wrapper, label)
+    const chosen = map.getLww(chosenKey(wrapper)) ?? label
+    update(map, labelKey(wrapper), isSameJson(chosen, label) ? label : [...label, chosen])
+  }
   const columns = fingerprint(lines[COLUMNS])
   for (const row of grid.rows) {
     // The move of a row can override that of a column in it.
@@ -39,6 +49,14 @@ export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   }
   update(map, LABELLED, true)
   return lines
+}
+
+/** Records a merge or split, if the cell has another label. */
+export function chooseLabel(map: OrMap, cell: Wrapper, label: Label): void {
+  const former = readLabel(map.getLww(labelKey(cell)))
+  if (!former || isSameJson(former, label)) return
+  if (!map.has(chosenKey(cell))) update(map, chosenKey(cell), former)
+  update(map, chosenKey(cell), label)
 }
 
 /** Also resolves concurrent values. The first value is not undone, because the labels of others may depend on it. */

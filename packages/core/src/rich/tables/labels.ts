@@ -1,9 +1,12 @@
 /** Labels say which rows and columns, together called lines, each cell is in. They are stored among the containers. */
+
 import { checksum32 } from '../../codec/checksum.ts'
+import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isArray } from '../../codec/json-shapes.ts'
 import { encodeUtf8 } from '../../codec/utf8.ts'
 import type { OrMap } from '../../types/or-map.ts'
+import type { Wrapper } from '../blocks.ts'
 import { type Axis, type ByAxis, byAxis, type Cell, COLUMNS, type Grid, type Row } from './grid.ts'
 
 export type Names = readonly string[]
@@ -12,7 +15,9 @@ export type Label = ByAxis<Names>
 /** Set once a text has labels. */
 export const LABELLED = '/tables'
 
-export const labelKey = ({ wrapper }: Cell): string => `${wrapper.ref}/at`
+export const labelKey = ({ ref }: Wrapper): string => `${ref}/at`
+/** The label that the last merge or split gave a cell. No other edit writes it, so undo can always revert it. */
+export const chosenKey = ({ ref }: Wrapper): string => `${ref}/chosen`
 export const rankKey = ({ id }: Grid, line: string): string => `${id}/${line}`
 export const deletedKey = ({ id }: Pick<Grid, 'id'>, line: string): string => `${id}/${line}/deleted`
 /** The fingerprint of the columns for which a row was last written. */
@@ -35,13 +40,31 @@ export function sortLines(labels: readonly Label[], axis: Axis, rank: (line: str
 const isNames = (value: JsonValue | undefined): value is Names =>
   isArray(value) && value.every((name) => typeof name === 'string')
 
+export function readLabel(value: JsonValue | undefined): Label | undefined {
+  const [rows, columns] = isArray(value) ? value : []
+  return isNames(rows) && isNames(columns) && rows.length * columns.length > 0 ? [rows, columns] : undefined
+}
+
+/** A cell in the preview of a suggested merge or split. */
+export interface PreviewedCell extends Wrapper {
+  readonly chosen?: Label | undefined
+}
+
+/** The chosen label, unless the stored one equals it or names it as its third element. */
+function pendingChoice(map: OrMap, cell: PreviewedCell): Label | undefined {
+  const chosen = cell.chosen ?? readLabel(map.getLww(chosenKey(cell)))
+  if (!chosen) return undefined
+  const stored = map.getLww(labelKey(cell))
+  return isArray(stored) && isSameJson(stored[2] ?? stored, chosen) ? undefined : chosen
+}
+
 /** Of concurrent labels, the one that fits the span of the cell. */
 export function linesOf(map: OrMap, cell: Cell, axis: Axis): Names | undefined {
   const fitting = (value: JsonValue | undefined): Names | undefined => {
     const names = isArray(value) ? value[axis] : undefined
     return isNames(names) && names.length === cell.span[axis] ? names : undefined
   }
-  const key = labelKey(cell)
+  const key = labelKey(cell.wrapper)
   return (
     fitting(map.getLww(key)) ??
     map
@@ -54,7 +77,7 @@ export function linesOf(map: OrMap, cell: Cell, axis: Axis): Names | undefined {
 /** Undefined for a cell that was added or resized by a writer who keeps no labels. */
 export function labelOf(map: OrMap, cell: Cell): Label | undefined {
   const [rows, columns] = byAxis((axis) => linesOf(map, cell, axis))
-  return rows && columns && [rows, columns]
+  return pendingChoice(map, cell.wrapper) ?? (rows && columns && [rows, columns])
 }
 
 /**
@@ -64,6 +87,7 @@ export function labelOf(map: OrMap, cell: Cell): Label | undefined {
 export function needsArranging(map: OrMap, grid: Grid): boolean {
   const [written, another] = new Set(grid.rows.flatMap((row) => map.writes(columnsKey(row)).map(({ value }) => value)))
   if (written === undefined || !grid.isWhole) return written !== undefined
+  if (grid.cells.some(({ wrapper }) => pendingChoice(map, wrapper))) return true
   const labels = grid.cells.map((cell) => labelOf(map, cell)).filter((label) => label !== undefined)
   if (labels.length < grid.cells.length) return false
   const [rows, columns] = byAxis((axis) => sortLines(labels, axis, (line) => rankOf(map, grid, line)))

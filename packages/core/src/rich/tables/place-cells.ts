@@ -1,6 +1,13 @@
 /** Gives cells areas that do not overlap. Only empty cells are ever left out. */
+import { pushTo } from '../../lists.ts'
+import type { Block } from '../blocks.ts'
 import { type Area, byAxis, type Cell, COLUMNS, placeOf, placesIn, ROWS } from './grid.ts'
 import { type Claim, isEmpty } from './lines.ts'
+
+export interface JoinedBlock extends Block {
+  /** Whether it shows in another cell than its own. */
+  readonly isJoined?: boolean
+}
 
 const startOf = ({ lines }: Claim): Area['start'] => byAxis((axis) => lines[axis][0] as number)
 const sizeOf = ({ lines }: Claim): number => lines[ROWS].length * lines[COLUMNS].length
@@ -17,6 +24,7 @@ function byPrecedence(a: Claim, b: Claim): number {
 /** A cell that begins in a place that another one claims becomes part of that. */
 function joined(claims: readonly Claim[]): Cell[] {
   const cells: Cell[] = []
+  const members = new Map<number, Claim[]>()
   const owners = new Map<number, number>()
   for (const claim of claims.toSorted(byPrecedence)) {
     const { cell, lines } = claim
@@ -24,11 +32,23 @@ function joined(claims: readonly Claim[]): Cell[] {
     const owner = cells[index]
     const start = owner?.start ?? startOf(claim)
     const span = byAxis((axis) => Math.max(owner?.span[axis] ?? 1, (lines[axis].at(-1) as number) + 1 - start[axis]))
-    const blocks = [...(owner?.blocks ?? []), ...(owner && isEmpty(cell) ? [] : cell.blocks)]
-    cells[index] = { wrapper: (owner ?? cell).wrapper, blocks, start, span }
+    pushTo(members, index, claim)
+    cells[index] = { ...(owner ?? cell), start, span }
     for (const row of lines[ROWS]) for (const column of lines[COLUMNS]) owners.set(placeOf(row, column), index)
   }
-  return cells
+  return cells.map((cell, index) => withContentOf(cell, members.get(index) as Claim[]))
+}
+
+/** Joins content row by row, as editors do. */
+function withContentOf(owner: Cell, members: readonly Claim[]): Cell {
+  if (members.length === 1) return owner
+  const blocks = members
+    .filter(({ cell }) => !isEmpty(cell))
+    .sort((a, b) => startOf(a)[ROWS] - startOf(b)[ROWS])
+    .flatMap(({ cell }) =>
+      cell.blocks.map((block): JoinedBlock => ({ ...block, isJoined: cell.wrapper !== owner.wrapper })),
+    )
+  return blocks.length > 0 ? { ...owner, blocks } : owner
 }
 
 /** The cell in each place. A merged cell grows over lines that were added within it, up to a cell with content. */

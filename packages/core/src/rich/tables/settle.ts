@@ -12,16 +12,23 @@ import { type ArrangedBlock, arrangementOf } from './view.ts'
 
 /** Afterwards the stored blocks are those of `arrangedView`. Call it inside a change. */
 export function settleTables(text: RichText): void {
+  unrecorded(text.parts.containers, () => storeArrangement(text))
+}
+
+/** The same as part of the undo step, for an edit that has changed only labels. */
+export function storeArrangement(text: RichText): void {
   const { containers } = text.parts
   const wanted = arrangementOf(text)
   if (!wanted || isReproducible(containers)) return
-  unrecorded(containers, () => {
-    const present = text.blocks()
-    const options: PlannedWrite = { plan: planFor(present, wanted), namesContainers: true }
-    text.replace(0, present.length, wanted, options)
-    for (const grid of gridsIn(text.blocks()))
-      if (grid.isWhole && grid.rows.some((row) => containers.has(columnsKey(row)))) writeLabels(containers, grid)
-  })
+  writeArranged(text, wanted)
+  for (const grid of gridsIn(text.blocks()))
+    if (grid.isWhole && grid.rows.some((row) => containers.has(columnsKey(row)))) writeLabels(containers, grid)
+}
+
+export function writeArranged(text: RichText, wanted: readonly ArrangedBlock[]): void {
+  const present = text.blocks()
+  const options: PlannedWrite = { plan: planFor(present, wanted), namesContainers: true }
+  text.replace(0, present.length, wanted, options)
 }
 
 function planFor(present: readonly Block[], wanted: readonly ArrangedBlock[]): Plan {

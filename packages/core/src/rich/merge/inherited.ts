@@ -1,0 +1,27 @@
+/**
+ * A mark is stored whole, but lists the attributes that its author left unchanged. These are read from the older
+ * formats below it, so they follow when those are undone or removed.
+ */
+import { isSameJson } from '../../codec/difference.ts'
+import { isArray } from '../../codec/json-shapes.ts'
+import { membersOf } from './attributes.ts'
+import type { Value } from './values.ts'
+
+const inherits = ({ history }: Value, name: string): boolean =>
+  isArray(history?.inherited) && history.inherited.includes(name)
+
+export const hasSameAttribute = (a: Value, b: Value, name: string): boolean =>
+  isSameJson(membersOf(a.value)[name], membersOf(b.value)[name] ?? null)
+
+/** Whether a format has set an attribute that a newer one inherits. */
+export const isSource = (older: Value, newer: Value, inherited: readonly string[]): boolean =>
+  inherited.some((name) => !inherits(older, name) && hasSameAttribute(older, newer, name))
+
+export function withInherited(older: Value | undefined, newer: Value): Value {
+  if (!newer.history?.inherited) return newer
+  const entries = Object.keys(membersOf(newer.value)).flatMap((name) => {
+    const value = membersOf((inherits(newer, name) ? older : newer)?.value)[name]
+    return value === undefined ? [] : [[name, value]]
+  })
+  return { ...newer, value: Object.freeze(Object.fromEntries(entries)) }
+}

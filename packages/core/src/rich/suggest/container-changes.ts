@@ -1,0 +1,125 @@
+/** Suggested changes of a container that stays where it is: other attributes, or the merge or split of a cell. */
+import { isSameJson } from '../../codec/difference.ts'
+import type { JsonValue } from '../../codec/json.ts'
+import { isArray } from '../../codec/json-shapes.ts'
+import { type Attributes, type Block, headOf, isSameHead, unitsOf, type Wrapper } from '../blocks.ts'
+import { membersOf } from '../merge/attributes.ts'
+import { RichIndex } from '../rich-index.ts'
+import type { PlacedBlock, RichText } from '../rich-text.ts'
+import { cellsAround, gridsIn, spanOf } from '../tables/grid.ts'
+import { chooseLabel, writeLabels } from '../tables/label-writer.ts'
+import { type Label, type PreviewedCell, readLabel } from '../tables/labels.ts'
+import { labelIn } from '../tables/lines.ts'
+import { acceptedValue } from './accepted.ts'
+import { type NamedWrapper, nameContainers, withoutChangedIds } from './containers.ts'
+import type { SurroundedBlock } from './suggesting.ts'
+
+export interface ContainerChange {
+  readonly ref: string
+  /** The attributes that the author saw, and those that are suggested. */
+  readonly was?: Attributes
+  readonly attrs?: Attributes
+  /** The rows and columns that a cell shall cover. */
+  readonly label?: Label | undefined
+}
+
+/** Releases that do not know `changes` put the block into the containers of `inside`. */
+export interface ChangedBlock extends SurroundedBlock {
+  readonly changes?: readonly ContainerChange[]
+}
+
+/** Empty if the edit changes anything else. */
+export function containerChanges(
+  text: RichText,
+  present: readonly PlacedBlock[],
+  wanted: readonly Block[],
+): ChangedBlock[] {
+  return isSameJson(outlineOf(present), outlineOf(wanted))
+    ? attributeChanges(text, present, wanted)
+    : spanChanges(text, present, wanted)
+}
+
+/** Everything but the attributes of containers. */
+const outlineOf = (blocks: readonly Block[]): JsonValue =>
+  blocks.map((block) => [headOf(block), block.runs, block.inside.map(({ ref, type }) => `${ref} ${type}`)]) as JsonValue
+
+function attributeChanges(
+  { parts }: RichText,
+  present: readonly PlacedBlock[],
+  wanted: readonly Block[],
+): ChangedBlock[] {
+  const renewed = withoutChangedIds(
+    RichIndex.of(parts).containers,
+    wanted.map(({ inside }) => inside),
+  )
+  const paths = nameContainers(
+    renewed.map((path) => ({ present: undefined, wanted: path })),
+    parts.newId,
+  )
+  return present.flatMap((block, i) => {
+    const inside = paths[i] as NamedWrapper[]
+    const changes = block.inside.flatMap((former, depth) => {
+      const next = inside[depth] as Wrapper
+      return isSameHead(former, next) ? [] : { ref: `${former.ref}`, was: former.attrs ?? {}, attrs: next.attrs ?? {} }
+    })
+    return changes.length > 0 ? { block, inside, changes } : []
+  })
+}
+
+const cellsIn = (blocks: readonly Block[]): Map<unknown, Wrapper> =>
+  new Map(blocks.flatMap(cellsAround).map((cell) => [cell.ref, cell]))
+
+/** What a merge or split keeps: the area of all cells, and their text. */
+const contentOf = (blocks: readonly Block[]): JsonValue => [
+  Array.from(cellsIn(blocks).values(), spanOf).reduce((sum, [height, width]) => sum + height * width, 0),
+  blocks.map(unitsOf).filter(Boolean).sort(),
+]
+
+function spanChanges(text: RichText, present: readonly PlacedBlock[], wanted: readonly Block[]): ChangedBlock[] {
+  const former = cellsIn(present)
+  const [resized, another] = [...cellsIn(wanted).values()].filter(
+    (cell) => !isSameJson(spanOf(cell), spanOf(former.get(cell.ref) ?? cell)),
+  )
+  if (!resized || another || !isSameJson(contentOf(present), contentOf(wanted))) return []
+  return gridsIn(text.blocks()).flatMap((grid) => {
+    const cell = grid.isWhole && grid.cells.find(({ wrapper }) => wrapper.ref === resized.ref)
+    if (!cell) return []
+    const label = labelIn(writeLabels(text.parts.containers, grid), { start: cell.start, span: spanOf(resized) })
+    return (cell.blocks as PlacedBlock[]).map((block) => ({
+      block,
+      inside: block.inside.map((each) => (each.ref === resized.ref ? resized : each)) as NamedWrapper[],
+      changes: [{ ref: `${resized.ref}`, label }],
+    }))
+  })
+}
+
+export function changedContainer(
+  present: PreviewedCell,
+  { ref, was = {}, attrs = {}, label }: ContainerChange,
+): PreviewedCell {
+  if (present.ref !== ref) return present
+  return {
+    ...present,
+    attrs: membersOf(acceptedValue(present.attrs ?? {}, was, attrs)),
+    chosen: label ?? present.chosen,
+  }
+}
+
+/** A new label merges or splits cells when their table is arranged. */
+export function acceptChange({ parts }: RichText, change: ContainerChange): void {
+  const { containers } = RichIndex.of(parts)
+  const [present, parent] = containers.around(change.ref).toReversed()
+  if (!present) return
+  if (change.label) chooseLabel(parts.containers, present, change.label)
+  else containers.update(present.ref, changedContainer(present, change), parent?.ref)
+}
+
+/** Any program may have written the value. */
+export function readChanges(value: JsonValue | undefined): ContainerChange[] | undefined {
+  if (!isArray(value)) return undefined
+  return value
+    .map(membersOf)
+    .flatMap(({ ref, was, attrs, label }) =>
+      typeof ref === 'string' ? { ref, was: membersOf(was), attrs: membersOf(attrs), label: readLabel(label) } : [],
+    )
+}
