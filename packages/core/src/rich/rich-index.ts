@@ -1,4 +1,5 @@
 /** What a rich text shows, block by block. Only the blocks that an edit touches are read again. */
+import { firstWhere } from '../search.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Text } from '../types/text.ts'
 import { Containers } from './containers.ts'
@@ -32,6 +33,8 @@ interface Versions {
   readonly lines: readonly Line[]
   readonly shown: Order['lines']
   readonly blocks: readonly object[]
+  /** The number of the first block of each line that shows, if some have several. */
+  readonly firsts?: Uint32Array
 }
 
 /** Where a line shows: its index in the order, the number of its first block, and its position. */
@@ -57,21 +60,33 @@ export class RichIndex extends FormatIndex {
 
   /** An object for each block that shows, which stays the same as long as the content of the block does. */
   versions(): readonly object[] {
+    return this.#listed().blocks
+  }
+
+  #listed(): Versions {
     const [lines, shown] = [this.lines.share(), this.#shown()]
     if (this.#versions?.lines !== lines || this.#versions.shown !== shown) {
-      const blocks = this.#hasLoose() ? this.#contents() : (shown?.map((line) => lines[line] as Line) ?? lines)
-      this.#versions = { lines, shown, blocks }
+      const listed = this.#hasLoose()
+        ? this.#contents()
+        : { blocks: shown?.map((line) => lines[line] as Line) ?? lines }
+      this.#versions = { lines, shown, ...listed }
     }
-    return this.#versions.blocks
+    return this.#versions
   }
 
   /** Runs at every key, where `flatMap` would cost several times as much. */
-  #contents(): StoredBlock[] {
+  #contents(): Pick<Versions, 'blocks' | 'firsts'> {
     const [{ order }, { all }] = [this, this.lines]
-    const blocks: StoredBlock[] = []
+    const blocks = new Array<StoredBlock>(order.length + this.rare.length)
+    const firsts = new Uint32Array(order.length + 1)
+    let count = 0
     this.#readMissing(order)
-    for (const line of order) for (const block of ((all[line] as Line).content as Content).blocks) blocks.push(block)
-    return blocks
+    for (let rank = 0; rank < order.length; rank += 1) {
+      for (const block of ((all[order[rank] as number] as Line).content as Content).blocks) blocks[count++] = block
+      firsts[rank + 1] = count
+    }
+    blocks.length = count
+    return { blocks, firsts }
   }
 
   /** Number of blocks. */
@@ -165,13 +180,15 @@ export class RichIndex extends FormatIndex {
     const { index } = this.lines.at(position)
     const rank = Math.max(0, this.#shown()?.indexOf(index) ?? index)
     if (!this.#hasLoose()) return rank
-    const [, first] = this.seek((each) => each <= rank)
+    const first = this.#listed().firsts?.[rank] ?? rank
     return first + this.blocksOf([index]).findLastIndex(({ from }) => from <= position)
   }
 
   /** Some of the blocks, as they show. */
   blocks(first = 0, end: number = this.size): StoredBlock[] {
-    const [rank, block] = this.#hasLoose() ? this.seek((_, each) => each <= first) : [first, first]
+    const firsts = this.#hasLoose() ? this.#listed().firsts : undefined
+    const rank = firsts ? firstWhere(firsts.length - 1, (i) => (firsts[i + 1] as number) > first) : first
+    const block = firsts?.[rank] ?? rank
     const last = Math.max(rank, rank + end - block)
     const lines = this.#shown()?.slice(rank, last) ?? this.lines.all.slice(rank, last).map((_, i) => rank + i)
     return this.blocksOf(lines).slice(first - block, end - block)

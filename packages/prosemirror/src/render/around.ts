@@ -5,6 +5,7 @@ import { type ContentMatch, Fragment } from 'prosemirror-model'
 import type { Layout } from '../layout/layout.ts'
 import {
   childWithLeaf,
+  countLeaves,
   type Located,
   leavesBefore,
   leavesUpTo,
@@ -14,7 +15,7 @@ import {
 } from '../layout/leaves.ts'
 import { DEPTH_MAX, project } from './project.ts'
 import { repeatingMatch, type Update } from './render.ts'
-import { isTable } from './tables.ts'
+import { areIndependent, isTable } from './tables.ts'
 
 type Path = readonly Wrapper[]
 
@@ -41,11 +42,19 @@ export function updateAround(layout: Layout, text: BlockView, change: BlockChang
   }
   for (const [depth, parent] of [...parents.entries()].reverse()) {
     // The cells of one row depend on all other rows.
-    const isGrid = parents.slice(Math.max(0, depth - 1), depth + 1).some(({ node }) => isTable(node.type))
-    const update = isGrid ? undefined : updateChildren(layout, text, change, { ...parent, path: path.slice(0, depth) })
-    if (update !== undefined) return update
+    const outer = parents[depth - 1]
+    if (outer && isTable(outer.node.type)) continue
+    const update = updateChildren(layout, text, change, { ...parent, path: path.slice(0, depth) })
+    if (update && (!isTable(parent.node.type) || keepsOtherRows(layout, parent, update))) return update
   }
   return undefined
+}
+
+/** Whether the rows that an update leaves out need no padding, and have none. */
+function keepsOtherRows(layout: Layout, { node, pos }: Located, { content }: Update): boolean {
+  const [first, count] = [leavesUpTo(layout.doc, pos), countLeaves(node)]
+  const isStored = layout.blocksBefore(first + count) - layout.blocksBefore(first) === count
+  return isStored && areIndependent([...node.children, ...content.content])
 }
 
 /** A node, and the stored containers that it and its ancestors show. */

@@ -23,6 +23,10 @@ export function evenRows(rows: readonly Node[]): Node[] {
   })
 }
 
+/** Whether all rows have the same width, and no cell reaches into another row. */
+export const areIndependent = (rows: readonly Node[]): boolean =>
+  new Set(widthsOf(rows)).size === 1 && !rows.some(({ children }) => children.some(({ attrs }) => attrs.rowspan > 1))
+
 /** How many columns each row has, with the cells that reach into it from above. */
 function widthsOf(rows: readonly Node[]): readonly number[] {
   const widths = rows.map(() => 0)

@@ -1,5 +1,6 @@
 // Release test: its random histories are slow.
 /** Three people change one table. Each letter is unique, so its row and column can be followed. */
+import { suggestions } from '@joinery/core/suggestions'
 import { historyRuns, historySeed } from '@joinery/testing'
 import * as tables from '@tiptap/pm/tables'
 import fc from 'fast-check'
@@ -7,9 +8,10 @@ import { splitBlock } from 'prosemirror-commands'
 import type { Node } from 'prosemirror-model'
 import type { Command } from 'prosemirror-state'
 import { expect, test } from 'vitest'
-import type { Editor } from '../editor.ts'
+import { toggleSuggesting } from '../../src/suggestions.ts'
+import { type Editor, setContent } from '../editor.ts'
 import { p, table } from '../tiptap/editors.ts'
-import { merged, open, outline, stored } from './edits.ts'
+import { merged, open, outline, schema, stored } from './edits.ts'
 
 const LINES = [
   'addRowAfter',
@@ -105,5 +107,31 @@ test.each<[string, readonly Action[]]>([
   const property = fc.asyncProperty(steps, fc.boolean(), (history, isFirst) =>
     play(history, isFirst, actions === LINES),
   )
+  await fc.assert(property, { seed: historySeed, numRuns: historyRuns })
+})
+
+test('set() restores any earlier table, and accepted merges equal their preview', async () => {
+  const does = fc.constantFrom<Action>(...LINES, ...OTHERS, 'type', 'moveRow', 'moveColumn', 'mergeCells')
+  const steps = fc.array(fc.tuple(fc.nat(1), does, fc.nat(30), fc.nat(30)), { maxLength: 8 })
+  const property = fc.asyncProperty(steps, async (history) => {
+    const [editor] = await open([table(['a', 'b', 'c'], ['d', '', 'f'], ['g', 'h', '']), p('>')], 'a')
+    const { doc } = editor
+    const versions = []
+    for (const step of history) {
+      versions.push(doc.root.body.toJSON())
+      const suggests = step[0] === 1 && /Cell/.test(step[1])
+      if (suggests) editor.run(toggleSuggesting)
+      edit(editor, step, 'x')
+      if (suggests) editor.run(toggleSuggesting)
+      const preview = suggestions(doc.root.body).toJSON()
+      doc.change(({ body }) => suggestions(body).accept())
+      expect(doc.root.body.toJSON()).toEqual(preview)
+      await editor.ready()
+    }
+    for (const version of versions) {
+      setContent(doc, version.content)
+      expect(outline(await merged(editor))).toBe(outline(schema.nodeFromJSON(version)))
+    }
+  })
   await fc.assert(property, { seed: historySeed, numRuns: historyRuns })
 })

@@ -1,3 +1,4 @@
+import { arrangedView } from '@joinery/core/internal'
 import { suggestions } from '@joinery/core/suggestions'
 import {
   addColumnAfter,
@@ -155,4 +156,15 @@ test('a row that moves down keeps a concurrent paragraph behind its text', async
   at('a', moveTableRow({ from: 0, to: 2 }))(a)
   edits.paragraph(b)
   expect(outline(await merged(a, b))).toBe('c|d / e|f / a,x|b')
+})
+
+test('a key that arrives in an arranged table renews only its block', async () => {
+  const [a, b] = await open(start)
+  edits.column(a)
+  edits.row(b)
+  a.doc.apply(b.doc.snapshot())
+  const before = arrangedView(a.doc.root.body).versions
+  edits.typing(b)
+  expect(outline(await merged(a, b))).toBe('a|1|b|c / x||y|z / d!|2|e|f')
+  expect(arrangedView(a.doc.root.body).versions.filter((each) => !before.includes(each))).toHaveLength(1)
 })
