@@ -1,3 +1,4 @@
+// Release test: its random histories are slow.
 /** Marks inherit attributes from older ones, which must never change what their author sees. */
 import { historyRuns, historySeed } from '@joinery/testing'
 import fc from 'fast-check'

@@ -68,3 +68,13 @@ test('a suggested split leaves the table whole', async () => {
   expect(outline(await merged(a, b))).toBe('a,d:2x1|b|c / e|f')
   expect(outline(await accepted(a, b))).toBe('a,d|b|c / |e|f')
 })
+
+test('the deletion of a moved image can be suggested', async () => {
+  const picture = { type: 'image', attrs: { src: 'x' } }
+  const [a, b] = await open([p('a'), picture, p('b'), p('c'), p('d')])
+  change((tr) => tr.delete(3, 4).insert(9, schema.nodeFromJSON(picture)))(a)
+  a.run(toggleSuggesting)
+  change((tr) => tr.delete(9, 10))(a)
+  expect(outline(await merged(a, b))).toBe('a,b,c,x,d')
+  expect(outline(await accepted(a, b))).toBe('a,b,c,d')
+})

@@ -153,10 +153,19 @@ function besideOther(
   options: ReplaceOptions,
 ): Replaced {
   const [former, following] = [text.slice(first - 1, first)[0], text.slice(end, end + 1)[0]]
+  const [deleted, another] = text.slice(first, end)
+  if (deleted && !another && former && hasBorderApart(text, deleted, former)) {
+    by.delete(deleted.from - 1, deleted.to - deleted.from + 1)
+    return { caret: undefined }
+  }
   if (first > 0 && former) return suggestBlocks(text, by, [first - 1, end], [former, ...wanted], options)
   if (following) return suggestBlocks(text, by, [first, end + 1], [...wanted, following], options)
   return suggestBlocks(text, by, [first, end], [{ type: 'paragraph', inside: [], runs: [] }], options)
 }
+
+/** After a move, the border before a block is not at the end of the block that shows before it. */
+const hasBorderApart = ({ parts }: RichText, { from }: PlacedBlock, former: PlacedBlock): boolean =>
+  from > 0 && from !== former.to + 1 && parts.text.slice(from - 1, from) === MARKER
 
 const bordersIn = (units: string): number => units.split(MARKER).length - 1
 
