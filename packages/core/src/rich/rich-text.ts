@@ -26,6 +26,7 @@ import { RichIndex, type RichParts } from './rich-index.ts'
 import type { Range } from './runs.ts'
 import { leaveOut, suggestedCells, suggestedRanges } from './suggested.ts'
 import { alignTables } from './tables/align.ts'
+import { overrideLabels } from './tables/edit.ts'
 import { settleTables } from './tables/settle.ts'
 import { arrangedWithout } from './tables/suggested-lines.ts'
 import { fromTree, type RichNode, toTree } from './tree.ts'
@@ -263,6 +264,7 @@ export class RichText extends Handle {
     )
     alignTables(this, blocks)
     this.#blocks.write(0, this.#index.size, blocks)
+    overrideLabels(this)
   }
 
   /** Deletes everything. What others write at the same time stays. */

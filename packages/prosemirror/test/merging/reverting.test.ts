@@ -94,3 +94,10 @@ describe.each(ORDERS)('replicas %s', (names) => {
     expect((await merged(a, b)).nodeAt(1)?.marks[0]?.attrs).toEqual({ font: null, size: 9 })
   })
 })
+
+test('set() gives an irregular table as it is, whatever labels its cells had', async () => {
+  const [a] = await open(start)
+  at('a', addRowAfter)(a)
+  setContent(a.doc, [table(['a', 'b', 'c'], ['f'], ['g', 'h', 'i'])])
+  expect(outline(stored(a))).toBe('a|b|c / f / g|h|i')
+})

@@ -1,10 +1,13 @@
 /** Records what an edit does to rows and columns. A table without labels gets them with the first such edit. */
+
 import { unrecorded } from '../../kernel/container.ts'
 import type { Block } from '../blocks.ts'
 import type { RichText } from '../rich-text.ts'
+import { isReproducible } from '../units.ts'
 import { cellsAround, gridsIn, spanOf } from './grid.ts'
 import { writeLabels } from './label-writer.ts'
-import { columnsKey, deletedKey, type Label } from './labels.ts'
+import { columnsKey, deletedKey, type Label, needsArranging } from './labels.ts'
+import { arrangementOf } from './view.ts'
 
 const NO_LINES: Label = [[], []]
 
@@ -43,4 +46,12 @@ export function editTables(
     if (!grid.isWhole) for (const row of grid.rows) containers.remove(columnsKey(row))
   }
   for (const key of deleted) containers.setLww(key, true)
+}
+
+/** After `set()`, tables show as they were given, even if their labels say otherwise. */
+export function overrideLabels(text: RichText): void {
+  const { containers } = text.parts
+  if (isReproducible(containers) || !arrangementOf(text)) return
+  for (const grid of gridsIn(text.blocks()))
+    if (needsArranging(containers, grid)) for (const row of grid.rows) containers.remove(columnsKey(row))
 }
