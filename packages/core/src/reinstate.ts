@@ -3,7 +3,7 @@
  * so that undoing its deletion adds nothing. A `source` is the same container in a document at that version.
  */
 import { dotActor, dotCounter } from './causality/dot.ts'
-import { COPIES_MAX } from './kernel/assign.ts'
+import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/assign.ts'
 import { findElementId } from './kernel/element-id.ts'
 import type { Content } from './kernel/local-edits.ts'
 import * as $ from './kernel/members.ts'
@@ -86,6 +86,19 @@ export function reinstate(
   }
   if (copied.length > 0) target[$.copiesChanged]()
   return copied
+}
+
+/** Fills a new list with copies that their former ids find, containers without their content. */
+export function reinstateList(target: Rga, source: Rga): void {
+  const { site } = target[$.place]
+  const { copies } = site
+  target[$.paste]({ ...(source[$.copy]() as object), content: shallowContent(source, 0, source.length) })
+  site.copies = copies
+}
+
+/** Assigns an element of the source, a container without its content, to the element at an index. */
+export function reassign(target: Rga, at: number, source: Rga, index: number): void {
+  assignElement(target, at, shallowContent(source, index, 1)[0] as unknown as Assigned)
 }
 
 function deletedIn(target: Undoable<unknown>, run: StandIns, isWanted: (index: number) => boolean): StandIns[] {

@@ -6,7 +6,7 @@ import type { Inverse } from '../kernel/container.ts'
 import { Copies } from '../kernel/copies.ts'
 import { findElementId, formatElementId } from '../kernel/element-id.ts'
 import type { Address } from '../kernel/shared-edits.ts'
-import type { Site } from '../kernel/site.ts'
+import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import type { AddressedEffect } from './address.ts'
 
@@ -56,16 +56,20 @@ export function writeSteps({ done, undone }: Steps, site: Site): JsonValue {
     return dots === undefined ? [timeMicros, written] : [timeMicros, written, dots]
   }
   const actors = [...site.selves].map((actor) => site.actors.id(actor))
-  const copies = writeCopies(site)
+  const copies = writeCopies(site, [...done, ...undone])
   const joint = [...(site.joint?.addresses() ?? [])].slice(0, limits.undoCopiesMax)
   const written: Written = { format: FORMAT, done: done.map(write), undone: undone.map(write), copies, joint, actors }
   const restored = [...(site.joint?.restored ?? [])].slice(-limits.undoStepsMax)
   return (restored.length > 0 ? { ...written, restored } : written) as unknown as JsonValue
 }
 
-/** The latest copies, as many as `readSteps` accepts. */
-function writeCopies(site: Site): WrittenCopies[] {
-  const runs = (site.copies?.runs() ?? []).sort((a, b) => a.copy - b.copy)
+/** The latest copies, as many as `readSteps` accepts. No step needs those that were made before it. */
+function writeCopies(site: Site, steps: readonly Step[]): WrittenCopies[] {
+  const since = Math.min(...steps.map(({ dots }) => (dots?.[0] === site.actors.id(SELF) ? dots[1] : 0)))
+  const isLater = (dot: number): boolean => since === 0 || (dot > since && dot <= limits.dotCounterMax)
+  const runs = (site.copies?.runs() ?? [])
+    .filter(({ first, copy, count }) => isLater(first + count) || isLater(copy + count))
+    .sort((a, b) => a.copy - b.copy)
   return runs
     .slice(-limits.undoCopiesMax)
     .map(({ first, copy, count }) => [formatElementId(site, first), formatElementId(site, copy), count])

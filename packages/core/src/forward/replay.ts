@@ -12,43 +12,37 @@ import { type ListListener, watchLists } from './watch.ts'
 /** Each takes a replay of its own, while the other writes of the document wait. */
 const BRANCHES_MAX = 16
 
+/** Work that yields wherever its caller may pause. */
+export type Work<T> = Generator<void, T>
+
+/** A version of the document: whether it has the change at an index of the log. */
+export type Version = (change: number) => boolean
+
 export class Replay {
-  readonly #start: () => Doc
-  readonly #changes: readonly Uint8Array[]
+  readonly changes: readonly Uint8Array[]
+  readonly #load: () => Doc
   readonly #headers: readonly ChangeHeader[]
-  readonly #pasts = new Map<number, ReadonlySet<number>>()
-  #branch: { readonly doc: Doc; readonly has: (index: number) => boolean } | undefined
-  #branches = 0
+  readonly #pasts = new Map<number, Version>()
 
   /** @param parts the document before the first change. */
   constructor(parts: readonly Uint8Array[], changes: readonly Uint8Array[], actor: Actor) {
-    this.#start = () => Doc.load(parts, { actor, history: true })
-    this.#changes = changes
+    this.changes = changes
+    this.#load = () => Doc.load(parts, { actor, history: true })
     this.#headers = changes.map((change) => openChange(change).header)
   }
 
-  /** The indices of a change and of those that its author had seen. */
-  pastOf(index: number): ReadonlySet<number> {
-    const found = this.#pasts.get(index) ?? pastIn(this.#headers, index)
-    this.#pasts.set(index, found)
-    return found
+  /** A change and those that its author had seen. */
+  pastOf(change: number): Version {
+    if (!this.#pasts.has(change)) {
+      const past = pastIn(this.#headers, change)
+      this.#pasts.set(change, (each) => past.has(each))
+    }
+    return this.#pasts.get(change) as Version
   }
 
-  /** The document with some of the changes, valid until the next call. That continues it if it only adds changes. */
-  branchWith(has: (index: number) => boolean): Doc {
-    const last = this.#branch
-    const continues = last !== undefined && this.#changes.every((_, index) => has(index) || !last.has(index))
-    if (continues) {
-      for (const [index, change] of this.#changes.entries()) if (has(index) && !last.has(index)) last.doc.apply(change)
-    } else this.#branches += 1
-    if (this.#branches > BRANCHES_MAX) refuse('CORE_LIMIT_EXCEEDED', `more than ${BRANCHES_MAX} concurrent versions`)
-    this.#branch = { doc: continues ? last.doc : this.documentWith(has), has }
-    return this.#branch.doc
-  }
-
-  /** A new document with some of the changes. `takes` is asked right before each would be applied. */
-  documentWith(takes: (index: number) => boolean, listener?: ListListener): Doc {
-    const doc = this.#start()
+  /** A new document, before the first change. */
+  start(listener?: ListListener): Doc {
+    const doc = this.#load()
     const { actors } = (doc.find([]) as Container)[$.place].site
     // So that dots can be compared between versions.
     for (const { actor } of this.#headers) actors.intern(actor)
@@ -62,8 +56,37 @@ export class Replay {
         listener?.edited(list, element, container)
       },
     })
-    for (const [index, change] of this.#changes.entries()) if (takes(index)) doc.apply(change)
     return doc
+  }
+}
+
+/** One version at a time. It starts again only for a version that lacks changes of the one before. */
+export class Branch {
+  readonly #replay: Replay
+  #doc: Doc | undefined
+  #version: Version = () => false
+  #starts = 0
+
+  constructor(replay: Replay) {
+    this.#replay = replay
+  }
+
+  /** Throws `CORE_LIMIT_EXCEEDED`. */
+  *moveTo(version: Version): Work<Doc> {
+    const { changes } = this.#replay
+    if (this.#doc === undefined || changes.some((_, index) => this.#version(index) && !version(index))) {
+      this.#starts += 1
+      if (this.#starts > BRANCHES_MAX) refuse('CORE_LIMIT_EXCEEDED', `more than ${BRANCHES_MAX} concurrent versions`)
+      this.#doc = this.#replay.start()
+      this.#version = () => false
+    }
+    for (const [index, change] of changes.entries()) {
+      if (!version(index) || this.#version(index)) continue
+      this.#doc.apply(change)
+      yield
+    }
+    this.#version = version
+    return this.#doc
   }
 }
 

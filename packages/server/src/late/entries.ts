@@ -1,19 +1,15 @@
-/** The log entries of repairs. */
-import type { Doc } from '@joinery/core'
 import type { NewEntry } from '@joinery/sync'
 import { SERVER } from '../documents/arrivals.ts'
 import { writeEntryAttributes } from '../documents/attributes.ts'
 import type { Outcome } from '../documents/outcome.ts'
-import { applyOwnChange } from '../documents/revision.ts'
 
 /** No session has sent a repair, so the late author gets it, too. */
 const NO_SESSION = {}
 
-/** Applies repairs to the document of an outcome, and appends them to its entries. */
+/** Appends repairs that the document of an outcome has to its entries. */
 export function withRepairs<A>(outcome: Outcome<A>, repairs: readonly Uint8Array[], nowMs: number): Outcome<A> {
   if (repairs.length === 0) return outcome
-  const { doc, entries, sources = [] } = outcome
-  for (const repair of repairs) applyOwnChange(doc as Doc, repair)
+  const { entries, sources = [] } = outcome
   const attributes = writeEntryAttributes({ node: SERVER, time: new Date(nowMs).toISOString(), op: { type: 'none' } })
   return {
     ...outcome,

@@ -6,14 +6,16 @@ import { documentAttributes } from '../documents/attributes.ts'
 import { labelOf } from '../documents/document-name.ts'
 import type { Repairs } from '../documents/inbox.ts'
 import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
+import { othersTurn } from '../documents/others-turn.ts'
 import type { Outcome } from '../documents/outcome.ts'
 import { commonRanges } from '../records/write-text.ts'
-import { copyActor } from '../since/copy-actor.ts'
 import { CopyWatch } from './copy-watch.ts'
 import { isRepair, withRepairs } from './entries.ts'
 
 /** A compaction may replace the snapshot while the log is read. */
 const READS_MAX = 3
+/** After this long, other requests get their turn. */
+const TURN_MS = 10
 
 export interface ForwardedEditsOptions {
   readonly store: Pick<Store, 'log' | 'snapshot'>
@@ -64,25 +66,34 @@ export class ForwardedEdits implements Repairs {
     // The changes are valid without a repair, and refusing them would lose their author's work.
     const onError = (error: unknown): void =>
       onWarning?.(`edits of a deleted record in ${labelOf(head.key)} could not be repeated in its restored copy`, error)
-    let repair: Uint8Array | undefined
+    const repairs: Uint8Array[] = []
     try {
       const stored = await storedLog(store, head, doc)
       const entries = [...stored.entries, ...outcome.entries]
-      const forwarded = forwardEdits({
+      const work = forwardEdits(doc, {
         parts: stored.parts,
         changes: entries.map(({ change }) => change),
         firstNew: stored.entries.length,
         isForwarded: (index) => isRepair(entries[index] as NewEntry),
-        actor: copyActor(doc, doc),
         matchTexts: commonRanges,
+        onChange: (change) => repairs.push(change),
         onError,
       })
-      watch.noteReplay(forwarded)
-      repair = forwarded.change
+      watch.noteReplay(await inTurns(work, nowMs))
     } catch (error) {
       onError(error)
     }
-    return withRepairs(outcome, repair === undefined ? [] : [repair], nowMs())
+    return withRepairs(outcome, repairs, nowMs())
+  }
+}
+
+async function inTurns<T>(work: Generator<void, T>, nowMs: () => number): Promise<T> {
+  for (let sinceMs = nowMs(); ; ) {
+    const step = work.next()
+    if (step.done) return step.value
+    if (nowMs() - sinceMs < TURN_MS) continue
+    await othersTurn()
+    sinceMs = nowMs()
   }
 }
 

@@ -9,6 +9,7 @@ import type { ExistingDocument, LoadedDocument } from '../documents/loaded-docum
 import type { Outcome } from '../documents/outcome.ts'
 import type { PastStates } from '../documents/past-states.ts'
 import { isServerActor } from '../documents/recovery.ts'
+import { applyOwnChange } from '../documents/revision.ts'
 import { copyActor } from '../since/copy-actor.ts'
 import { withRepairs } from './entries.ts'
 import { tailBefore } from './log-tail.ts'
@@ -56,7 +57,9 @@ export class LateChanges implements Repairs {
 
   async #repaired<A>(loaded: ExistingDocument, outcome: Outcome<A>, runs: readonly Run[]): Promise<Outcome<A>> {
     const changes = outcome.entries.map(({ change }) => change)
-    return withRepairs(outcome, await this.#repairs(loaded, changes, runs), this.#options.nowMs())
+    const repairs = await this.#repairs(loaded, changes, runs)
+    for (const repair of repairs) applyOwnChange(loaded.doc, repair)
+    return withRepairs(outcome, repairs, this.#options.nowMs())
   }
 
   /** Replays the commit on a copy, which is repaired after each late run. */

@@ -25,11 +25,14 @@ import {
   deletedNodesIn,
   fieldsOf,
   idRunsOf,
+  isUnwritten,
   keepPresent,
   markReinstated,
   placeOf,
   presentIndices,
+  reassign,
   reinstate,
+  reinstateList,
   tagOf,
 } from '@joinery/core/internal'
 import { OperationError, writeValue } from '@joinery/sync'
@@ -160,15 +163,18 @@ function restoreMap(target: OrMap, source: OrMap, context: RestoreContext): void
     if (typeOf(then) !== 'lww') {
       const value = target.open(key, specFor(typeOf(then)))
       if (!isSameType) keepPresent(value)
-      restore(value, then, context)
+      restore(value, then, isSameType ? context : whole(context))
       if (!isSameType && context.reinstates) markReinstated(target, source, key, tagOf(then))
     } else if (!isSameJson(now?.toJSON(), then.toJSON())) target.setLww(key, then.toJSON(), { replica: context.node })
   }
 }
 
 function restoreList(target: Rga, source: Rga, context: RestoreContext): void {
-  const found = originsOf(target, source, context.pairs?.(target, source) ?? originsById(target, source))
-  const origins = context.reinstates && found.includes(undefined) ? reinstateMissing(target, source, found) : found
+  const known = context.pairs?.(target, source) ?? originsById(target, source)
+  const origins =
+    context.reinstates && known.includes(undefined)
+      ? bringBack(target, source, known)
+      : originsOf(target, source, known)
   for (const [wanted, from] of origins.entries()) {
     const then = childOf(source, wanted)
     if (from !== undefined && then !== undefined) restore(childOf(target, from) as Container, then, context)
@@ -176,11 +182,36 @@ function restoreList(target: Rga, source: Rga, context: RestoreContext): void {
   arrange(target, origins, (wanted, index) => {
     const then = childOf(source, wanted)
     if (then === undefined) target.insertAll(index, [source.get(wanted) as JsonValue])
-    else restore(target.create(index, specFor(typeOf(then))), then, context)
+    else restore(target.create(index, specFor(typeOf(then))), then, whole(context))
   })
 }
 
-/** Brings deleted elements back, still empty if they are containers, and returns the origins after that. */
+/** For a new container, which has nothing to keep. */
+const whole = ({ skips: _, ...context }: RestoreContext): RestoreContext => context
+
+/** Gives a list the elements that it lacks, still empty if they are containers, and returns the origins after that. */
+function bringBack(target: Rga, source: Rga, known: Origins): Origins {
+  if (isUnwritten(target)) {
+    reinstateList(target, source)
+    return known.map((_, index) => index)
+  }
+  const found = originsOf(target, source, reassignReplaced(target, source, known))
+  return found.includes(undefined) ? reinstateMissing(target, source, found) : found
+}
+
+/** An insertion in place of an assigned value would stand beside a concurrent assignment. */
+function reassignReplaced(target: Rga, source: Rga, origins: Origins): Origins {
+  const taken = new Set(origins)
+  return presentIndices(target, source).map((at, wanted) => {
+    if (origins[wanted] !== undefined || at === undefined || taken.has(at)) return origins[wanted]
+    if (keyOf(target, at) !== keyOf(source, wanted)) reassign(target, at, source, wanted)
+    taken.add(at)
+    return at
+  })
+}
+
+const keyOf = (list: Rga, index: number): string => contentKey(below(list, index))
+
 function reinstateMissing(target: Rga, source: Rga, origins: Origins): Origins {
   const ids = target.ids()
   const copied = new Set(reinstate(target, source, (wanted) => origins[wanted] === undefined))
@@ -193,7 +224,6 @@ function reinstateMissing(target: Rga, source: Rga, origins: Origins): Origins {
 
 /** The present index of each earlier element: the known one, or that of an equal one, such as an earlier restore made. */
 function originsOf(target: Rga, source: Rga, origins: Origins): Origins {
-  const keyOf = (list: Rga, index: number): string => contentKey(below(list, index))
   if (!origins.includes(undefined)) return origins
   const taken = new Set(origins)
   const free = new Map<string, number[]>()

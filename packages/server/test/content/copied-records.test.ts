@@ -47,6 +47,28 @@ test.each(['undo', 'restore'])('a write reaches the texts and lists of a key tha
   })
 })
 
+test('a write reaches a record inside one that a restore has brought back', async () => {
+  const at = new Requests({ l: list(struct({ notes: list(card) })) }, ({ l }) =>
+    l.push({ notes: [{ x: 1, title: 'hi' }] }),
+  )
+  const { id, notes } = at.device.root.l.get(0)!
+  const inner = notes.idAt(0)
+  at.edit(({ l }) => l.delete(0))
+  at.restore(1)
+  await at.send([set(['l', id], { notes: [{ x: 9, title: 'hi' }] })], 1)
+  expect(at.device.root.l.get(0)?.notes.byId(inner)?.toJSON()).toEqual({ x: 9, title: 'hi' })
+})
+
+test('a restore and a concurrent assignment keep the length of an array', () => {
+  const at = new Requests({ j: json() }, ({ j }) => j.set(['p'], [5, 6]))
+  at.edit(({ j }) => j.set(['p', 1], 7))
+  const late = at.device.change(({ j }) => j.set(['p', 1], 9))
+  at.restore(1)
+  expect(at.server.toJSON()).toEqual({ j: { p: [5, 6] } })
+  at.commit(late)
+  expect(at.device.root.j.get(['p'])).toHaveLength(2)
+})
+
 test('such a record can be deleted beside another write', async () => {
   const at = rows()
   const [first, second] = at.device.root.l.ids() as [string, string]

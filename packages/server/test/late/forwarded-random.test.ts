@@ -28,12 +28,18 @@ async function play(kind: Kind, seed: number): Promise<void> {
   edit(ann, 'ben', 10)
   await hub.sync(ann, ben)
 
+  const deleteAndUndo = (device: typeof ann): void => {
+    device.edit(({ boards }) => void (seed % 2 === 0 ? boards.delete('k') : boards.open('k').delete(0)))
+    device.step('undo')
+    for (let left = random.below(3); left > 0; left -= 1)
+      for (const step of ['redo', 'undo'] as const) device.step(step)
+  }
   edit(ann, 'ann', 3)
-  ann.edit(({ boards }) => void (seed % 2 === 0 ? boards.delete('k') : boards.open('k').delete(0)))
-  ann.step('undo')
-  for (let left = random.below(3); left > 0; left -= 1) for (const step of ['redo', 'undo'] as const) ann.step(step)
+  deleteAndUndo(ann)
   edit(ann, 'ann', 3)
-  edit(ben, 'ben', 8)
+  edit(ben, 'ben', 4)
+  if (seed % 3 === 0) deleteAndUndo(ben)
+  edit(ben, 'ben', 4)
   const wanted = [kind.read(fieldOf(ann, 'ann')), kind.read(fieldOf(ben, 'ben'))]
   while (ann.unsent.length + ben.unsent.length > 0) {
     await hub.commit(random.shuffle([ann, ben]).flatMap(({ unsent }) => unsent.splice(0, random.below(3))))

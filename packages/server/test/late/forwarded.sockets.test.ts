@@ -4,14 +4,14 @@ import { expect, test } from 'vitest'
 import { startPeople } from '../live/people.ts'
 import { heldSockets } from './held-sockets.ts'
 
-const schema = defineSchema({ cards: list(struct({ title: text(), votes: pnCounter() })) })
+const schema = defineSchema({ cards: list(struct({ title: text(), votes: pnCounter(), points: list<number>() })) })
 
 test.each(['undo', 'restore', 'late undo'])('an edit of a deleted record outlasts its %s', async (how) => {
   const at = await startPeople()
   const held = heldSockets()
   const online = at.client('backend', { nodeId: 'phone' }).open('board', schema)
   await online.loaded
-  online.change(({ cards }) => cards.push({ title: 'one three', votes: 1 }), { undo: false })
+  online.change(({ cards }) => cards.push({ title: 'one three', votes: 1, points: [1, 2, 3] }), { undo: false })
   await online.saved()
   const { version } = (await at.call('backend', 'GET', 'docs/board')).json
   const offline = at.client('backend', { nodeId: 'tablet', openSocket: held.openSocket }).open('board', schema)
@@ -22,6 +22,7 @@ test.each(['undo', 'restore', 'late undo'])('an edit of a deleted record outlast
   const { undo } = undoer
   editor.change(({ cards }) => cards.get(0)?.title.insert(4, 'two '))
   editor.change(({ cards }) => cards.get(0)?.votes.increment())
+  editor.change(({ cards }) => cards.get(0)?.points.splice(2, 1, 4))
   undoer.change(({ cards }) => cards.delete(0))
   if (how !== 'restore') undo.undo()
   await online.saved()
@@ -29,7 +30,7 @@ test.each(['undo', 'restore', 'late undo'])('an edit of a deleted record outlast
   held.release()
   await offline.saved()
 
-  const wanted = { cards: [{ title: 'one two three', votes: 2 }] }
+  const wanted = { cards: [{ title: 'one two three', votes: 2, points: [1, 2, 4] }] }
   expect((await at.call('backend', 'GET', 'docs/board')).json.value).toEqual(wanted)
   await expect.poll(() => [online.toJSON(), offline.toJSON()]).toEqual([wanted, wanted])
 })

@@ -125,6 +125,17 @@ describe.each(['undo', 'edit'])('the %s arrives first', (first) => {
     expect(ann.doc.root.data.toJSON()).toEqual({ shape: { at: [7, 2], parts: [{ id: 'a', size: 2 }] } })
   })
 
+  test('an assignment waits while the restored array is deleted again', async () => {
+    const { ann, ben, sync } = await start()
+    deleteAndUndo(ann)
+    ann.step('redo')
+    ben.edit(({ data }) => data.set(['shape', 'at', 1], 9))
+    await sync()
+    ann.step('undo')
+    await sync()
+    expect(ann.doc.root.data.get(['shape', 'at'])).toEqual([1, 9])
+  })
+
   test('an edit does not reach another value that was assigned', async () => {
     const { ann, ben, sync } = await start()
     deleteAndUndo(ann)
