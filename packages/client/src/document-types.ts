@@ -80,6 +80,8 @@ export interface ChangeInfo {
   /** By the clock of the device, milliseconds since 1970. */
   readonly madeAtMs: number
   readonly message: string | undefined
+  /** Present if the change says that it restores an earlier version. */
+  readonly isRestore?: true
 }
 
 /** What listeners of a document get. */

@@ -99,6 +99,7 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
       ...options,
       onChange: (event, gone) => {
         this.#undoHistory?.changed(gone)
+        if (event.change?.isRestore) this.#undoHistory?.restored(this.#replica)
         // What listeners change in response is undone with the change.
         if (event.origin === 'local') this.#undoHistory?.as('joined', () => this.#events.tell(event))
         else this.#events.tell(event)

@@ -164,6 +164,11 @@ export class UndoHistory {
     this.#cancel ??= this.#options.host.setTimer(this.#options.limits.markDelayMs, () => void this.flush())
   }
 
+  /** An earlier version was restored, so the steps no longer describe the document. Unsaved edits keep theirs. */
+  restored(replica: { readonly pending: number }): void {
+    if (replica.pending === 0 && !this.#manager?.isStepOpen) this.#manager?.clear()
+  }
+
   /**
    * Corrects counters that this user and another have both restored, after the changes that are being applied. It waits
    * until no edit is pending: if this user's restoration were discarded, the correction would remove the only total.

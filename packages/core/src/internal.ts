@@ -1,5 +1,6 @@
 /** What the other packages need of this one beyond its public API. It is not published. */
 
+export { RESTORE_AUTHOR } from './causality/reserved-actors.ts'
 export { type Difference, difference } from './codec/difference.ts'
 export { isArray, isObject, type JsonObject } from './codec/json-shapes.ts'
 export { truncate } from './codec/truncate.ts'

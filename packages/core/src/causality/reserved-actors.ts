@@ -40,3 +40,6 @@ export function unnamed(replica: ReplicaId): ActorId {
 export function nameWhenWriting(actor: ActorId): ActorId {
   return isReservedActor(actor) ? unnamed(replicaOf(actor)) : actor
 }
+
+/** The `author` in the note of a change with which a server restores an earlier version. */
+export const RESTORE_AUTHOR = 'joinery:restore'

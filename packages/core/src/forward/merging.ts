@@ -72,6 +72,13 @@ function formerIdsOf(list: Rga): Map<string, string[]> {
       pushTo(former, formatElementId(site, list[$.named](id)), formatElementId(site, id))
     }
   }
+  // The restore of an earlier version may have brought back the value before an assignment.
+  for (const { first, count } of list[$.restored].copies.runs()) {
+    for (let id = first; id < first + count; id += 1) {
+      const at = list[$.shownNow](id)
+      if (at !== undefined && list[$.find](at) === undefined) pushTo(former, list.idAt(at), formatElementId(site, id))
+    }
+  }
   return former
 }
 

@@ -7,7 +7,7 @@ import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import { Aliased } from './aliases.ts'
 import { ChunkedBuffer } from './chunked-buffer.ts'
-import { type Container, type Decoder, type Encoder, emit, isTakenBack, type Parent } from './container.ts'
+import { type Container, type Decoder, type Encoder, emit, isTakenBack, type Parent, unrecorded } from './container.ts'
 import type { Apply } from './contract.ts'
 import { aheadOfLog, ElementContainers } from './element-containers.ts'
 import { formatElementId } from './element-id.ts'
@@ -226,7 +226,8 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     for (const [i, { 1: value, 2: shared }] of (copied as CopiedItem[]).entries()) {
       if (value === undefined || value === null) continue
       const child = this[$.child](first + i, items[i] as Nested)
-      child?.[$.paste](value)
+      // Deleting the element again saves it with its content.
+      unrecorded(this, () => child?.[$.paste](value))
       if (shared && child !== undefined) markSharedEdit(child)
     }
     return first

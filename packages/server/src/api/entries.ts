@@ -1,5 +1,7 @@
 /** Applies the operations of a request to a document. Each becomes one change, and one entry of the log. */
+
 import type { ChangeNote, Doc } from '@joinery/core'
+import { RESTORE_AUTHOR } from '@joinery/core/internal'
 import { IdList, type NewEntry, OperationError } from '@joinery/sync'
 import { mapErrors } from '@joinery/sync/internal'
 import { writeEntryAttributes } from '../documents/attributes.ts'
@@ -131,7 +133,11 @@ const seeingAll = (view: Prepared): Prepared => ({ ...view, observed: undefined,
 
 function changePresent(caller: Caller, doc: Doc, { type, op, view }: Task, moment: Moment): Made {
   let effective = op
-  const options = { ...(view.observed && { observed: view.observed }), ...noteOf(moment) }
+  const options = {
+    ...(view.observed && { observed: view.observed }),
+    ...(view.earlier && { author: RESTORE_AUTHOR }),
+    ...noteOf(moment),
+  }
   const change = doc.change(() => {
     const context = contextOf(caller, doc, moment, view)
     if (view.earlier === undefined) effective = applyTo(doc, type, op, context)

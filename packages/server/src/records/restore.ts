@@ -130,6 +130,8 @@ function restoreFields(target: Struct, source: Struct, context: RestoreContext):
 
 function empty(field: Container, context: RestoreContext): void {
   if (field instanceof Struct && !isRichText(field)) for (const [, inner] of fieldsOf(field)) empty(inner, context)
+  // A reset would purge the nodes.
+  else if (field instanceof Tree) field.clear()
   else asFarAsPossible(() => clear(field, context))
 }
 

@@ -69,6 +69,28 @@ test('a restore and a concurrent assignment keep the length of an array', () => 
   expect(at.device.root.j.get(['p'])).toHaveLength(2)
 })
 
+test('the restore of a version without a tree keeps its nodes for late edits', () => {
+  const at = new Requests({ t: tree(card), name: lww() }, ({ name }) => name.set('Plan'))
+  at.edit(({ t }) => t.create(values, { id: 'a' }))
+  const late = at.device.change(({ t }) => t.get('a')?.x.set(7))
+  at.restore(1)
+  at.restore(2)
+  at.commit(late)
+  expect(at.server.toJSON()).toMatchObject({ t: [{ x: 7, title: 'one' }] })
+})
+
+test('undo of a redone deletion adds nothing to a record that a restore has brought back', () => {
+  const at = rows()
+  const before = at.device.toJSON()
+  const undo = at.device.undoManager({ groupMs: 0 })
+  at.edit(({ l }) => l.delete(0))
+  at.commit(undo.undo())
+  at.commit(undo.redo())
+  at.restore(1)
+  undo.undo()
+  expect(at.device.toJSON()).toEqual(before)
+})
+
 test('such a record can be deleted beside another write', async () => {
   const at = rows()
   const [first, second] = at.device.root.l.ids() as [string, string]

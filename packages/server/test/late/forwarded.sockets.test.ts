@@ -1,5 +1,5 @@
 /** Clients whose edit and undo cross on their way to the server. */
-import { defineSchema, list, pnCounter, struct, text } from '@joinery/core'
+import { defineSchema, json, list, pnCounter, struct, text } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { startPeople } from '../live/people.ts'
 import { heldSockets } from './held-sockets.ts'
@@ -33,4 +33,29 @@ test.each(['undo', 'restore', 'late undo'])('an edit of a deleted record outlast
   const wanted = { cards: [{ title: 'one two three', votes: 2, points: [1, 2, 4] }] }
   expect((await at.call('backend', 'GET', 'docs/board')).json.value).toEqual(wanted)
   await expect.poll(() => [online.toJSON(), offline.toJSON()]).toEqual([wanted, wanted])
+})
+
+test('a restore ends the undo history of devices without unsaved edits, and takes a late assignment', async () => {
+  const [at, held, shapes] = [await startPeople(), heldSockets(), defineSchema({ all: list(json()) })]
+  const ann = at.client('backend', { nodeId: 'phone' }).open('board', shapes)
+  await ann.loaded
+  expect(ann.undo.canUndo).toBe(false)
+  ann.change(({ all }) => all.create(0).set(['at'], [1, 2]))
+  await ann.saved()
+  const { version } = (await at.call('backend', 'GET', 'docs/board')).json
+  ann.change(({ all }) => all.get(0)?.set(['at', 0], 51))
+  await ann.saved()
+  const ben = at.client('backend', { nodeId: 'tablet', openSocket: held.openSocket }).open('board', shapes)
+  await ben.loaded
+  expect([ann.undo.canUndo, ben.undo.canUndo]).toEqual([true, false])
+
+  held.hold()
+  ben.change(({ all }) => all.get(0)?.set(['at', 0], 77))
+  ann.change(({ all }) => all.delete(0))
+  await ann.saved()
+  await at.call('backend', 'POST', 'docs/board/restore', { version })
+  await expect.poll(() => ben.toJSON()).toEqual({ all: [{ at: [1, 2] }] })
+  held.release()
+  await expect.poll(() => ann.toJSON()).toEqual({ all: [{ at: [77, 2] }] })
+  expect([ann.undo.canUndo, ben.undo.canUndo]).toEqual([false, true])
 })
