@@ -40,7 +40,15 @@ export { pushTo } from './lists.ts'
 export { isPlain } from './reads/is-plain.ts'
 export { readTools } from './reads/read-tools.ts'
 export { byRootField } from './reads/root-fields.ts'
-export { hasCopy, markReinstated, presentIndices, reassign, reinstate, reinstateList } from './reinstate.ts'
+export {
+  hasCopy,
+  markReinstated,
+  presentIndices,
+  reassign,
+  reinstate,
+  reinstateList,
+  reinstateRegister,
+} from './reinstate.ts'
 export type { PlannedWrite } from './rich/block-writer.ts'
 export { EMPTY_CONTAINER, isSameHead, unitsOf } from './rich/blocks.ts'
 export { documentAttributeKey } from './rich/containers.ts'

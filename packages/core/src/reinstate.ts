@@ -10,6 +10,7 @@ import * as $ from './kernel/members.ts'
 import { announceCopy } from './kernel/restored.ts'
 import type { Undoable } from './kernel/undoable.ts'
 import { versionOf } from './map/restorations.ts'
+import type { LwwRegister } from './types/lww-register.ts'
 import type { OrMap } from './types/or-map.ts'
 import type { Rga } from './types/rga.ts'
 import { Text } from './types/text.ts'
@@ -94,6 +95,11 @@ export function reinstateList(target: Rga, source: Rga): void {
   const { copies } = site
   target[$.paste]({ ...(source[$.copy]() as object), content: shallowContent(source, 0, source.length) })
   site.copies = copies
+}
+
+/** Writes a removed register again at its former time, so that it loses to writes that are yet to arrive. */
+export function reinstateRegister(target: LwwRegister, source: LwwRegister): void {
+  target[$.paste](source[$.copy]())
 }
 
 /** Assigns an element of the source, a container without its content, to the element at an index. */

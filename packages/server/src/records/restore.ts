@@ -33,6 +33,7 @@ import {
   reassign,
   reinstate,
   reinstateList,
+  reinstateRegister,
   tagOf,
 } from '@joinery/core/internal'
 import { OperationError, writeValue } from '@joinery/sync'
@@ -82,7 +83,14 @@ export function restore(target: Container, source: Container, context: RestoreCo
   else if (target instanceof OrMap) restoreMap(target, source as OrMap, context)
   else if (target instanceof Text) restoreText(target, source as Text, context.reinstates)
   else if (target instanceof Tree) restoreTree(target, source as Tree, context)
-  else if (source instanceof LwwRegister && source.value === undefined) clear(target, context)
+  else if (target instanceof LwwRegister) restoreRegister(target, source as LwwRegister, context)
+  else restoreValue(target, source.toJSON(), context)
+}
+
+function restoreRegister(target: LwwRegister, source: LwwRegister, context: RestoreContext): void {
+  const isRemoved = placeOf(target).removable && target.value === undefined
+  if (source.value === undefined) clear(target, context)
+  else if (context.reinstates && isRemoved) reinstateRegister(target, source)
   else restoreValue(target, source.toJSON(), context)
 }
 
@@ -167,7 +175,10 @@ function restoreMap(target: OrMap, source: OrMap, context: RestoreContext): void
       if (!isSameType) keepPresent(value)
       restore(value, then, isSameType ? context : whole(context))
       if (!isSameType && context.reinstates) markReinstated(target, source, key, tagOf(then))
-    } else if (!isSameJson(now?.toJSON(), then.toJSON())) target.setLww(key, then.toJSON(), { replica: context.node })
+    } else if (!isSameJson(now?.toJSON(), then.toJSON())) {
+      const former = context.reinstates && now === undefined ? source.writes(key)[0] : undefined
+      target.setLww(key, then.toJSON(), { replica: context.node, ...(former && { timeMicros: former.timeMicros }) })
+    }
   }
 }
 

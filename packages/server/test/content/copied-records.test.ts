@@ -91,6 +91,16 @@ test('undo of a redone deletion adds nothing to a record that a restore has brou
   expect(at.device.toJSON()).toEqual(before)
 })
 
+test('the restore of a removed key loses to the earlier writes of an offline device', async () => {
+  const at = new Requests({ m: orMap(struct({ x: lww(), j: json() })) }, ({ m }) => m.set('a', { x: 1, j: { y: 1 } }))
+  const late = at.device.change(({ m }) => m.set('a', { x: 7, j: { y: 8 } }))
+  await at.send([op(['m'], 'ormap', 'remove', { key: 'a' })])
+  at.restore(1)
+  expect(at.server.toJSON()).toEqual({ m: { a: { x: 1, j: { y: 1 } } } })
+  at.commit(late)
+  expect(at.server.toJSON()).toEqual({ m: { a: { x: 7, j: { y: 8 } } } })
+})
+
 test('such a record can be deleted beside another write', async () => {
   const at = rows()
   const [first, second] = at.device.root.l.ids() as [string, string]
