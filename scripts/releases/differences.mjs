@@ -6,6 +6,10 @@
 export const differences = {
   ab281bc: [
     {
+      reason: 'Redo does not let a write win that had lost against a concurrent one.',
+      tests: { 'core/test/document/undo-others': /^of what two wrote.* (a value under a key|the title of a record)$/ },
+    },
+    {
       reason: 'Messages for people are worded differently. Codes and exit statuses are the same.',
       tests: {
         'cli/test/catalog-docs': /^every command|^the story/,
@@ -99,6 +103,12 @@ export const differences = {
     },
   ],
   '6d19412f': [
+    {
+      reason: 'Redo does not let a write win that had lost against a concurrent one.',
+      tests: {
+        'core/test/document/undo-others': /^undo of a concurrent write.* (a value under a key|the title of a record)$/,
+      },
+    },
     {
       reason: 'The cells of a new row stay in their columns when another column is added to their left.',
       tests: { 'prosemirror/test/tables': /^buttons for rows and columns/ },

@@ -2,7 +2,9 @@
 import { replicaOf } from './causality/actor.ts'
 import { dotActor } from './causality/dot.ts'
 import type { VersionVector } from './causality/version-vector.ts'
+import { isSameJson } from './codec/difference.ts'
 import type { SchemaDoc } from './document/doc.ts'
+import { retirementBy } from './document/retired-fields.ts'
 import type { FieldSpecs } from './document/schema.ts'
 import type { Container, Place } from './kernel/container.ts'
 import * as $ from './kernel/members.ts'
@@ -45,6 +47,16 @@ export function placeOf(container: Container): Pick<Place, 'parent' | 'step' | '
 /** The fields of a record that hold something, by name. A name occurs once for each type that it was written with. */
 export function fieldsOf(record: Struct): [name: string, field: Container][] {
   return record[$.parts]().map(({ name, container }) => [name, container])
+}
+
+/** The number of the type that migrations have last given to a field, by the field names from the root. */
+export function migratedTag(anywhere: Container, names: readonly string[]): number | undefined {
+  const { actors, context } = anywhere[$.place].site
+  const marks = actors.ids.flatMap((id, author) => (context?.prefix(author) && retirementBy(id)) || [])
+  return marks
+    .filter(({ path }) => isSameJson(path, names))
+    .sort((a, b) => a.position - b.position)
+    .at(-1)?.to
 }
 
 /** The values of a map that are containers, without listing its keys. */

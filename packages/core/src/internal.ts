@@ -24,6 +24,7 @@ export {
   isUnwritten,
   keepPresent,
   lastEditTime,
+  migratedTag,
   partsAt,
   placeOf,
   removedValuesIn,

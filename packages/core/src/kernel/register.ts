@@ -104,12 +104,12 @@ export abstract class Register extends CausalContainer {
 
   /** @internal */
   override [$.revert](inverse: Inverse): void {
-    const [does, value, former] = inverse
+    const [does, value, former, hadLost] = inverse
     if (does === 'write') this.#takeBack(inverse as WriteNote)
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
     else {
-      // Redo writes anew. Undo restores, and must not hide the write of another user.
-      const time = this[$.place].site.joint?.isRedoing ? undefined : (former as number | undefined)
+      // Redo writes anew what had shown. Undo restores, and must not hide the write of another user.
+      const time = this[$.place].site.joint?.isRedoing && !hadLost ? undefined : (former as number | undefined)
       this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, time)))
     }
   }
@@ -126,7 +126,7 @@ export abstract class Register extends CausalContainer {
     if (own === undefined) return
     if (live.some((write) => write !== own && !isOwn(this, write.dot))) {
       this[$.touch]()
-      noteInverse(this, 'write beside', written, own.time)
+      noteInverse(this, 'write beside', written, own.time, own !== live[0])
       this.#seeing(own.dot, () => this.#state.remove(this[$.place].site))
       this.#emitShown()
     } else if (live.length > 1 + beside) {

@@ -235,8 +235,10 @@ export abstract class KeyedEdits extends KeyedValues {
     if (this.observer?.keeps?.(key)) return [key]
     if (!this.#isKept(container)) return []
     // If two users have made the value concurrently, each can undo their own part.
-    const made = this.slots.get(key, container[$.tag])?.state.live() ?? []
-    return new Set(made.map((write) => isOwn(this, write.dot))).size > 1 ? [] : [key]
+    const slot = this.slots.get(key, container[$.tag])
+    const isConcurrent = new Set(slot?.state.live().map((write) => isOwn(this, write.dot))).size > 1
+    // Concurrent edits leave such writes, too, and a record must not lose its other fields to them.
+    return isConcurrent && (slot?.isNew || (tag !== tags.struct && tag !== tags.ormap)) ? [] : [key]
   }
 
   #isKept(container: Container): boolean {

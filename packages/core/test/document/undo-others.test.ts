@@ -152,6 +152,9 @@ describe('undo of a concurrent write removes only the own one', () => {
       { notes: { k: { title: 'Bob' } } },
     ],
   }
+  // Concurrent values have no fixed order.
+  const sorted = (json: unknown) =>
+    JSON.stringify(json, (_, value) => (Array.isArray(value) ? value.toSorted() : value))
   it.each(Object.entries(writes))('%s', (_, [write, left]) => {
     const { ann, bob, undo } = pair()
     const theirs = bob.change(write('Bob')) as Uint8Array
@@ -161,8 +164,7 @@ describe('undo of a concurrent write removes only the own one', () => {
     undo.undo()
     expect(ann.toJSON()).toEqual(left)
     undo.redo()
-    expect(JSON.stringify(ann.toJSON())).toContain('Ann')
-    expect(Object.keys(ann.toJSON() as object)).toEqual(Object.keys(before as object))
+    expect(sorted(ann.toJSON())).toEqual(sorted(before))
   })
 
   it('a count that the other user has removed since is not subtracted again', () => {

@@ -6,6 +6,10 @@ export const fieldPlace = (record: string, name: string): string => `${record}${
 
 export const innerPlace = (collection: string): string => `${collection}*`
 
+/** The names of the fields that lead to a place. */
+export const fieldNamesOf = (place: string): string[] =>
+  (place.match(/"(?:[^"\\]|\\.)*"/gs) ?? []).map((name) => JSON.parse(name) as string)
+
 /** The path of a container without its keys and ids, so that it is the same in all records of a collection. */
 export function placeName(container: Container): string {
   const { parent, step } = placeOf(container)

@@ -8,9 +8,9 @@ import { isContent } from '../rich-text/content.ts'
 import { isStoredForm } from '../rich-text/stored.ts'
 import { refuse, type WriteContext } from './context.ts'
 import { type Examples, examplesIn } from './examples.ts'
-import { contentOf, fieldPlace, innerPlace, isContainer, placeName } from './places.ts'
+import { contentOf, fieldNamesOf, fieldPlace, innerPlace, isContainer, placeName } from './places.ts'
 import { type Kind, kindOf } from './removed-types.ts'
-import { type ContentType, contentType, JSON_TYPES } from './types.ts'
+import { type ContentType, contentType, JSON_TYPES, migratedType } from './types.ts'
 
 /** Values that decide a type. */
 const SAMPLE_SIZE = 32
@@ -147,8 +147,12 @@ export class Shape {
   /** The type of a field. A register counts least, because that is what a field of unknown type is written as. */
   get fieldType(): ContentType {
     const { examples, origin } = this.#search
-    const infer = (): ContentType => this.#types.find((type) => type !== 'lww') ?? 'lww'
+    const infer = (): ContentType => this.#types.find((type) => type !== 'lww') ?? this.#migratedType ?? 'lww'
     return this.declaredType ?? examples.fieldTypes.get(this.#place, origin, infer)
+  }
+
+  get #migratedType(): ContentType | undefined {
+    return migratedType(this.#search.origin, fieldNamesOf(this.#place))
   }
 
   /** The type of all elements; undefined if they are plain or mixed. Plain objects among records do not count. */
@@ -209,6 +213,7 @@ export class Shape {
     if (this.#declared !== undefined) return this.#declared === 'richtext'
     const structs = this.#sample.filter(({ type }) => type === 'record')
     if (structs.some((one) => one.isRichText)) return true
+    if (isContent(value) && structs.every((one) => one.mayBeRichText) && this.#migratedType === 'record') return true
     return (
       (isContent(value) || isStoredForm(value)) &&
       structs.every((one) => one.mayBeRichText) &&

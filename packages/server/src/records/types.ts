@@ -1,6 +1,6 @@
 /** The types that requests name, and the values that each takes. */
 import { type Container, type JsonValue, type Spec, specOf, type TypeName, tags } from '@joinery/core'
-import { isArray, isObject, tagOf } from '@joinery/core/internal'
+import { isArray, isObject, migratedTag, tagOf } from '@joinery/core/internal'
 import { operationType } from '@joinery/sync'
 
 /** Records and rich texts are both stored as structs. */
@@ -12,6 +12,10 @@ export const JSON_TYPES: readonly ContentType[] = ['ormap', 'rga', 'text']
 const NAMES = new Map(Object.entries(tags).map(([name, tag]) => [tag, name === 'struct' ? 'record' : name]))
 
 export const typeOf = (container: Container): ContentType => NAMES.get(tagOf(container)) as ContentType
+
+/** The type that a migration has given to a field, which hides a value of its former type. */
+export const migratedType = (anywhere: Container, names: readonly string[]): ContentType | undefined =>
+  NAMES.get(migratedTag(anywhere, names) ?? 0) as ContentType | undefined
 
 /** Throws `TYPE_UNKNOWN`. */
 export function contentType(name: JsonValue | undefined): ContentType {
