@@ -4,7 +4,7 @@
  */
 import { type Attributes, isSameJson, type JsonValue, type NodeHead, type Run, textDifference } from '@joinery/core'
 import { isObject, nodeOfHead } from '@joinery/core/internal'
-import type { Node } from 'prosemirror-model'
+import type { Node, Schema } from 'prosemirror-model'
 import { headOf } from './stored-form.ts'
 
 type Value = JsonValue | undefined
@@ -33,9 +33,10 @@ const mergeMark: Merge = (stored, before, after) => {
   return Object.keys(attrs).length === 0 ? true : attrs
 }
 
+const typeOf = (name: string): string => name.split('/')[0] as string
+
 /** A program may have stored a mark that can overlap under another name than the editor's `type/id`. */
 function mergeMarks(stored: Attributes, before: Attributes, after: Attributes): Attributes {
-  const typeOf = (name: string): string | undefined => name.split('/')[0]
   const renamed = Object.keys(before).filter((name) => !(name in stored) && !isSame(before[name], after[name]))
   const isReplaced = ([name]: [string, JsonValue]): boolean => renamed.some((each) => typeOf(each) === typeOf(name))
   const merged = Object.entries(mergeMembers(stored, before, after, mergeMark))
@@ -85,13 +86,24 @@ export function sliceRuns(runs: readonly Run[], from: number, to: number = Numbe
  * @param head the leaf whose beginning this one has. @param tail the one whose end it has.
  * @param changedAt the unit of `head` at which the edit begins, if that is known.
  */
-export function mergeRuns(after: readonly Run[], head?: FormerRuns, tail?: FormerRuns, changedAt?: number): Run[] {
+export function mergeRuns(
+  schema: Schema,
+  after: readonly Run[],
+  head?: FormerRuns,
+  tail?: FormerRuns,
+  changedAt?: number,
+): Run[] {
   const [text, first, last] = [textOf(after), textOf(head?.shown ?? []), textOf(tail?.shown ?? [])]
   const { start } = textDifference(first, text, changedAt)
   const { end } = textDifference(head === tail ? last.slice(start) : last, text.slice(start), 0)
+  const behind = excludedMarks(schema, tail, last.length - end)
+  const around = Object.entries(excludedMarks(schema, head, start - 1)).filter(([name, value]) =>
+    isSame(behind[name], value),
+  )
+  const inserted = sliceRuns(after, start, text.length - end).map((run) => withHiddenAttributes(run, head, start))
   return [
     ...mergeKept(sliceRuns(after, 0, start), head, 0),
-    ...sliceRuns(after, start, text.length - end).map((run) => withHiddenAttributes(run, head, start)),
+    ...inserted.map((run) => ({ ...run, marks: { ...Object.fromEntries(around), ...run.marks } })),
     ...mergeKept(sliceRuns(after, text.length - end), tail, last.length - end),
   ]
 }
@@ -117,9 +129,19 @@ function take(stack: Run[], length: number): Run {
   return { ...run, text: run.text.slice(0, length) }
 }
 
+const marksAt = (former: FormerRuns | undefined, at: number): (Attributes | undefined)[] =>
+  [former?.stored, former?.shown].map((runs = []) => sliceRuns(runs, at, at + 1)[0]?.marks)
+
+/** The stored marks of a unit that the schema has but does not allow there, such as a link on code. */
+function excludedMarks(schema: Schema, former: FormerRuns | undefined, at: number): Attributes {
+  const [stored = {}, shown = {}] = marksAt(former, at)
+  const isExcluded = (type: string): boolean => type in schema.marks && !Object.keys(shown).map(typeOf).includes(type)
+  return Object.fromEntries(Object.entries(stored).filter(([name]) => isExcluded(typeOf(name))))
+}
+
 /** New text that continues a mark gets the attributes of it that the editor does not know. */
 function withHiddenAttributes(run: Run, former: FormerRuns | undefined, at: number): Run {
-  const [stored, shown] = [former?.stored, former?.shown].map((runs = []) => sliceRuns(runs, at - 1, at)[0]?.marks)
+  const [stored, shown] = marksAt(former, at - 1)
   const marks = Object.entries(run.marks).map(([name, value]) => [
     name,
     isSame(shown?.[name], value) ? (stored?.[name] ?? value) : value,

@@ -121,7 +121,7 @@ export class UserEdit {
     const last = tail === head ? first : this.#formerRuns(tail)
     const offset = head === undefined || this.position === undefined ? -1 : this.position - head.pos - 1
     const changedAt = head && offset >= 0 ? unitsBefore(head.node, offset) : undefined
-    return mergeRuns(this.#shownRuns(leaf, head), first, last, changedAt)
+    return mergeRuns(leaf.node.type.schema, this.#shownRuns(leaf, head), first, last, changedAt)
   }
 
   #shownRuns(leaf: Leaf, origin: Leaf | undefined): Run[] {

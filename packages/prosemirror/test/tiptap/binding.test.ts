@@ -342,3 +342,13 @@ test('an editor opens with the caret at the start, also if the text has an empty
   const [editor] = await pair([node('heading', 'one'), p('two'), p(), p('three')])
   expect(editor.state.selection.head).toBe(1)
 })
+
+test('text typed inside a mark that another one excludes gets it, and text behind it does not', async () => {
+  const marks = [{ type: 'code' }, { type: 'link', attrs: { href: '/l' } }]
+  const [a] = await pair([p({ type: 'text', text: 'code', marks })])
+  type(a, 'XY', 'co')
+  type(a, '!', 'de')
+  expect(contentOf(a)).toEqual([
+    p({ type: 'text', text: 'coXYde', marks }, { type: 'text', text: '!', marks: [{ type: 'code' }] }),
+  ])
+})
