@@ -6,6 +6,7 @@ import { Containers } from './containers.ts'
 import { FormatIndex } from './format-index.ts'
 import type { Format } from './formats.ts'
 import type { Line } from './lines.ts'
+import { behindParents } from './merge/outline.ts'
 import { REMOVED } from './names.ts'
 import { shownOrder } from './order.ts'
 import { coveredBy, type Range } from './runs.ts'
@@ -163,7 +164,8 @@ export class RichIndex extends FormatIndex {
     if (isWhole) this.#readMissing([...all.keys()])
     const around = (line: number) => containers.around(all[line]?.content?.blocks[0]?.inside)
     const order = shownOrder(this, isWhole ? around : undefined)
-    const lines = hidesFirst ? (order ?? [...all.keys()]).filter((line) => line !== 0) : order
+    const visible = hidesFirst ? (order ?? [...all.keys()]).filter((line) => line !== 0) : order
+    const lines = (isWhole && behindParents(visible ?? [...all.keys()], around)) || visible
     this.#order = { layout, containers: containers.version, hidesFirst, lines }
     return lines
   }

@@ -41,6 +41,7 @@ export class Origins {
     this.#followCells(old.changed, next.changed)
     this.#followCleared(old.changed, next.changed)
     this.#compareContent(old.changed, next.changed)
+    this.#followIds(old.changed, next.changed)
     for (const [leaf, { head, tail }] of this.#leaves) this.#pairParents(leaf, (head ?? tail) as Leaf)
     for (const [leaf, { head, isMoved }] of this.#leaves) if (head && !isMoved) this.#pairRebuilt(leaf, head)
   }
@@ -79,6 +80,14 @@ export class Origins {
       const former = origin.parents[depth + shift]
       if (shift === 0 || former?.node.type === parent.node.type) this.#pairContainer(parent, former)
     }
+  }
+
+  /** A container that was deleted and inserted with the same `id` is the same one, at any depth. */
+  #followIds(old: readonly Leaf[], next: readonly Leaf[]): void {
+    const named = (leaves: readonly Leaf[]): Located[] =>
+      leaves.flatMap(({ parents }) => parents.filter(({ node }) => node.attrs.id && !node.type.spec.tableRole))
+    const byId = new Map(named(old).map((parent) => [parent.node.attrs.id, parent]))
+    for (const parent of named(next)) this.#pairContainer(parent, byId.get(parent.node.attrs.id))
   }
 
   #followCells(old: readonly Leaf[], next: readonly Leaf[]): void {

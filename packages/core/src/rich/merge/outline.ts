@@ -1,0 +1,36 @@
+/**
+ * In BlockNote, a `blockContainer` holds one block and then a `blockGroup` with its children. Position and container
+ * merge independently, so a move can separate a child from its parent. Then the container decides.
+ */
+import { pushTo } from '../../lists.ts'
+import type { Row } from '../whole.ts'
+
+/** Puts children behind their parents; undefined if they are there. */
+export function behindParents(order: readonly number[], around: Row['around']): readonly number[] | undefined {
+  /** By container, the line that its children follow. The depth tells apart the readings of a cycle. */
+  const parents = new Map<unknown, { line: number; depth: number }>()
+  const depthOf = (line: number): number => around(line).findLastIndex(({ type }) => type === 'blockContainer')
+  const note = (line: number): void => {
+    const depth = depthOf(line)
+    if (depth >= 0) parents.set(around(line)[depth]?.ref, { line, depth })
+  }
+  order.forEach(note)
+  if (parents.size === 0) return undefined
+  const children = new Map<number | undefined, number[]>()
+  for (const line of order) {
+    // Of several lines in one container, children follow the nearest one before them.
+    note(line)
+    const own = depthOf(line)
+    const parent = around(line).findLast(({ ref }, depth) => depth < own && parents.get(ref)?.depth === depth)
+    pushTo(children, parents.get(parent?.ref)?.line, line)
+  }
+  const sorted: number[] = []
+  const add = (parent?: number): void => {
+    for (const line of children.get(parent) ?? []) {
+      sorted.push(line)
+      add(line)
+    }
+  }
+  add()
+  return sorted.some((line, i) => line !== order[i]) ? sorted : undefined
+}
