@@ -1,7 +1,9 @@
 /** Keeps the document of an editor and a text the same: each side gets the edits of the other as they were made. */
+
 import { Annotation, type ChangeSpec, EditorState, type Extension, Facet, Transaction } from '@codemirror/state'
 import { type EditorView, type PluginValue, ViewPlugin, type ViewUpdate } from '@codemirror/view'
 import { type Patch, type Text, textDifference } from '@joinery/core'
+import { wholeLineEndings } from './line-endings.ts'
 
 /** What the extension needs of a document. `R` is its root. */
 export interface BoundDocument<R> {
@@ -30,6 +32,7 @@ export function sharedText<R>(doc: BoundDocument<R>, select: (root: R) => Text):
   return [
     // Carriage returns are characters of the text, so that positions are the same on both sides.
     EditorState.lineSeparator.of('\n'),
+    wholeLineEndings,
     shownText.of(read),
     ViewPlugin.define((view) => new SharedText(view, doc, read)),
   ]

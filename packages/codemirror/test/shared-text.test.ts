@@ -31,3 +31,15 @@ test('an edit before the editor shows the text deletes none of it', async () => 
   view.dispatch({ changes: { from: 0, to: 4, insert: 'Hi ' } })
   await expect.poll(both).toEqual(['Hi stored', 'Hi stored'])
 })
+
+test('the caret stays out of a CRLF, and can pass it in both directions', async () => {
+  const { doc, view } = open('a\r\nb', '')
+  await expect.poll(() => view.state.doc.length).toBe(4)
+  const moveTo = (anchor: number): number => {
+    view.dispatch({ selection: { anchor } })
+    return view.state.selection.main.head
+  }
+  expect([0, 2, 2, 2].map(moveTo)).toEqual([0, 1, 3, 1])
+  view.dispatch(view.state.replaceSelection('X'))
+  expect(`${doc.root.notes}`).toBe('aX\r\nb')
+})
