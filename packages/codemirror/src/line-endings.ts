@@ -1,15 +1,28 @@
-import { EditorSelection, EditorState, type Extension } from '@codemirror/state'
+/** A line ends after its carriage return. These extensions keep typing and deleting from splitting a CRLF. */
+import { EditorSelection, EditorState, type Extension, type Text } from '@codemirror/state'
+import { Decoration, EditorView } from '@codemirror/view'
 
-/** A line ends after its carriage return. This keeps carets before it, so that typing does not split a CRLF. */
-export const wholeLineEndings: Extension = EditorState.transactionFilter.of((transaction) => {
-  const { selection, startState, docChanged } = transaction
-  const isInside = (at: number): boolean => at > 0 && transaction.newDoc.sliceString(at - 1, at + 1) === '\r\n'
-  if (!selection?.ranges.some(({ anchor, head }) => isInside(anchor) || isInside(head))) return transaction
-  const ranges = selection.ranges.map(({ anchor, head }, i) => {
-    const stepsForward =
-      !docChanged && !transaction.isUserEvent('select.pointer') && startState.selection.ranges[i]?.head === head - 1
-    const outside = (at: number): number => (isInside(at) ? at + (stepsForward && at === head ? 1 : -1) : at)
-    return EditorSelection.range(outside(anchor), outside(head))
-  })
+const ATOM = Decoration.mark({})
+
+const isInside = (doc: Text, at: number): boolean => at > 0 && doc.sliceString(at - 1, at + 1) === '\r\n'
+
+/** For End and clicks. */
+const caretsBefore = EditorState.transactionFilter.of((transaction) => {
+  const { selection } = transaction
+  if (selection === undefined) return transaction
+  const outside = (at: number): number => (isInside(transaction.newDoc, at) ? at - 1 : at)
+  const ranges = selection.ranges.map(({ anchor, head }) => EditorSelection.range(outside(anchor), outside(head)))
+  if (selection.ranges.every(({ from, to }) => outside(from) === from && outside(to) === to)) return transaction
   return [transaction, { selection: EditorSelection.create(ranges, selection.mainIndex), sequential: true }]
 })
+
+/** For the left and right arrows, Backspace and Delete. */
+const atomsAtCarets = EditorView.atomicRanges.of(({ state: { doc, selection } }) => {
+  const middles = selection.ranges.flatMap(({ head }) => [head - 1, head + 1]).filter((at) => isInside(doc, at))
+  return Decoration.set(
+    middles.map((at) => ATOM.range(at - 1, at + 1)),
+    true,
+  )
+})
+
+export const wholeLineEndings: Extension = [caretsBefore, atomsAtCarets]

@@ -39,7 +39,8 @@ test('the caret stays out of a CRLF, and can pass it in both directions', async 
     view.dispatch({ selection: { anchor } })
     return view.state.selection.main.head
   }
-  expect([0, 2, 2, 2].map(moveTo)).toEqual([0, 1, 3, 1])
+  const step = (isForward: boolean) => moveTo(view.moveByChar(view.state.selection.main, isForward).head)
+  expect([moveTo(2), moveTo(2), step(true), step(false)]).toEqual([1, 1, 3, 1])
   view.dispatch(view.state.replaceSelection('X'))
   expect(`${doc.root.notes}`).toBe('aX\r\nb')
 })

@@ -1,4 +1,6 @@
 /** How the edits of a deleted element merge with those that were made in its copy, which has other ids and times. */
+import { dotActor } from '../causality/dot.ts'
+import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { isArray, isObject } from '../codec/json-shapes.ts'
 import { findElementId, formatElementId } from '../kernel/element-id.ts'
@@ -46,7 +48,7 @@ export function mergingBy(matchTexts: MatchTexts): Merging {
       const [written, present] = [timeOf(is), timeOf(to)]
       // Otherwise the time of the copy is only that of the undo.
       const isConflict = to?.value !== undefined && !isSame(was?.value, to.value) && timeOf(was) !== present
-      if (isConflict && written <= present) return false
+      if (isConflict && written <= present && !isMigrated(to)) return false
       return { replica: RESTORED, timeMicros: Math.max(written, after(present)) }
     },
   }
@@ -59,6 +61,12 @@ function leavesOf(value: JsonValue | undefined, path = ''): string[] {
   return Object.entries(value).flatMap(([name, member]) =>
     name === FORMATS ? [] : leavesOf(member, `${path}/${name}`),
   )
+}
+
+/** A migration loses to concurrent edits. */
+function isMigrated(register: Target): boolean {
+  const { dot } = (register as unknown as Register).state
+  return isMigrationActor(register[$.place].site.actors.id(dotActor(dot)))
 }
 
 const timeOf = (register: Target | undefined): number => (register as unknown as Register | undefined)?.state.time ?? 0

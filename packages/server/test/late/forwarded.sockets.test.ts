@@ -1,5 +1,5 @@
 /** Clients whose edit and undo cross on their way to the server. */
-import { defineSchema, json, list, pnCounter, struct, text } from '@joinery/core'
+import { defineMigration, defineSchema, json, list, lww, pnCounter, struct, text } from '@joinery/core'
 import { expect, test } from 'vitest'
 import { startPeople } from '../live/people.ts'
 import { heldSockets } from './held-sockets.ts'
@@ -58,4 +58,27 @@ test('a restore ends the undo history of devices without unsaved edits, and take
   held.release()
   await expect.poll(() => ann.toJSON()).toEqual({ all: [{ at: [77, 2] }] })
   expect([ann.undo.canUndo, ben.undo.canUndo]).toEqual([false, true])
+})
+
+test('a forwarded write wins over a migration of the copy', async () => {
+  const [at, held, prices] = [await startPeople(), heldSockets(), defineSchema({ all: list(lww<number>()) })]
+  const ann = at.client('backend', { nodeId: 'phone' }).open('board', prices)
+  await ann.loaded
+  ann.change(({ all }) => all.create(0).set(1))
+  await ann.saved()
+  const ben = at.client('backend', { nodeId: 'tablet', openSocket: held.openSocket }).open('board', prices)
+  await ben.loaded
+  held.hold()
+  ben.change(({ all }) => all.get(0)?.set(5))
+  const { undo } = ann
+  ann.change(({ all }) => all.delete(0))
+  await ann.saved()
+  undo.undo()
+  await ann.saved()
+  const cents = defineMigration({ name: 'cents', from: prices, to: prices }, ({ all }) => all.get(0)?.set(100))
+  at.client('backend', { nodeId: 'laptop' }).open('board', prices, { migrations: [cents] })
+  await expect.poll(() => ann.toJSON()).toEqual({ all: [100] })
+  held.release()
+  await ben.saved()
+  expect((await at.call('backend', 'GET', 'docs/board')).json.value).toEqual({ all: [5] })
 })
