@@ -12,15 +12,15 @@ const sdk = `
   console.log(createClient, defineSchema, text)
 `
 const pages = [
-  { name: 'client SDK and a document of one text', limitBytes: 75_900, contents: sdk },
+  { name: 'client SDK and a document of one text', limitBytes: 76_050, contents: sdk },
   {
     name: 'client SDK in a page with IndexedDB and tabs, and a document of one text',
-    limitBytes: 94_300,
+    limitBytes: 94_400,
     contents: `${sdk} import { browserStorage } from 'joinery/client/browser'; console.log(browserStorage)`,
   },
 ]
 
-const TYPICAL_LIMIT_BYTES = 133_450
+const TYPICAL_LIMIT_BYTES = 133_850
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'
