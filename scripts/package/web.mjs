@@ -2,8 +2,8 @@
  * `@joinery/web`: the part of `joinery` that runs in pages, without dependencies. Applications install it under the name
  * `joinery`, so their imports are the same with either package, and a project has only one of the two.
  */
-import { cpSync, readdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { buildSync } from 'esbuild'
 import {
   commonFields,
@@ -17,6 +17,7 @@ import {
 
 const PACKAGES = ['core', 'client', 'http-client', 'codemirror', 'prosemirror', 'tiptap']
 const NODE_ONLY = /\/(node|file-queue|sqlite-queue)$/
+const RELATIVE_IMPORT = /(?<=^(?!\s*\/?\*).*(?:from |import[ (])['"])\.[^'"]+/gm
 /** Entry points of the other packages, which are mostly for servers. */
 const FURTHER_ENTRIES = [
   './storage/indexeddb',
@@ -55,7 +56,7 @@ function webExports() {
 
 /** The modules that these reach, and the names of the packages that they import. @param {string[]} entryPoints */
 function reachedFrom(entryPoints) {
-  const { inputs } = buildSync({
+  const { inputs, outputs } = buildSync({
     entryPoints,
     absWorkingDir: root,
     bundle: true,
@@ -68,18 +69,26 @@ function reachedFrom(entryPoints) {
   }).metafile
   const outside = Object.values(inputs).flatMap(({ imports }) => imports.filter(({ external }) => external))
   const names = outside.map(({ path }) => path.split('/', path.startsWith('@') ? 2 : 1).join('/'))
-  return { modules: Object.keys(inputs), imported: [...new Set(names)].sort() }
+  const entries = Object.values(outputs).flatMap(({ entryPoint }) => entryPoint ?? [])
+  return { entries, modules: Object.keys(inputs), imported: [...new Set(names)].sort() }
 }
 
-/** The modules with their source maps, and the manifests and declarations of their packages. @param {string[]} modules */
-function filesOf(modules) {
-  const folders = new Set(modules.map((path) => path.split('/', 2).join('/')))
-  const declarations = [...folders].flatMap((folder) =>
-    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.d.ts') || file === 'package.json')
-      .map((file) => join(folder, file)),
-  )
-  return [...modules.flatMap((path) => [path, `${path}.map`]), ...declarations]
+/** The declarations of these modules, and those that they import. @param {string[]} modules */
+function declarationsOf(modules) {
+  const declarationOf = (/** @type {string} */ module) => module.replace(/\.(js|tsx?)$/, '.d.ts')
+  const reached = new Set(modules.map(declarationOf))
+  for (const file of reached) {
+    for (const [path] of readFileSync(join(root, file), 'utf8').matchAll(RELATIVE_IMPORT)) {
+      reached.add(join(dirname(file), declarationOf(path)))
+    }
+  }
+  return [...reached]
+}
+
+/** The modules with their source maps, the declarations, and the manifests. @param {ReturnType<typeof reachedFrom>} reached */
+function filesOf({ entries, modules }) {
+  const files = [...modules.flatMap((path) => [path, `${path}.map`]), ...declarationsOf(entries)]
+  return [...files, ...new Set(files.map((path) => join(...path.split('/', 2), 'package.json')))]
 }
 
 /** React, editors and parsers are installed only by applications that use them. @param {string[]} names */
@@ -99,14 +108,14 @@ function optionalPeers(names) {
 /** Writes the package from `lib/`. @param {string} folder @returns {string} the folder */
 export function writeWebPackage(folder) {
   const exports = webExports()
-  const { modules, imported } = reachedFrom(Object.values(exports))
-  for (const file of [...filesOf(modules), 'LICENSE']) cpSync(join(root, file), join(folder, file))
+  const reached = reachedFrom(Object.values(exports))
+  for (const file of [...filesOf(reached), 'LICENSE']) cpSync(join(root, file), join(folder, file))
   const manifest = {
     name: '@joinery/web',
     description: DESCRIPTION,
     ...commonFields(),
     exports: { ...exports, './package.json': './package.json' },
-    ...optionalPeers(imported),
+    ...optionalPeers(reached.imported),
   }
   writeFileSync(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
   writeFileSync(join(folder, 'README.md'), README)

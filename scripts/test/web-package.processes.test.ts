@@ -34,8 +34,11 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 test('installs no other package, and less than 10 MB', () => {
   expect(readdirSync(modules)).toEqual(['.package-lock.json', '@joinery', 'joinery'])
+  // The size of a directory depends on the file system.
   const files = readdirSync(modules, { recursive: true, encoding: 'utf8' })
-  expect(files.reduce((bytes, file) => bytes + statSync(join(modules, file)).size, 0)).toBeLessThan(10e6)
+    .map((path) => statSync(join(modules, path)))
+    .filter((entry) => entry.isFile())
+  expect(files.reduce((bytes, { size }) => bytes + size, 0)).toBeLessThan(10e6)
 })
 
 test('shares its core with packages that depend on joinery', () => {
