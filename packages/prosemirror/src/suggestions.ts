@@ -5,6 +5,7 @@ import { type Command, type EditorState, Plugin, PluginKey } from 'prosemirror-s
 import type { EditorView } from 'prosemirror-view'
 import { attached, type Suggester, suggesting } from './editor/attachment.ts'
 import type { BoundDocument } from './plugin.ts'
+import { copyWithout, pasteWithSuggestions, plainText } from './suggestions/clipboard.ts'
 import type { SuggestionLook, SuggestionView } from './suggestions/decorations.ts'
 import { type Drawing, NOTHING_DRAWN, redraw, type ShownSuggestion } from './suggestions/drawing.ts'
 
@@ -54,6 +55,10 @@ export function suggestionsPlugin<R>(
     },
     props: {
       decorations: (state) => key.getState(state)?.drawing.decorations,
+      transformCopied: (slice, view) => copyWithout(show === 'rejected' ? 'insertion' : 'deletion', slice, view),
+      clipboardTextSerializer: plainText,
+      transformPasted: (slice, view, isPlain) =>
+        isPlain || isSuggesting(view.state) ? slice : pasteWithSuggestions(slice, view),
       handleDOMEvents: {
         compositionend(view) {
           setTimeout(() => refresh(view, look), COMPOSED_MS)

@@ -31,6 +31,12 @@ export const attached: WeakMap<EditorView, Attachment> = new WeakMap()
 /** Editors that can suggest. The function returns undefined while edits are made directly. */
 export const suggesting: WeakMap<EditorView, (text: RichText) => Suggester | undefined> = new WeakMap()
 
+/** Adds to the next direct edit of an editor, in the same change. It gets the binding of the edited document. */
+export const afterNextEdit: WeakMap<
+  EditorView,
+  (transforms: readonly Transform[], binding: Binding, text: RichText) => void
+> = new WeakMap()
+
 export class Attachment {
   readonly #view: EditorView
   readonly #source: Source
@@ -263,6 +269,9 @@ export class Attachment {
     if (suggest === undefined) {
       for (const edit of editsOf(transforms))
         binding = binding.write(edit, text, text.replace.bind(text), this.#retyped)
+      const complete = afterNextEdit.get(this.#view)
+      afterNextEdit.delete(this.#view)
+      complete?.(transforms, binding, text)
     } else {
       const former = this.#formerCaret === undefined ? undefined : present.unitAt(text, this.#formerCaret)
       binding = present.write(asOneEdit(transforms), text, (...edit) => {

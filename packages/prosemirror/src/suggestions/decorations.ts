@@ -1,4 +1,4 @@
-/** How suggestions look. They are drawn over the text, so any schema works, and nothing of them is copied. */
+/** How suggestions look. They are drawn over the text, so any schema works. */
 import type { SuggestedPart, Suggestion } from '@joinery/core/suggestions'
 import type { Mark, Node, Schema } from 'prosemirror-model'
 import { Decoration, type DecorationAttrs } from 'prosemirror-view'

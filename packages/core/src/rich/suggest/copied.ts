@@ -1,0 +1,47 @@
+/** Carries the suggestions of copied text to where it is pasted. Both are given as the stored index of each unit. */
+import { MARKER } from '../blocks.ts'
+import { INSERTED, STRUCK } from '../names.ts'
+import type { RichText } from '../rich-text.ts'
+import { covers, joinRanges } from '../suggested.ts'
+import { StoredSuggestions, type SuggestionValue } from './stored.ts'
+
+type Units = readonly (number | undefined)[]
+
+export interface CopiedPart {
+  readonly id: string
+  readonly kind: string
+  readonly value: SuggestionValue
+  /** Of its units in the copied text. */
+  readonly offsets: readonly number[]
+}
+
+/** Suggested text and marks. Suggestions for blocks and cells belong to these, and are not copied. */
+export function copySuggestions(text: RichText, units: Units): CopiedPart[] {
+  const stored = new StoredSuggestions(text)
+  const offsetOf = new Map(units.map((unit, offset) => [unit, offset]))
+  return stored.parts().flatMap(({ id, name, value: { cells, ...value }, ranges }) => {
+    if (value.block ?? value.inside) return []
+    const offsets = ranges
+      .flatMap(({ start, end }) => Array.from({ length: end - start }, (_, i) => start + i))
+      .filter((unit) => offsetOf.has(unit) && !(cells && stored.index.text.slice(unit, unit + 1) === MARKER))
+      .map((unit) => offsetOf.get(unit) as number)
+    return offsets.length === 0 ? [] : [{ id, kind: name.charAt(0), value, offsets }]
+  })
+}
+
+export const offsetsOf = (parts: readonly CopiedPart[], edit: 'insertion' | 'deletion'): Set<number> =>
+  new Set(parts.flatMap(({ kind, offsets }) => (kind === (edit === 'deletion' ? STRUCK : INSERTED) ? offsets : [])))
+
+/** Writes them under new ids. Units that were moved instead of written again still have theirs. */
+export function pasteSuggestions(text: RichText, parts: readonly CopiedPart[], units: Units): void {
+  const stored = new StoredSuggestions(text)
+  const present = new Map(stored.parts().map(({ name, ranges }) => [name, ranges]))
+  const ids = new Map(parts.map(({ id }) => [id, text.parts.newId()]))
+  for (const { id, kind, value, offsets } of parts) {
+    const ranges = offsets
+      .flatMap((offset) => units[offset] ?? [])
+      .filter((unit) => !covers(present.get(kind + id) ?? [], unit))
+      .map((start) => ({ start, end: start + 1 }))
+    for (const { start, end } of joinRanges(ranges)) stored.write(kind + ids.get(id), value, start, end)
+  }
+}
