@@ -1,16 +1,16 @@
 /** Rich text from HTML, for pages and Node. It needs `parse5`, and no editor. */
-import type { RichDocument, RichNode } from '@joinery/core'
+import type { RichDocument } from '@joinery/core'
 import { parse } from 'parse5'
+import { documentFor, mixesTasks } from './markdown/dialects.ts'
 import { readHtml } from './markdown/html.ts'
-import { toTiptap } from './markdown/names.ts'
-import { resolveTaskItems, withTasks } from './markdown/tasks.ts'
+import { resolveTaskItems, withTaskItems, withTasks } from './markdown/tasks.ts'
 
 export interface FromHtmlOptions {
-  /** How nodes and marks are called: as in `prosemirror-schema-basic`, the default, or as in TipTap. */
-  readonly names?: 'basic' | 'tiptap'
+  /** The editor whose nodes and marks are created. The default is `prosemirror-schema-basic`. */
+  readonly names?: 'basic' | 'tiptap' | 'milkdown' | 'blocknote'
   /**
-   * With TipTap's names, items with a checkbox are tasks. `true` adds items that begin with `[ ]` or `[x]`, as `toHtml`
-   * writes them, and works with either names. `false` creates no task lists, for editors that have none.
+   * With an editor's names, items with a checkbox are tasks. `true` adds items that begin with `[ ]` or `[x]`, as `toHtml`
+   * writes them, and works with any names. `false` creates no task lists, for editors that have none.
    */
   readonly tasks?: boolean
 }
@@ -21,8 +21,7 @@ export interface FromHtmlOptions {
  */
 export function fromHtml(html: string, { names = 'basic', tasks }: FromHtmlOptions = {}): RichDocument {
   const blocks = readHtml(parse(html.replace(/^\uFEFF/, '')))
+  if (mixesTasks(names) && tasks !== false) return documentFor(names, tasks ? withTaskItems(blocks) : blocks)
   const resolved = resolveTaskItems(blocks, tasks ?? names === 'tiptap')
-  const read = tasks ? withTasks(resolved) : resolved
-  const content: RichNode[] = read.length > 0 ? read : [{ type: 'paragraph' }]
-  return { type: 'doc', content: names === 'tiptap' ? toTiptap(content) : content }
+  return documentFor(names, tasks ? withTasks(resolved) : resolved)
 }

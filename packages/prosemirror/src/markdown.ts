@@ -1,7 +1,7 @@
 /** Rich text as Markdown and HTML, for pages and Node. It needs `markdown-it`, and no editor. */
 import type { RichDocument, RichNode } from '@joinery/core'
+import { documentFor, mixesTasks, toBasic } from './markdown/dialects.ts'
 import { splitFrontMatter } from './markdown/front-matter.ts'
-import { toBasic, toTiptap } from './markdown/names.ts'
 import { readBlocks } from './markdown/read.ts'
 import { findTasks } from './markdown/tasks.ts'
 import { linkingTokenizer, tokenize, tokenizer } from './markdown/tokenizer.ts'
@@ -9,11 +9,11 @@ import { documentMarkdown } from './markdown/write-blocks.ts'
 import { documentHtml } from './markdown/write-html.ts'
 
 export interface FromMarkdownOptions {
-  /** How nodes and marks are called: as in `prosemirror-schema-basic`, the default, or as in TipTap. */
-  readonly names?: 'basic' | 'tiptap'
+  /** The editor whose nodes and marks are created. The default is `prosemirror-schema-basic`. */
+  readonly names?: 'basic' | 'tiptap' | 'milkdown' | 'blocknote'
   /** Whether bare web and email addresses become links, as on GitHub. By default they stay text. */
   readonly autolinks?: boolean
-  /** Whether `- [x]` makes a task list. By default it does only with TipTap's names. */
+  /** Whether `- [x]` makes a task list. By default it does, except with the basic names. */
   readonly tasks?: boolean
 }
 
@@ -38,12 +38,10 @@ export function toHtml({ content = [] }: { readonly content?: readonly RichNode[
  */
 export function fromMarkdown(
   markdown: string,
-  { names = 'basic', tasks = names === 'tiptap', autolinks }: FromMarkdownOptions = {},
+  { names = 'basic', tasks = names !== 'basic', autolinks }: FromMarkdownOptions = {},
 ): RichDocument {
   const { head, body } = splitFrontMatter(markdown.replace(/^\uFEFF/, ''))
   const tokens = tokenize(body, autolinks ? linkingTokenizer : tokenizer)
-  if (tasks) findTasks(tokens)
-  const read = [...head, ...readBlocks(tokens)]
-  const content: RichNode[] = read.length > 0 ? read : [{ type: 'paragraph' }]
-  return { type: 'doc', content: names === 'tiptap' ? toTiptap(content) : content }
+  if (tasks) findTasks(tokens, mixesTasks(names))
+  return documentFor(names, [...head, ...readBlocks(tokens)])
 }

@@ -38,11 +38,12 @@ test.each([
 })
 
 test.each([
-  ['<ul><li><input type=checkbox checked>a<li>b', '- \\[x\\] a\n- b'],
-  ['<ol><li><input type=checkbox checked>a', '1. \\[x\\] a'],
+  ['<ul><li><input type=checkbox checked>a<li>b', '- [x] a\n- b'],
+  ['<ol><li><input type=checkbox checked>a', '1. [x] a'],
   ['<ul><li><ul><li><input type=checkbox>a', '+ - [ ] a'],
   ['<ul><li>a <input type=checkbox>', '- a'],
   ['<ul><li>[x] a', '- \\[x\\] a'],
 ])('the outer list of %s is not a task list', (html, markdown) => {
+  expect(fromHtml(html, { names: 'tiptap' }).content[0]?.type).not.toBe('taskList')
   expect(read(html, { names: 'tiptap' })).toBe(markdown)
 })

@@ -80,3 +80,19 @@ test('what is too deep for HTML is refused', () => {
     expect.objectContaining({ code: 'CORE_LIMIT_EXCEEDED' }) as Error,
   )
 })
+
+test.each(['- [x] done\n- note\n', '1. [x] done\n2. [ ] *open*\n', '1. \\[x\\]*y*\n'])(
+  'the boxes in %j come back',
+  (markdown) => {
+    for (const names of ['tiptap', 'milkdown'] as const)
+      expect(toMarkdown(fromMarkdown(markdown, { names }))).toBe(markdown)
+  },
+)
+
+test('an unknown inline leaf separates words, and adds no other space', () => {
+  const leaf = within('unknown')
+  expect(toMarkdown({ content: [p(leaf, 'a', leaf, leaf, 'b ', leaf, 'c', leaf, '.')] })).toBe('a b c.\n')
+  expect(toMarkdown({ content: [within('codeBlock', 'a', leaf, 'b', within('hardBreak'), 'c')] })).toBe(
+    '```\na b\nc\n```\n',
+  )
+})

@@ -93,8 +93,9 @@ export function fromTree(
   const add = (node: RichNode, inside: readonly Wrapper[]): void => {
     const { content = [] } = node
     const { type, attrs } = headOfNode(node)
-    const hasText = content.some((child) => child.type === 'text')
-    if (!hasText && !content.every((child) => isInline(child.type))) {
+    // BlockNote's images are blocks, each alone in its container.
+    const hasBlocks = content.some((child) => type === 'blockContainer' || !isInline(child.type))
+    if (hasBlocks && !content.some((child) => child.type === 'text')) {
       const wrapper = { ref: node, type, attrs }
       for (const child of content) add(child, [...inside, wrapper])
     } else blocks.push({ type, attrs, inside, runs: content.map((child) => runOf(child, isOverlapping)) })

@@ -18,12 +18,14 @@ const TIPTAP: Readonly<Record<string, string>> = {
   order: 'start',
   params: 'language',
 }
-const BASIC = Object.fromEntries(Object.entries(TIPTAP).map(([basic, tiptap]) => [tiptap, basic]))
+
+export const inverted = (names: Readonly<Record<string, string>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(names).map(([from, to]) => [to, from]))
 
 export const toTiptap = (nodes: readonly RichNode[]): RichNode[] => renamed(nodes, TIPTAP)
-export const toBasic = (nodes: readonly RichNode[]): RichNode[] => renamed(nodes, BASIC)
+export const fromTiptap = (nodes: readonly RichNode[]): RichNode[] => renamed(nodes, inverted(TIPTAP))
 
-function renamed(nodes: readonly RichNode[], names: Readonly<Record<string, string>>): RichNode[] {
+export function renamed(nodes: readonly RichNode[], names: Readonly<Record<string, string>>): RichNode[] {
   const nameOf = (name: string): string => (Object.hasOwn(names, name) ? (names[name] as string) : name)
   const rename = ({ type, attrs, marks, content, ...rest }: RichNode): RichNode => ({
     ...rest,

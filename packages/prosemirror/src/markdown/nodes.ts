@@ -30,3 +30,9 @@ export function addTo(nodes: RichNode[], added: RichNode, marks: readonly RichMa
     nodes[nodes.length - 1] = { ...last, text: `${last.text}${added.text}` }
   } else nodes.push({ ...added, ...(sorted.length > 0 && { marks: sorted }) })
 }
+
+export const stringOf = (value: unknown): string => (typeof value === 'string' ? value : '')
+
+/** Converts every node of a tree, children first. */
+export const mapTree = (nodes: readonly RichNode[], convert: (node: RichNode) => RichNode): RichNode[] =>
+  nodes.map((each) => convert(each.content ? { ...each, content: mapTree(each.content, convert) } : each))

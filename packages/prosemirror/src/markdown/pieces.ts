@@ -15,7 +15,7 @@ const MARKS: Readonly<Record<string, string>> = { strong: '**', em: '*', strike:
 
 /** @param hasLines whether the block can have several lines. */
 export function piecesOf(content: readonly RichNode[], hasLines: boolean): Piece[] {
-  const pieces = joined(content.flatMap((node) => split(node, hasLines)))
+  const pieces = joined(withGaps(content).flatMap((node) => split(node, hasLines)))
   while (isSpace(pieces.at(-1))) pieces.pop()
   const shown = withoutIndents(withoutIndents(pieces).reverse()).reverse()
   return shown.map((piece, i) => (isSpace(piece) ? { ...piece, marks: marksOfSpace(shown, i) } : piece))
@@ -57,11 +57,33 @@ function split(node: RichNode, hasLines: boolean): Piece[] {
 }
 
 /** The text in a node of any kind; of an object such as a mention its label. */
-export function textOf({ text, attrs, content }: RichNode): string {
+export function textOf({ type, text, attrs, content }: RichNode): string {
   if (text !== undefined) return text
-  if (content) return content.map(textOf).join('')
+  if (type === 'hard_break') return '\n'
+  if (content) return withGaps(content).map(textOf).join('')
   return typeof attrs?.label === 'string' ? attrs.label : ''
 }
+
+/** Replaces each unknown leaf that has no text with a space where it separates two words, and drops it elsewhere. */
+function withGaps(content: readonly RichNode[]): RichNode[] {
+  const nodes: RichNode[] = []
+  let before = ''
+  let leaf: RichNode | undefined
+  for (const node of content) {
+    const text = node.type === 'image' || node.content?.length ? '\uFFFC' : textOf(node)
+    if (text === '') {
+      if (node.type !== 'text') leaf = node
+      continue
+    }
+    if (leaf && /[^\s\p{Ps}]/u.test(before.slice(-1)) && !ENDS_WORD.test(text)) nodes.push({ ...leaf, text: ' ' })
+    nodes.push(node)
+    before = text
+    leaf = undefined
+  }
+  return nodes
+}
+
+const ENDS_WORD = /^\p{P}*(?:\s|$)/u
 
 function endOf({ type, attrs }: RichMark): string[] {
   if (type === 'link') {

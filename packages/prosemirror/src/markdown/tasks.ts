@@ -1,7 +1,7 @@
 /** Lists of tasks, which editors such as TipTap have: `- [x] done`. */
 import type { RichNode } from '@joinery/core'
 import type { Token } from 'markdown-it'
-import { addTo, node } from './nodes.ts'
+import { addTo, mapTree, node } from './nodes.ts'
 
 const BOX = /^\[([ xX])\](?: |$)/
 
@@ -12,13 +12,16 @@ interface Open {
   readonly texts: (Token | undefined)[]
 }
 
-/** Renames the tokens of bullet lists of which each item begins with a box, and takes the boxes out of the text. */
-export function findTasks(tokens: readonly Token[]): void {
+/**
+ * Renames the tokens of bullet lists of which each item begins with a box, and takes the boxes out of the text.
+ * @param isMixed converts every item with a box instead, and leaves its list as it is.
+ */
+export function findTasks(tokens: readonly Token[], isMixed: boolean): void {
   const lists: Open[] = []
   for (const [i, token] of tokens.entries()) {
     if (/^(?:bullet|ordered)_list_open$/.test(token.type)) lists.push({ own: [], items: [], texts: [] })
     const list = lists.at(-1)
-    if (/^(?:bullet_list|list_item)_/.test(token.type)) list?.own.push(token)
+    if (token.type.startsWith('bullet_list_')) list?.own.push(token)
     if (token.type === 'list_item_open') {
       list?.items.push(token)
       // Behind the beginning of a paragraph.
@@ -26,17 +29,27 @@ export function findTasks(tokens: readonly Token[]): void {
     }
     if (/^(?:bullet|ordered)_list_close$/.test(token.type)) {
       lists.pop()
-      if (token.type === 'bullet_list_close') convert(list as Open)
+      if (isMixed) convertItems(list as Open)
+      else if (token.type === 'bullet_list_close') convert(list as Open)
     }
   }
 }
 
-function convert({ own, items, texts }: Open): void {
-  if (!texts.every((text) => text?.type === 'inline' && BOX.test(text.content))) return
-  for (const token of own) token.type = token.type.replace('bullet_list', 'task_list').replace('list_item', 'task_item')
-  for (const [i, text] of texts.entries()) {
-    if (BOX.exec((text as Token).content)?.[1] !== ' ') items[i]?.attrSet('checked', 'true')
-    const [first] = (text as Token).children ?? []
+const hasBox = (text: Token | undefined): text is Token => text?.type === 'inline' && BOX.test(text.content)
+
+function convert(list: Open): void {
+  if (!list.texts.every(hasBox)) return
+  for (const token of list.own) token.type = token.type.replace('bullet_list', 'task_list')
+  convertItems(list)
+}
+
+function convertItems({ items, texts }: Open): void {
+  for (const [i, item] of items.entries()) {
+    const text = texts[i]
+    if (!hasBox(text)) continue
+    item.type = 'task_item_open'
+    if (BOX.exec(text.content)?.[1] !== ' ') item.attrSet('checked', 'true')
+    const [first] = text.children ?? []
     if (first) first.content = first.content.replace(BOX, '')
   }
 }
@@ -48,6 +61,19 @@ export function withTasks(nodes: readonly RichNode[]): RichNode[] {
     const content = withTasks(each.content)
     const tasks = each.type === 'bullet_list' ? content.flatMap(taskOf) : []
     return tasks.length === content.length ? node('task_list', {}, tasks) : { ...each, content }
+  })
+}
+
+/** Like `withTasks`, for editors in which any item can be a task. */
+export const withTaskItems = (nodes: readonly RichNode[]): RichNode[] =>
+  mapTree(nodes, (each) => (each.type === 'list_item' ? (taskOf(each)[0] ?? each) : each))
+
+/** TipTap has no numbered or mixed task lists, so their boxes are imported as text. They are exported as boxes again. */
+export function withTextBoxesAsTasks(nodes: readonly RichNode[]): RichNode[] {
+  return mapTree(nodes, (each) => {
+    if (each.type !== 'bulletList' && each.type !== 'orderedList') return each
+    const content = (each.content ?? []).map((item) => (item.type === 'listItem' ? (taskOf(item)[0] ?? item) : item))
+    return each.type === 'bulletList' && content.every(isTask) ? each : { ...each, content }
   })
 }
 
@@ -78,6 +104,7 @@ function taskOf({ content: [paragraph, ...blocks] = [] }: RichNode): RichNode[] 
   const [first, ...rest] = paragraph?.content ?? []
   const box = BOX.exec(first?.text ?? '')
   if (box === null || first === undefined || first.marks !== undefined) return []
+  if (paragraph?.type !== 'paragraph' || (rest.length > 0 && !box[0].endsWith(' '))) return []
   const text = box.input.slice(box[0].length)
   const line = node('paragraph', {}, text === '' ? rest : [{ ...first, text }, ...rest])
   return [node('task_item', box[1] === ' ' ? {} : { checked: true }, [line, ...blocks])]

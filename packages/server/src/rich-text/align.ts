@@ -1,6 +1,6 @@
 /** Finds which units of one rich text became which units of another: first whole blocks, then words, then letters. */
 import { type Block, textDifference } from '@joinery/core'
-import { isBlank, isLeaf } from './block-kinds.ts'
+import { addressOf, isBlank, isLeaf } from './block-kinds.ts'
 import { commonPairs, gapsOf, type Pair, uniqueKeys } from './common-pairs.ts'
 import { contentOf, type FlatText, type Line, NONE, range } from './flat-text.ts'
 
@@ -41,7 +41,7 @@ export function align(before: FlatText, after: FlatText, keepsSpace: (unit: numb
   const moved = new Set<Line>()
   for (const [key, k] of uniqueKeys(newLines.map(({ index }) => keysB[index] as string))) {
     const [from, to] = [oldLines[left.get(key) ?? NONE], newLines[k] as Line]
-    if (from === undefined || (to.block.runs.length === 0 && to.block.attrs?.src === undefined)) continue
+    if (from === undefined || (to.block.runs.length === 0 && addressOf(to.block) === undefined)) continue
     aligner.pairEqual(from, to)
     moved.add(from).add(to)
   }
@@ -67,7 +67,7 @@ export function keyOf(flat: FlatText, { block, start, end }: Line): string {
 
 /** What tells blocks without text apart. Markdown makes headers of the first cells of any table. */
 function kindOf(block: Block): unknown {
-  if (isLeaf(block)) return [block.type, block.attrs?.src]
+  if (isLeaf(block)) return [block.type, addressOf(block)]
   return isBlank(block) && [block.inside.at(-1)?.type.replace(/^table.*/, 'cell')]
 }
 

@@ -1,8 +1,10 @@
 /** What a block is, as far as that can be told without the schema of the application. */
-import type { Block, Run, Wrapper } from '@joinery/core'
+import { unescape as decode } from 'node:querystring'
+import type { Block, NodeHead, Run, Wrapper } from '@joinery/core'
 
 const CODE_BLOCKS = ['code_block', 'codeBlock']
-export const TEXT_BLOCKS: ReadonlySet<string> = new Set(['paragraph', 'heading', ...CODE_BLOCKS])
+const BLOCKNOTE_TEXT = ['bulletListItem', 'numberedListItem', 'checkListItem', 'toggleListItem', 'tableParagraph']
+export const TEXT_BLOCKS: ReadonlySet<string> = new Set(['paragraph', 'heading', ...CODE_BLOCKS, ...BLOCKNOTE_TEXT])
 
 export const isCode = ({ type }: Block): boolean => CODE_BLOCKS.includes(type)
 
@@ -13,7 +15,15 @@ export const isLeaf = ({ type, runs }: Block): boolean => runs.length === 0 && !
 export const isBlank = ({ runs }: Block): boolean => runs.every(isBlankRun)
 
 function isBlankRun({ text, embed }: Run): boolean {
-  return embed === undefined ? text.trim() === '' : embed.type !== 'image' && !embed.attrs?.label
+  return embed === undefined
+    ? text.trim() === ''
+    : embed.type !== 'image' && !embed.attrs?.[embed.type === 'html' ? 'value' : 'label']
+}
+
+/** Identifies an image or a file, whether or not a format has percent-encoded its address. */
+export function addressOf({ attrs }: Pick<NodeHead, 'attrs'>): string | undefined {
+  const address = attrs?.src ?? attrs?.url
+  return typeof address === 'string' ? decode(address) : undefined
 }
 
 export const TABLE = 'table'
@@ -22,9 +32,9 @@ export const CELL = 'cell'
 export const LIST = 'list'
 
 const WRAPPER_KINDS: readonly (readonly [RegExp, string])[] = [
-  [/^table_?row$/i, ROW],
+  [/^table_?(?:header_)?row$/i, ROW],
   [/^table_?(?:cell|header)$/i, CELL],
-  [/list$/i, LIST],
+  [/list$|^blockGroup$/i, LIST],
   [/item$/i, 'item'],
 ]
 

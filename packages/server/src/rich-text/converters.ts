@@ -6,13 +6,14 @@ import { fromHtml } from '@joinery/prosemirror/html'
 import { fromMarkdown, toHtml, toMarkdown } from '@joinery/prosemirror/markdown'
 import { OperationError } from '@joinery/sync'
 import { mergeDocumentAttributes } from './attributes.ts'
+import { withBlockFiles } from './block-files.ts'
 import { withBlockImages } from './block-images.ts'
 import { FORMATS, type Format } from './content.ts'
 import { hasMergedCells, withFilledCells, withoutCoveredCells } from './covered-cells.ts'
 import { mergeInto } from './merge.ts'
+import { NAMES, type Names, namesOf } from './names.ts'
+import { withValidNesting } from './nested-blocks.ts'
 import { blocksOf, richTextOf } from './stored.ts'
-
-type Names = 'basic' | 'tiptap'
 
 const EMPTY: RichDocument = { type: 'doc', content: [{ type: 'paragraph' }] }
 
@@ -33,7 +34,7 @@ export function writeRichText(stored: Struct, seen: Struct | undefined, content:
   const base =
     seen === stored || target.length + (seen ? richTextOf(seen).length : 0) === 0 ? target : seen && richTextOf(seen)
   const blocks = [...target.blocks(), ...(base === target ? [] : (base?.blocks() ?? []))]
-  const names = namesOf(content.names, blocks)
+  const names = namesOf(blocks, requestedNames(content))
   const read = (value: JsonValue): Block[] => blocksOf(parse(value, format, names, blocks), blocks)
   const sent = read(content[format] as JsonValue)
   const seenJson = base?.toJSON()
@@ -43,7 +44,12 @@ export function writeRichText(stored: Struct, seen: Struct | undefined, content:
     format === 'markdown' && seenJson && hasMergedCells(seenJson)
       ? withoutCoveredCells({ shown, sent }, read(toMarkdown(withFilledCells(seenJson))))
       : { shown, sent }
-  mergeInto(writer, { base: base === target ? writer : base, ...edited })
+  const hidesNesting = names === 'blocknote' && format !== 'prosemirror'
+  mergeInto(writer, {
+    base: base === target ? writer : base,
+    ...edited,
+    ...(hidesNesting && { repair: (merged) => withValidNesting(merged, blocks) }),
+  })
   const attrs = (content.prosemirror as RichNode | undefined)?.attrs
   if (attrs !== undefined) mergeDocumentAttributes(writer, seenJson?.attrs, attrs)
 }
@@ -60,24 +66,15 @@ function parse(value: JsonValue, format: Format, names: Names, stored: readonly 
     return (value as RichNode).content ?? []
   }
   if (typeof value !== 'string') refuse('a string', format)
-  const tasks = names === 'tiptap' || stored.some(({ inside }) => inside.some(({ type }) => type === 'task_list'))
+  const tasks = names !== 'basic' || stored.some(({ inside }) => inside.some(({ type }) => type === 'task_list'))
   const { content } = (format === 'markdown' ? fromMarkdown : fromHtml)(value, { names, tasks })
-  return withBlockImages(content, stored, names === 'tiptap')
+  return names === 'blocknote' ? withBlockFiles(content, stored) : withBlockImages(content, stored, names === 'tiptap')
 }
 
-/** Names in camel case, `bold` and `italic` are TipTap's. */
-function namesOf(named: JsonValue | undefined, blocks: readonly Block[]): Names {
-  if (named === 'basic' || named === 'tiptap') return named
-  if (named !== undefined) refuse('"basic" or "tiptap"', 'names')
-  const used = blocks.flatMap(({ type, inside, runs }) => [
-    type,
-    ...inside.map((wrapper) => wrapper.type),
-    ...runs.flatMap(({ marks, embed }) => [...Object.keys(marks), embed?.type ?? '']),
-  ])
-  return used.some((name) => TIPTAP.test(name)) ? 'tiptap' : 'basic'
+function requestedNames({ names }: JsonObject): Names | undefined {
+  if (names === undefined) return undefined
+  return NAMES.find((each) => each === names) ?? refuse('"basic", "tiptap", "milkdown" or "blocknote"', 'names')
 }
-
-const TIPTAP = /^(?:bold|italic|(?:bullet|ordered|task)List|codeBlock|hardBreak|horizontalRule|tableRow)$/
 
 /** A misspelt `content` must not pass for an empty node. */
 const NODE_MEMBERS = ['type', 'attrs', 'content', 'marks', 'text']

@@ -6,7 +6,7 @@ import type { Block, RichText } from '@joinery/core'
 import { withoutDeletedCells } from './deleted-cells.ts'
 import { type Edits, editsOf } from './edits.ts'
 import { contentOf, type Line } from './flat-text.ts'
-import { mergedBlocks } from './merged-blocks.ts'
+import { type MergedBlock, mergedBlocks } from './merged-blocks.ts'
 import { Versions } from './versions.ts'
 import { changedGrids } from './whole-tables.ts'
 import { Wrappers } from './wrappers.ts'
@@ -18,15 +18,17 @@ export interface Revision {
   /** What the format showed of it. */
   readonly shown: readonly Block[]
   readonly sent: readonly Block[]
+  /** Corrects the merged blocks for the structure of an editor. */
+  readonly repair?: (blocks: readonly MergedBlock[]) => readonly MergedBlock[]
 }
 
-export function mergeInto(target: RichText, { base, shown, sent }: Revision): void {
+export function mergeInto(target: RichText, { base, shown, sent, repair = (blocks) => blocks }: Revision): void {
   const versions = new Versions(base, shown, sent, target)
   const wrappers = new Wrappers(versions)
   const edits = editsOf(versions, wrappers)
   const grids = changedGrids(versions, wrappers)
   const merged = mergedBlocks(versions, wrappers, edits, grids)
-  const blocks = withFewMoves(withoutDeletedCells(merged, versions, edits, (table) => grids.has(table)))
+  const blocks = withFewMoves(repair(withoutDeletedCells(merged, versions, edits, (table) => grids.has(table))))
   rewrite(target, versions.current.lines, blocks, (order) => typeEdits(target, order, versions, edits))
 }
 

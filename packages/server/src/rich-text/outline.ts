@@ -1,7 +1,7 @@
 /** The lines of a text as a tree: containers with their blocks, and sections with what stands under their headings. */
 import type { Wrapper } from '@joinery/core'
 import { keyOf } from './align.ts'
-import { isBlank, kindOfWrapper } from './block-kinds.ts'
+import { addressOf, isBlank, kindOfWrapper } from './block-kinds.ts'
 import type { FlatText, Line } from './flat-text.ts'
 import type { Sibling } from './siblings.ts'
 
@@ -26,7 +26,7 @@ export function shortNames(): (text: string) => string {
 export function outlineOf(flat: FlatText, nameOf: (text: string) => string): Part {
   const leaf = (line: Line): Part => {
     const key = nameOf(keyOf(flat, line))
-    const label = isBlank(line.block) && line.block.attrs?.src === undefined ? undefined : key
+    const label = isBlank(line.block) && addressOf(line.block) === undefined ? undefined : key
     return { kind: LINE, key, label, children: [], lines: [line], clues: () => wordsIn([line]) }
   }
   const branch = (kind: string, children: readonly Part[]): Part => {
@@ -91,10 +91,10 @@ function inSections(parts: readonly Part[], branch: (kind: string, children: Par
 /** The words and images of some lines. The beginning of a word counts, too, as it outlasts most corrections. */
 export function wordsIn(lines: readonly Line[]): string[] {
   return lines.flatMap(({ block }) => {
-    const sources = [block, ...block.runs.flatMap(({ embed }) => embed ?? [])].flatMap(({ attrs }) => attrs?.src ?? [])
+    const sources = [block, ...block.runs.flatMap(({ embed }) => embed ?? [])].flatMap((head) => addressOf(head) ?? [])
     const text = block.runs.map((run) => run.text).join('')
     const words = text.toLowerCase().match(/[\p{L}\p{N}\p{M}]+|\p{S}/gu) ?? []
     const beginnings = words.filter((word) => /^\p{L}/u.test(word)).map((word) => `${word.slice(0, 3)}-`)
-    return [...sources.map(String), ...words, ...beginnings]
+    return [...sources, ...words, ...beginnings]
   })
 }

@@ -78,7 +78,7 @@ function repeatedIn({ marks = [], content = [] }: RichNode): string[] {
 
 const INLINE = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']
 /** An image directly in one of these is a block. */
-const WRAPPER = /^(?:blockquote|(?:list|task)_?item|table_?(?:cell|header))$/i
+const WRAPPER = /^(?:blockquote|blockContainer|(?:list|task)_?item|table_?(?:cell|header))$/i
 
 /**
  * The blocks of a tree of nodes. Which nodes stand within text, and which marks overlap, is in the schema of the

@@ -1,0 +1,44 @@
+/**
+ * Any BlockNote block can have children, but Markdown and HTML show them as siblings except below list items. So an
+ * author can separate them from their parent without knowing it.
+ */
+import type { Block, Wrapper } from '@joinery/core'
+import { sharedDepth } from './block-kinds.ts'
+import type { MergedBlock } from './merged-blocks.ts'
+
+type Path = readonly Wrapper[]
+
+const isGroup = (wrapper: Wrapper | undefined): boolean => wrapper?.type === 'blockGroup'
+const ownContainer = (path: Path): unknown => path.findLast(({ type }) => type === 'blockContainer')?.ref
+
+/** Gives every block a container, and keeps children directly behind their parent. */
+export function withValidNesting(blocks: readonly MergedBlock[], stored: readonly Block[]): MergedBlock[] {
+  const parents = new Set([...stored, ...blocks].map(({ inside }) => ownContainer(inside)))
+  const root = blocks.map(({ inside }) => inside[0]).find(isGroup) ?? { type: 'blockGroup', ref: {} }
+  const kept = blocks.filter(({ sources }) => sources.length > 0)
+  let next = 0
+  let before: Path = []
+  return blocks.map((block) => {
+    let path = block.inside.length === 0 ? [root] : block.inside
+    if (isGroup(path.at(-1)) && block.type !== 'blockContainer') path = [...path, { type: 'blockContainer', ref: {} }]
+    if (block === kept[next]) next += 1
+    else path = indented(path, before, kept[next]?.inside ?? [])
+    before = outdented(path, before, parents)
+    return before === block.inside ? block : { ...block, inside: before, unchanged: undefined }
+  })
+}
+
+/** A new block that precedes a child becomes its sibling. */
+function indented(path: Path, before: Path, after: Path): Path {
+  const depth = after.slice(0, sharedDepth(before, after) + 1).findLastIndex(isGroup) + 1
+  const own = sharedDepth(path, after)
+  return own < depth && isGroup(path[own - 1]) ? [...after.slice(0, depth), ...path.slice(own)] : path
+}
+
+/** A block leaves each parent that it no longer follows. */
+function outdented(path: Path, before: Path, parents: ReadonlySet<unknown>): Path {
+  const depth = path.findIndex(
+    ({ ref }, i) => parents.has(ref) && isGroup(path[i + 1]) && !before.some((open) => open.ref === ref),
+  )
+  return depth < 0 ? path : outdented(path.toSpliced(depth, 2), before, parents)
+}
