@@ -13,7 +13,10 @@ const ownContainer = (path: Path): unknown => path.findLast(({ type }) => type =
 
 /** Gives every block a container, and keeps children directly behind their parent. */
 export function withValidNesting(blocks: readonly MergedBlock[], stored: readonly Block[]): MergedBlock[] {
-  const parents = new Set([...stored, ...blocks].map(({ inside }) => ownContainer(inside)))
+  // The containers of deleted blocks that concurrent edits have given children.
+  const vacant = new Set(stored.flatMap(({ inside }) => inside.map(({ ref }) => ref)))
+  for (const { inside } of [...stored, ...blocks]) vacant.delete(ownContainer(inside))
+  const ids = new Set<unknown>()
   const root = blocks.map(({ inside }) => inside[0]).find(isGroup) ?? { type: 'blockGroup', ref: {} }
   const kept = blocks.filter(({ sources }) => sources.length > 0)
   let next = 0
@@ -23,9 +26,18 @@ export function withValidNesting(blocks: readonly MergedBlock[], stored: readonl
     if (isGroup(path.at(-1)) && block.type !== 'blockContainer') path = [...path, { type: 'blockContainer', ref: {} }]
     if (block === kept[next]) next += 1
     else path = indented(path, before, kept[next]?.inside ?? [])
-    before = outdented(path, before, parents)
+    before = withUniqueId(outdented(path, before, vacant), before, ids)
     return before === block.inside ? block : { ...block, inside: before, unchanged: undefined }
   })
+}
+
+/** Replaces the container of a block if an earlier one has its id. Adds the id to `ids`. */
+function withUniqueId(path: Path, before: Path, ids: Set<unknown>): Path {
+  const own = path.at(-1)
+  if (own?.type !== 'blockContainer' || !own.attrs?.id || own.ref === before.at(-1)?.ref) return path
+  if (ids.has(own.attrs.id)) return path.with(-1, { type: own.type, ref: {} })
+  ids.add(own.attrs.id)
+  return path
 }
 
 /** A new block that precedes a child becomes its sibling. */
@@ -36,9 +48,10 @@ function indented(path: Path, before: Path, after: Path): Path {
 }
 
 /** A block leaves each parent that it no longer follows. */
-function outdented(path: Path, before: Path, parents: ReadonlySet<unknown>): Path {
+function outdented(path: Path, before: Path, vacant: ReadonlySet<unknown>): Path {
   const depth = path.findIndex(
-    ({ ref }, i) => parents.has(ref) && isGroup(path[i + 1]) && !before.some((open) => open.ref === ref),
+    ({ type, ref }, i) =>
+      type === 'blockContainer' && !vacant.has(ref) && isGroup(path[i + 1]) && !before.some((open) => open.ref === ref),
   )
-  return depth < 0 ? path : outdented(path.toSpliced(depth, 2), before, parents)
+  return depth < 0 ? path : outdented(path.toSpliced(depth, 2), before, vacant)
 }

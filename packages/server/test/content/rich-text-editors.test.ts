@@ -148,3 +148,13 @@ test('a block inserted between the children of a BlockNote paragraph joins them'
   const { content } = await written(family(), { markdown: 'a\n\nb\n\nc\n\nd' })
   expect(content).toEqual(family(within('blockContainer', p('c'))))
 })
+
+test.each([
+  ['child', block('2', p('b'), block('3', p())), '- a\n\nb'],
+  ['parent', block('2', p(), block('3', p('b'))), '- a\n\nb'],
+])('outdenting a BlockNote block with an empty %s repeats no id', async (_, child, markdown) => {
+  const result = await written([within('blockGroup', block('1', within('bulletListItem', 'a'), child))], { markdown })
+  const ids = all(result).flatMap(({ attrs }) => attrs?.id ?? [])
+  expect(ids).toEqual([...new Set(ids)])
+  expect(toMarkdown(result)).toBe(`${markdown}\n`)
+})

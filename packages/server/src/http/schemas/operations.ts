@@ -4,6 +4,7 @@ import { z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
 import { forwardIssues } from '@joinery/http'
 import type { LaterType } from '@joinery/sync'
+import { NAMES } from '../../rich-text/names.ts'
 import type { DocumentType, Operation } from '../../types.ts'
 
 /** A type that a value inside a document can have. */
@@ -185,9 +186,9 @@ const setRichText = z
     markdown: z.string().optional(),
     html: z.string().optional(),
     prosemirror: z.looseObject({ type: z.literal('doc') }).optional(),
-    names: z.enum(['basic', 'tiptap']).optional().openapi({
+    names: z.enum(NAMES).optional().openapi({
       description:
-        'Names of new nodes and marks: those of `prosemirror-schema-basic` or of TipTap. By default as in the text.',
+        'The editor that names new nodes and marks; `basic` is `prosemirror-schema-basic`. By default as in the text.',
     }),
   })
   .refine(
