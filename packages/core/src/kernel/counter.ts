@@ -11,6 +11,7 @@ import {
   type Inverse,
   noteInverse,
   type Place,
+  unrecorded,
 } from './container.ts'
 import type { Apply } from './contract.ts'
 import { CounterState } from './counter-state.ts'
@@ -102,12 +103,17 @@ export abstract class Counter extends Container {
 
   /** @internal */
   [$.paste](copied: JsonValue): void {
+    let net = 0
     for (const [i, state] of this.#states.entries()) {
       const by = Math.min((copied as number[])[i] ?? 0, Number.MAX_SAFE_INTEGER - state.own())
       if (by <= 0 || CounterState.hasOther(state, by)) continue
-      this[$.count](state, by)
+      this[$.touch]()
+      unrecorded(this, () => this[$.count](state, by))
       state.noteRestored?.(this)
+      net += i === 0 ? by : -by
     }
+    // Reverting each direction would add it to the other, so that undo and redo double both totals.
+    if (net !== 0) noteInverse(this, net > 0 ? 'up' : 'down', Math.abs(net))
   }
 
   /** @deprecated Not part of the public API. */
