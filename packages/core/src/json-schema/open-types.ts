@@ -1,12 +1,16 @@
 /**
- * Records, maps and lists that take every initial value which their JSON Schema allows. What their types have no place
+ * Records, maps and lists that take every value which their JSON Schema allows. What their types have no place
  * for, such as a member beside `properties` or `null` instead of an object, is stored as a plain value.
  */
+
+import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
+import type { JsonArray } from '../codec/json-shapes.ts'
 import { list, lww, orMap, type StructSpec } from '../document/schema.ts'
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { FillingSpec, Spec } from '../kernel/spec.ts'
+import { type List, type Members, memberOf, rewrite, rewriteList } from '../map/rewrite.ts'
 import { fill } from '../types/fill.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Rga } from '../types/rga.ts'
@@ -39,49 +43,95 @@ export function openRecord(
   isClosed: boolean,
   schemaOf: (name: string) => JsonSchema | undefined,
 ): Spec {
-  const fillRecord = (container: Container, values: JsonValue): void => {
-    const typed = Object.entries(values as object).filter(([name, value]: [string, JsonValue | undefined]) => {
-      const field = Object.hasOwn(record.fields, name) ? record.fields[name] : undefined
-      if (value === undefined) return false
-      if (field === undefined ? isClosed : !isOtherKind(value, field, schemaOf(name))) return true
-      // Readers without a schema show the type with the larger number, so the null would hide later edits.
-      const isLeftOut = value === null && field !== undefined && field.tag < tags.lww
-      if (!isLeftOut) fill((container as Struct).field(name, PLAIN), PLAIN, value, name)
-      return false
-    })
-    fill(container, record, Object.fromEntries(typed))
+  const fieldOf = (name: string): Spec | undefined =>
+    Object.hasOwn(record.fields, name) ? record.fields[name] : undefined
+  const isPlain = (value: JsonValue, name: string): boolean => {
+    const field = fieldOf(name)
+    return field === undefined ? !isClosed : isOtherKind(value, field, schemaOf(name))
   }
-  return filling(record, fillRecord)
+  // Readers without a schema show the type with the larger number, so such a null would hide later edits.
+  const isLeftOut = (value: JsonValue, name: string): boolean =>
+    value === null && (fieldOf(name) ?? PLAIN).tag < tags.lww
+  return writing(record, {
+    fill(container, values) {
+      const { plain, typed } = split(values, isPlain)
+      for (const [name, value] of plain) {
+        if (!isLeftOut(value, name)) fill((container as Struct).field(name, PLAIN), PLAIN, value, name)
+      }
+      fill(container, record, typed)
+    },
+    rewrite(container, present, values) {
+      const { plain, typed } = split(values, isPlain)
+      for (const { name, tag, container: field } of (container as Struct)[$.parts]()) {
+        // In a list element a null cannot be removed. The typed field hides it.
+        if (tag === tags.lww && !field[$.place].removable) continue
+        const value = memberOf(values as Members, name)
+        const isUnchanged = value !== undefined && isSameJson(memberOf(present as Members, name), value)
+        const wanted = value !== undefined && isPlain(value, name) && !isLeftOut(value, name) ? PLAIN : fieldOf(name)
+        if (!isUnchanged && wanted !== undefined && wanted.tag !== tag) field.observedReset()
+      }
+      rewrite(container, record, split(present, isPlain).typed, typed)
+      for (const [name, value] of plain) {
+        if (isLeftOut(value, name)) continue
+        rewrite((container as Struct).field(name, PLAIN), PLAIN, memberOf(present as Members, name), value)
+      }
+    },
+  })
 }
 
 export function openMap(inner: Spec, schema: JsonSchema | undefined): Spec {
-  return filling(orMap(inner), (container, values) => {
-    for (const [key, value] of Object.entries(values as object) as [string, JsonValue][]) {
-      if (isOtherKind(value, inner, schema)) (container as OrMap).setLww(key, value)
-      else {
-        const made = (container as OrMap).open(key, bare(inner))
-        // So that the key is there even if the value has no content.
-        made[$.touch]()
-        fill(made, inner, value, key)
+  return writing(orMap(inner), {
+    fill(container, values) {
+      for (const [key, value] of Object.entries(values as object) as [string, JsonValue][]) {
+        if (isOtherKind(value, inner, schema)) (container as OrMap).setLww(key, value)
+        else {
+          const made = (container as OrMap).open(key, bare(inner))
+          // So that the key is there even if the value has no content.
+          made[$.touch]()
+          fill(made, inner, value, key)
+        }
       }
-    }
+    },
+    rewrite(container, present, values) {
+      const map = container as OrMap
+      for (const key of Object.keys({ ...(present as Members), ...(values as Members) })) {
+        const value = memberOf(values as Members, key)
+        if (value !== undefined && isSameJson(memberOf(present as Members, key), value)) continue
+        if (value !== undefined && !isOtherKind(value, inner, schema)) map.set(key, value)
+        else {
+          map.remove(key)
+          if (value !== undefined) map.setLww(key, value)
+        }
+      }
+    },
   })
 }
 
 export function openList(inner: Spec, schema: JsonSchema | undefined): Spec {
-  const spec = list(inner)
-  return filling(spec, (container, values) => {
-    const into = container as Rga
-    for (const value of values as readonly JsonValue[]) {
-      if (isOtherKind(value, inner, schema)) into.push(value)
-      else fill(into.create(undefined, bare(inner)), inner, value)
-    }
+  const typeFor = (value: JsonValue): Spec | undefined => (isOtherKind(value, inner, schema) ? undefined : inner)
+  return writing(list(inner), {
+    fill(container, values) {
+      const into = container as Rga
+      for (const value of values as JsonArray) {
+        if (typeFor(value) === undefined) into.push(value)
+        else fill(into.create(undefined, bare(inner)), inner, value)
+      }
+    },
+    rewrite: (container, _, values) => rewriteList(container as List, typeFor, values as JsonArray),
   })
+}
+
+function split(members: JsonValue, isPlain: (value: JsonValue, name: string) => boolean) {
+  const all: [string, JsonValue][] = Object.entries(members as object).filter(([, value]) => value !== undefined)
+  return {
+    plain: all.filter(([name, value]) => isPlain(value, name)),
+    typed: Object.fromEntries(all.filter(([name, value]) => !isPlain(value, name))),
+  }
 }
 
 const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made })
 
-const filling = (spec: Spec, write: FillingSpec<unknown>['fill']): FillingSpec<unknown> => ({ ...spec, fill: write })
+const writing = (spec: Spec, writers: Pick<FillingSpec<unknown>, 'fill' | 'rewrite'>): Spec => ({ ...spec, ...writers })
 
 /** The same record, which makes a document know the type of plain values even if no field has it. */
 export function withPlainValues(record: Spec): Spec {

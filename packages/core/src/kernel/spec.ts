@@ -23,6 +23,8 @@ export interface Spec<H = unknown> {
 /** A specification that writes initial values itself. Not in `Spec`, since released programs compare that type. */
 export interface FillingSpec<H> extends Spec<H> {
   fill(container: Container, value: JsonValue): void
+  /** Writes the difference to the present content. Without it, `fill` must do that. */
+  rewrite?(container: Container, present: JsonValue, value: JsonValue): void
 }
 
 /** A specification of records that are only whole with some of their fields. Apart for the same reason. */

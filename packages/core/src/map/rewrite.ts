@@ -13,10 +13,10 @@ import { assignElement } from '../kernel/assign.ts'
 import type { Container } from '../kernel/container.ts'
 import { haveOtherIds, unmoved } from '../kernel/match-elements.ts'
 import * as $ from '../kernel/members.ts'
-import { jsonBy, type Rewrite, type Spec, type TreeSpec } from '../kernel/spec.ts'
+import { type FillingSpec, jsonBy, type Rewrite, type Spec, type TreeSpec } from '../kernel/spec.ts'
 import { writeElements } from '../kernel/write-elements.ts'
 import { keepParent, pinPlaces } from '../tree/rearrange.ts'
-import { count, fill } from '../types/fill.ts'
+import { count, fill, kindOf } from '../types/fill.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Tree } from '../types/tree.ts'
 
@@ -31,15 +31,15 @@ interface Target extends Container {
 }
 
 type Nodes = Tree<{ readonly id: string }>
-type List = ArrayMethods<unknown, JsonValue, JsonValue>
-type Members = Readonly<Record<string, JsonValue | undefined>>
+export type List = ArrayMethods<unknown, JsonValue, JsonValue>
+export type Members = Readonly<Record<string, JsonValue | undefined>>
 type NodeValue = Members & { readonly id?: string; readonly children?: readonly NodeValue[] }
 
-const memberOf = (members: Members, name: string): JsonValue | undefined =>
+export const memberOf = (members: Members, name: string): JsonValue | undefined =>
   Object.hasOwn(members, name) ? members[name] : undefined
 
 /** The fields of a record; undefined for other types, also for those that are stored as one. */
-const fieldsOf = (spec: Spec): Spec['fields'] => ('fill' in spec ? undefined : spec.fields)
+const fieldsOf = (spec: Spec): Spec['fields'] => ('fill' in spec && !('rewrite' in spec) ? undefined : spec.fields)
 
 /** Spreading a record copies none of its fields, but it does copy the symbol that marks it. */
 export function refuseSpreadRecords(spec: Spec | undefined, value: unknown): void {
@@ -68,17 +68,18 @@ export function changedPart(spec: Spec | undefined, present: JsonValue | undefin
  */
 export function rewrite(container: Container, spec: Spec, present: JsonValue | undefined, value: JsonValue): void {
   if (isSameJson(present, value)) return
-  const { tag, inner: [inner] = [] } = spec
+  const { tag, inner: [inner] = [], rewrite: rewriteOwn } = spec as FillingSpec<unknown>
   const to = container as Target
   // Makes a container that was received know the type of what it holds.
   spec.handle(container)
   if (tag === tags.lww || typeof value === 'boolean') to.set(value)
+  else if (present !== undefined && rewriteOwn) rewriteOwn(to, present, value)
   else if (present === undefined || 'fill' in spec) fill(to, spec, value)
   else if (typeof value === 'string') to.set(value)
   else if (typeof value === 'number') recount(to, tag, present as number, value)
   else if (tag === tags.struct) rewriteFields(to, spec, present as Members, value as Members)
   else if (tag === tags.ormap) rewriteKeys(to, present as Members, value as Members)
-  else if (tag === tags.rga) rewriteList(container as List, inner, value as JsonArray)
+  else if (tag === tags.rga) rewriteList(container as List, () => inner, value as JsonArray)
   else if (tag === tags.tree) (spec as TreeSpec).rewriteNodes(container, inner as Spec, value, rewrite)
   else if (tag === tags.mvreg) rewriteValues(to, spec, value as JsonArray)
   else rewriteSet(to, present as JsonArray, value as JsonArray)
@@ -128,8 +129,10 @@ function rewriteSet(to: Target, present: JsonArray, values: JsonArray): void {
   for (const elem of values) if (!had.has(keyOf(elem))) to.add(elem)
 }
 
-function rewriteList(list: List, type: Spec | undefined, values: JsonArray): void {
+/** @param typeFor returns undefined for a value that is stored plain. */
+export function rewriteList(list: List, typeFor: (value: JsonValue) => Spec | undefined, values: JsonArray): void {
   const assign = (index: number, value: JsonValue): void => {
+    const type = typeFor(value)
     const content = type === undefined ? ([normalizeJson(value)] as const) : ([type.tag, null, false] as const)
     // Only documents know copies.
     if (list[$.place].site.standalone) {
@@ -139,7 +142,7 @@ function rewriteList(list: List, type: Spec | undefined, values: JsonArray): voi
     if (type !== undefined) fill(list[$.find](index) as Container, type, value)
   }
   const edit = (index: number, value: JsonValue): void => {
-    const [element, present] = [list[$.find](index), list[$.jsonAt](index)]
+    const [element, present, type] = [list[$.find](index), list[$.jsonAt](index), typeFor(value)]
     const isEditable = type !== undefined && element?.[$.tag] === type.tag && !haveOtherIds(present, value)
     if (isEditable && !needsReset(type, present, value)) rewrite(element, type, present, value)
     else assign(index, value)
@@ -151,8 +154,9 @@ function rewriteList(list: List, type: Spec | undefined, values: JsonArray): voi
 function needsReset(spec: Spec, present: JsonValue | undefined, value: JsonValue | undefined): boolean {
   if (present === undefined) return false
   if (value === undefined) return true
+  if (spec.tag !== tags.lww && kindOf(present) !== kindOf(value)) return present !== null
   const fields = fieldsOf(spec)
-  if (fields !== undefined) {
+  if (fields !== undefined && isObject(present)) {
     return Object.entries(fields).some(([name, field]) =>
       needsReset(field, memberOf(present as Members, name), memberOf(value as Members, name)),
     )

@@ -58,7 +58,7 @@ export function fill(container: Container, spec: Spec, value: JsonValue, name = 
 }
 
 /** Tells apart texts, numbers, booleans, arrays, plain objects and everything else. */
-function kindOf(value: JsonValue): unknown {
+export function kindOf(value: JsonValue): unknown {
   if (typeof value !== 'object') return typeof value
   return Array.isArray(value) ? 'array' : value !== null && isPlain(value)
 }
