@@ -2,11 +2,12 @@
  * One document on one connection, seen from the server: what was sent, what the client may still be sent, and what comes next.
  * It holds a version and at most one payload that is under way, so a client that does not read costs nothing that grows.
  */
+import { encodeBundle } from '@joinery/core'
 import type { Packer } from './compression.ts'
 import type { FeedUpdate, Follower } from './feed.ts'
 import { encodeFrame } from './frame-codec.ts'
 import type { From, Subscribe } from './frames.ts'
-import { frameOverheadBytes, type SessionLimits } from './limits.ts'
+import { frameOverheadBytes, ownEditsBytesMax, type SessionLimits } from './limits.ts'
 import type { CatchUp, HostedDocument } from './ports.ts'
 import type { RefusalCode } from './refusal.ts'
 import { type ShortUpdates, shortUpdatesOf } from './short-updates.ts'
@@ -17,6 +18,8 @@ export interface ChannelOwner {
   readonly limits: SessionLimits
   /** Present where the client takes deflated payloads. */
   readonly packer: Packer | undefined
+  /** Whether the client sends a version vector with its position, which reveals a store that was set back. */
+  readonly comparesPositions?: boolean
   /** The channel has something to send. */
   ready(channel: Channel): void
   /** So many bytes were put together for a subscriber. */
@@ -36,6 +39,8 @@ export class Channel implements Follower {
   readonly #unfollow: () => void
   /** What the client has been sent. */
   #version = -1
+  /** Bytes of the client's own updates that were skipped since it was last sent a position. */
+  #skippedBytes = 0
   readonly #shorts: ShortUpdates
   /** From this version on the client has had every update as a short bundle, but its own. */
   #shortSince = 0
@@ -101,9 +106,14 @@ export class Channel implements Follower {
   /** The position that the client is at with what it was sent and what it made: nothing before it is lacking there. */
   get reached(): number {
     if (this.#transfer === undefined && !this.#catchingUp) {
-      for (let own = this.#ownUpdate(); own !== undefined; own = this.#ownUpdate()) this.#version = own.to
+      for (let own = this.#ownUpdate(); own !== undefined; own = this.#ownUpdate()) this.#skip(own)
     }
     return Math.max(0, this.#version)
+  }
+
+  #skip(own: FeedUpdate): void {
+    this.#version = own.to
+    this.#skippedBytes += own.payload.length
   }
 
   /** What comes next, where all of it is the client's. */
@@ -178,8 +188,12 @@ export class Channel implements Follower {
         this.#catchUp({ by: 'position', storeId, incarnation, version: this.#version })
         return undefined
       }
+      if (this.isSource(update.source)) {
+        this.#skip(update)
+        continue
+      }
       this.#version = update.to
-      if (this.isSource(update.source)) continue
+      this.#skippedBytes = 0
       const short = this.#shortOf(update)
       if (short !== undefined) return this.#counted(frameOf(update, short, this.handle))
       this.#shortSince = update.to
@@ -189,7 +203,15 @@ export class Channel implements Follower {
       this.#transfer = { payload, version: update.to, transfer, offset: 0 }
       return this.#counted(this.#nextOf(this.#transfer))
     }
-    return undefined
+    return this.#nextPosition()
+  }
+
+  /** An update without changes, which moves the client's position past its own edits. */
+  #nextPosition(): Uint8Array | undefined {
+    if (this.#skippedBytes < ownEditsBytesMax || !this.#owner.comparesPositions) return undefined
+    this.#skippedBytes = 0
+    const { handle } = this
+    return this.#counted(encodeFrame({ kind: 'update', handle, version: this.#version, payload: encodeBundle([]) }))
   }
 
   /** Undefined where the client takes no short bundles, or it does not fit into a frame. */
@@ -206,6 +228,7 @@ export class Channel implements Follower {
   #reach(version: number): void {
     this.#version = version
     this.#shortSince = version
+    this.#skippedBytes = 0
   }
 
   get #chunkBytes(): number {

@@ -91,6 +91,11 @@ export class Subscriptions implements ChannelOwner {
     return this.#owner.packer
   }
 
+  get comparesPositions(): boolean {
+    // One protocol version added both.
+    return this.#owner.tellsLacking
+  }
+
   get limits(): SessionLimits {
     return this.#owner.limits
   }
