@@ -34,8 +34,8 @@ export interface ClientOptions {
   /** Opens a WebSocket: needed where the platform has none, such as Node 20 (`openSocket` of `@joinery/client/node`). */
   readonly openSocket?: OpenConnection
   /**
-   * Deflate, so that documents travel at a fraction of their size: `compression` of `@joinery/client/node`, or in a page a `Packer` of
-   * `@joinery/sync` over a synchronous library. Optional.
+   * Compresses documents in transit: `compression` of `@joinery/client/node`, or a `Packer` of `@joinery/sync` over a
+   * synchronous library. WebSockets of Chromium-based browsers and Firefox are compressed without it.
    */
   readonly compression?: Packer
   /** Sends all HTTP requests, including those of `joinery/client/fallback`. Default: the platform's. */

@@ -4,6 +4,10 @@
 export const messageFragmentsMax = 128
 /** Chunks in which one frame arrives: a message in packets of a byte each would take a hundred times its size in memory. */
 export const frameChunksMax = 4_096
+/** Shorter WebSocket messages are sent uncompressed: compression would cost more than it saves. */
+export const compressedMessageBytesMin = 1_024
+/** Compressed WebSocket messages that are kept for other receivers: enough for the frames of an 8 MiB document. */
+export const compressedMessagesKeptMax = 32
 /** After a connection was closed here the other end has this long to close it, too. */
 export const closeMsMax = 5_000
 /** A client over HTTP that sends no request for so long has gone. */

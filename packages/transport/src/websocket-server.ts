@@ -1,11 +1,11 @@
 /**
  * The server's end of WebSocket connections (RFC 6455), on an existing HTTP server. Messages are binary, whole and
- * bounded before they are allocated; compression is off, because what is sent is compact and compressing costs memory per
- * connection.
+ * bounded before they are allocated. Large messages to browsers are compressed.
  */
 import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { Link, LinkClose } from '@joinery/sync'
+import { CompressedMessages, mayCompress } from './compressed-messages.ts'
 import { closeMsMax, frameChunksMax, messageFragmentsMax } from './limits.ts'
 import { WholeMessages, wholeMessageBytesMax } from './whole-message.ts'
 import { type ServerOptions, type WebSocket, WebSocketServer } from './ws.ts'
@@ -65,13 +65,10 @@ export function webSocketUpgrades(options: WebSocketAcceptorOptions): WebSocketU
   const sockets = new Set<WebSocket>()
   const waiting: (() => void)[] = []
   const ids = new WeakMap<IncomingMessage, string>()
-  const upgrades = new WebSocketServer(settings(options.messageBytesMax))
+  const plain = upgrader(settings(options.messageBytesMax), ids)
+  const compressing = upgrader({ ...settings(options.messageBytesMax), perMessageDeflate: SEPARATE_MESSAGES }, ids)
+  const compressed = new CompressedMessages()
   const whole = new WholeMessages()
-  // A malformed request to upgrade.
-  upgrades.on('wsClientError', (error, socket, request) => {
-    refuse(socket, { status: 400, problem: { title: error.message, status: 400 } }, ids.get(request) ?? '')
-  })
-  upgrades.on('headers', (headers, request) => void headers.push(`X-Request-ID: ${ids.get(request) ?? ''}`))
   const ended = (webSocket: WebSocket): void => {
     sockets.delete(webSocket)
     if (sockets.size === 0) for (const resolve of waiting.splice(0)) resolve()
@@ -86,11 +83,13 @@ export function webSocketUpgrades(options: WebSocketAcceptorOptions): WebSocketU
       const farewell = refusal?.farewell
       if (refusal !== undefined && farewell === undefined) return refuse(socket, refusal, id)
       ids.set(request, id)
+      const upgrades = mayCompress(request) ? compressing : plain
       upgrades.handleUpgrade(request, socket, head, (webSocket) => {
         sockets.add(webSocket)
         webSocket.on('close', () => ended(webSocket))
         if (farewell !== undefined) return part(webSocket, farewell)
-        connect({ webSocket, socket, whole }, (link) => options.onConnection(link, id, request))
+        const connection = { webSocket, socket, whole, ...(webSocket.extensions !== '' && { compressed }) }
+        connect(connection, (link) => options.onConnection(link, id, request))
       })
     },
     closed: () => (sockets.size === 0 ? Promise.resolve() : new Promise((resolve) => waiting.push(resolve))),
@@ -98,6 +97,19 @@ export function webSocketUpgrades(options: WebSocketAcceptorOptions): WebSocketU
       for (const socket of sockets) socket.terminate()
     },
   }
+}
+
+/** No message refers to an earlier one, so its size reveals nothing about a credential or another document. */
+const SEPARATE_MESSAGES = { serverNoContextTakeover: true, clientNoContextTakeover: true }
+
+function upgrader(options: ServerOptions, ids: WeakMap<IncomingMessage, string>): WebSocketServer {
+  const upgrades = new WebSocketServer(options)
+  // A malformed request to upgrade.
+  upgrades.on('wsClientError', (error, socket, request) => {
+    refuse(socket, { status: 400, problem: { title: error.message, status: 400 } }, ids.get(request) ?? '')
+  })
+  upgrades.on('headers', (headers, request) => void headers.push(`X-Request-ID: ${ids.get(request) ?? ''}`))
+  return upgrades
 }
 
 function settings(messageBytesMax: number): ServerOptions & { readonly closeTimeout: number } {
@@ -171,9 +183,11 @@ interface Connection {
   /** What the WebSocket writes to. */
   readonly socket: Duplex
   readonly whole: WholeMessages
+  /** Present if the connection has negotiated compression. */
+  readonly compressed?: CompressedMessages
 }
 
-function connect({ webSocket, socket, whole }: Connection, open: (link: Link) => LinkEvents): void {
+function connect({ webSocket, socket, whole, compressed }: Connection, open: (link: Link) => LinkEvents): void {
   const link: Link = {
     get waitingBytes() {
       return socket.writableLength
@@ -183,9 +197,11 @@ function connect({ webSocket, socket, whole }: Connection, open: (link: Link) =>
       gather(socket)
       // Most frames leave with the turn, and a callback for each costs a tenth of sending it.
       const onSent = frame.length + socket.writableLength > LITTLE_BYTES ? sent : undefined
-      // Without compression the library passes on at once what it is given, so the two ways keep the order.
-      if (frame.length <= wholeMessageBytesMax) socket.write(whole.of(frame), onSent)
-      else webSocket.send(frame, sent)
+      const message = compressed?.of(frame)
+      // The library writes at once unless it compresses, so all three ways keep the order.
+      if (message !== undefined) socket.write(message, onSent)
+      else if (frame.length <= wholeMessageBytesMax) socket.write(whole.of(frame), onSent)
+      else webSocket.send(frame, { compress: false }, sent)
     },
     close: (code: LinkClose) => webSocket.close(code),
     drop: () => webSocket.terminate(),

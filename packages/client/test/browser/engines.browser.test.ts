@@ -29,7 +29,7 @@ describe.each(['firefox', 'webkit'] as const)('%s', (name) => {
     await pages?.close()
   })
 
-  const start = async (id: string, url = server.url): Promise<PageState> => {
+  const start = async (id: string, url = server.url, device = id): Promise<PageState> => {
     await engine.goto(pages.url)
     return engine.evaluate(
       async (options) => {
@@ -38,7 +38,7 @@ describe.each(['firefox', 'webkit'] as const)('%s', (name) => {
         if (code !== undefined) throw new Error(code)
         return sdk.state()
       },
-      { url, nodeId: id, database: id, id },
+      { url, nodeId: device, database: device, id },
     )
   }
 
@@ -67,6 +67,28 @@ describe.each(['firefox', 'webkit'] as const)('%s', (name) => {
     // Nobody answers there, so what is shown is what was kept.
     const { items } = await start('left', 'http://127.0.0.1:1')
     expect(items.toSorted()).toEqual(labels)
+  })
+
+  it('a large document travels both ways, compressed in Firefox', async () => {
+    const many = Array.from({ length: 500 }, (_, i) => `item ${i}`)
+    await start('large')
+    await engine.evaluate(async (all) => {
+      const { sdk } = globalThis as unknown as PageGlobal
+      sdk.edit(all)
+      await sdk.saved()
+    }, many)
+    await start('large', server.url, 'second')
+    const state = () => engine.evaluate(() => (globalThis as unknown as PageGlobal).sdk.state())
+    await expect.poll(async () => (await state()).items.toSorted()).toEqual(many.toSorted())
+    const extensions = await engine.evaluate(
+      async (url) => {
+        const socket = new WebSocket(url)
+        await new Promise((resolve) => socket.addEventListener('open', resolve))
+        return socket.extensions
+      },
+      `${server.url.replace('http', 'ws')}/v1/sync`,
+    )
+    expect(extensions.includes('permessage-deflate')).toBe(name === 'firefox')
   })
 
   it('a document with a folded history is read back, with the edits made after it', async () => {
