@@ -6,6 +6,7 @@ import { type IncomingMessage, type Server, STATUS_CODES } from 'node:http'
 import type { Duplex } from 'node:stream'
 import type { Link, LinkClose } from '@joinery/sync'
 import { CompressedMessages, mayCompress } from './compressed-messages.ts'
+import { inflateSmallMessages } from './inflate-small.ts'
 import { closeMsMax, frameChunksMax, messageFragmentsMax } from './limits.ts'
 import { WholeMessages, wholeMessageBytesMax } from './whole-message.ts'
 import { type ServerOptions, type WebSocket, WebSocketServer } from './ws.ts'
@@ -211,6 +212,7 @@ function connect({ webSocket, socket, whole, compressed }: Connection, open: (li
     // The frames behind this one may have no callback.
     if (socket.writableLength <= LITTLE_BYTES) events.drained()
   }
+  inflateSmallMessages(webSocket)
   webSocket.binaryType = 'nodebuffer'
   webSocket.on('message', (data: Buffer, isBinary: boolean) => {
     // One kind of bytes everywhere: a `Buffer` copies nothing when it is sliced, and makes code for both kinds slower.

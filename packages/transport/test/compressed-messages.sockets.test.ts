@@ -3,13 +3,16 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
-import { expect, onTestFinished, test } from 'vitest'
+import zlib from 'node:zlib'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { type ClientOptions, WebSocket } from 'ws'
 import { CompressedMessages } from '../src/compressed-messages.ts'
 import { acceptWebSockets } from '../src/websocket-server.ts'
 
 const CHROME = 'Mozilla/5.0 (X11) AppleWebKit/537.36 Chrome/140.0 Safari/537.36'
 const MESSAGE_BYTES_MAX = 300_000
+/** Like browsers, which also compress the shortest messages. */
+const ALWAYS = { perMessageDeflate: { threshold: 0 } }
 
 /** Bytes that compress to a little more than half. */
 const digits = (length: number): Buffer => Buffer.from(randomBytes(length).toString('hex').slice(0, length))
@@ -58,10 +61,26 @@ test.each([
 })
 
 test('compressed and plain messages of all lengths arrive whole and in order', async () => {
-  const { echo } = await connect(CHROME)
+  const { echo } = await connect(CHROME, ALWAYS)
   const lengths = [0, 1_023, 1_024, 5, 16_385, 200_000, 7]
   const sent = lengths.flatMap((length) => [digits(length), randomBytes(length), Buffer.alloc(length), digits(length)])
   expect(await echo(sent)).toBeLessThan(0.6 * Buffer.concat(sent).length)
+})
+
+test('small messages are decompressed without a stream', async () => {
+  const streams = vi.spyOn(zlib, 'createInflateRaw')
+  onTestFinished(() => streams.mockRestore())
+  const { echo } = await connect(CHROME, ALWAYS)
+  await echo(Array.from({ length: 300 }, (_, i) => (i % 2 === 0 ? digits(i) : randomBytes(i))))
+  expect(streams).not.toHaveBeenCalled()
+})
+
+test('the fragments of a compressed message are joined', async () => {
+  const { socket } = await connect(CHROME, ALWAYS)
+  for (const parts of [[digits(50), digits(50)], [digits(20)], [digits(5_000), digits(9), digits(9)]]) {
+    for (const part of parts) socket.send(part, { fin: part === parts.at(-1) })
+    expect((await once(socket, 'message'))[0]).toEqual(Buffer.concat(parts))
+  }
 })
 
 test('the size limit applies to a received message after decompression', async () => {

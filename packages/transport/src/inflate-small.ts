@@ -1,0 +1,39 @@
+/**
+ * Decompresses small messages on the main thread. Browsers compress every keystroke, and `ws` would pass each through
+ * the thread pool several times, with a stream that stays allocated for the connection. It has no option for this, so
+ * one method of its extension is wrapped. Large, fragmented and invalid messages are still left to `ws`.
+ */
+import { constants, inflateRawSync } from 'node:zlib'
+import type { WebSocket } from './ws.ts'
+
+interface Extension {
+  decompress(data: Buffer, isLast: boolean, done: (error: Error | null, message?: Buffer) => void): void
+}
+
+const SMALL_BYTES = 1_024
+const OPTIONS = { finishFlush: constants.Z_SYNC_FLUSH, chunkSize: SMALL_BYTES, maxOutputLength: 16 * SMALL_BYTES }
+
+/** Requires `client_no_context_takeover`. Does nothing on a connection without the extension. */
+export function inflateSmallMessages(webSocket: WebSocket): void {
+  const extension = (webSocket as { _extensions?: Record<string, Extension> })._extensions?.['permessage-deflate']
+  if (extension === undefined) return
+  const inPool = extension.decompress.bind(extension)
+  let isFirst = true
+  extension.decompress = (data, isLast, done) => {
+    const isSmall = isFirst && isLast && data.length <= SMALL_BYTES
+    isFirst = isLast
+    // Rate limits no longer apply to a connection that is closing.
+    const message = isSmall && webSocket.readyState === webSocket.OPEN ? inflate(data) : undefined
+    if (message === undefined) inPool(data, isLast, done)
+    else process.nextTick(done, null, message)
+  }
+}
+
+function inflate(data: Buffer): Buffer | undefined {
+  try {
+    return inflateRawSync(data, OPTIONS)
+  } catch {
+    // The message is large or invalid. `ws` reads it again, and closes the connection if necessary.
+    return undefined
+  }
+}
