@@ -1,11 +1,8 @@
 /** What other packages need of containers beyond their public members. Only `keepPresent` changes one. */
 import { replicaOf } from './causality/actor.ts'
 import { dotActor } from './causality/dot.ts'
-import type { VersionVector } from './causality/version-vector.ts'
 import { isSameJson } from './codec/difference.ts'
-import type { SchemaDoc } from './document/doc.ts'
 import { retirementBy } from './document/retired-fields.ts'
-import type { FieldSpecs } from './document/schema.ts'
 import type { Container, Place } from './kernel/container.ts'
 import * as $ from './kernel/members.ts'
 import type { Path } from './kernel/patch.ts'
@@ -109,9 +106,4 @@ export function idRunsOf(
 /** The path of the text that holds the characters of a rich text. */
 export function textPathOf(rich: RichText): Path {
   return rich.parts.text.path()
-}
-
-/** A document at a version, as parts for `load`. Throws `CORE_PRECONDITION_FAILED` if the log does not reach it. */
-export function partsAt<S extends FieldSpecs>(doc: SchemaDoc<S>, version: VersionVector): readonly Uint8Array[] {
-  return doc[$.partsAt](version)
 }

@@ -11,8 +11,10 @@ export { below, type Found, fits, isList, isMap, jsonOf } from './document/json/
 export { withTextWriter } from './document/json/write.ts'
 export { storedMigration } from './document/migration.ts'
 export { planOf } from './document/migration-plan.ts'
+export { partsAt } from './document/parts-at.ts'
 export { separatorOf } from './document/seed.ts'
 export { standAloneField } from './document/stand-alone.ts'
+export { trimLog } from './document/trim-log.ts'
 export type { GestureUndoManager } from './document/undo-manager.ts'
 export {
   childOf,
@@ -25,7 +27,6 @@ export {
   keepPresent,
   lastEditTime,
   migratedTag,
-  partsAt,
   placeOf,
   removedValuesIn,
   tagOf,

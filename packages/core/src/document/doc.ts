@@ -33,6 +33,7 @@ import type {
 } from './doc-types.ts'
 import { findContainer, tagsOf } from './find.ts'
 import { PAST_ACTOR, patchesOf, replay } from './history.ts'
+import { partsAt } from './parts-at.ts'
 import { type ChainEntry, NO_ACTOR } from './past.ts'
 import { Replica } from './replica.ts'
 import { type FieldSpecs, type Fields, type JsonOf, type Schema, struct, typesIn } from './schema.ts'
@@ -259,18 +260,13 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     const schema = this.#schema
     const options = { actor, incarnation: this.incarnation, types: this.#site.types ?? typesIn(schema) }
     const past = new SchemaDoc<S, J>(schema === undefined ? options : { ...options, schema })
-    replay(past, this[$.partsAt](version))
+    replay(past, partsAt(this, version))
     return past
   }
 
-  /**
-   * The document at a version, as parts for `load`. Unlike a snapshot, they may contain types that this build does not know.
-   * Do not modify them. Throws `CORE_PRECONDITION_FAILED` for a version that is older than the log, or unknown here.
-   * @internal
-   */
-  [$.partsAt](version: VersionVector): readonly Uint8Array[] {
-    const { history } = this.#replica
-    return [...history.base, ...history.changesUpTo(version)]
+  /** @internal */
+  get [$.replica](): Replica {
+    return this.#replica
   }
 
   /**

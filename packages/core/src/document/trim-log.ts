@@ -1,0 +1,39 @@
+/** Shortens the log of a document with a snapshot that exists already. `compact()` has to encode a new one. */
+import { VersionVector } from '../causality/version-vector.ts'
+import { checksum32, NO_START } from '../codec/checksum.ts'
+import * as $ from '../kernel/members.ts'
+import { lastOf, openChange } from './change.ts'
+import type { SchemaDoc } from './doc.ts'
+import { NO_ACTOR } from './past.ts'
+import type { Replica } from './replica.ts'
+
+type Chain = ReturnType<SchemaDoc['chain']>
+
+/**
+ * Replaces the changes that a snapshot covers with that snapshot, and returns the bytes of those that stay. Returns
+ * undefined and changes nothing if the log does not lead to the snapshot. Do not call it inside a change or a listener.
+ * @param chain of the document that the snapshot was taken from.
+ */
+export function trimLog(doc: SchemaDoc, snapshot: Uint8Array, chain: Chain): number | undefined {
+  const replica = doc[$.replica]
+  const { history } = replica
+  const { actors } = replica.site
+  const version = new VersionVector(chain.map(({ actor, counter }) => [actor, counter]))
+  if (history.baseVersion.compare(version) !== 'before' || !isLogged(replica, chain)) return undefined
+  const later = history.log.select((actor, last) => last > version.get(actors.id(actor)))
+  history.restart(snapshot)
+  history.baseVersion = version
+  for (const change of later) {
+    const { header } = openChange(change)
+    history.log.copy(change, 0, change.length, actors.intern(header.actor), lastOf(header), NO_START)
+  }
+  return later.reduce((sum, { length }) => sum + length, 0)
+}
+
+function isLogged({ history, site }: Replica, chain: Chain): boolean {
+  return chain.every(({ actor, counter, check }) => {
+    if (counter === history.baseVersion.get(actor)) return true
+    const change = history.log.find(site.actors.find(actor) ?? NO_ACTOR, counter)
+    return change !== undefined && checksum32(change) === check
+  })
+}
