@@ -18,10 +18,14 @@ const dependenciesOutside = {
 /** What the command starts with, and what `joinery/cli` exports. */
 const ENTRIES = ['main.ts', 'index.ts'].map((file) => join(root, 'packages/cli/src', file))
 
+/** The server looks for this file beside its own code. */
+const WORKER = join(root, 'packages/server/src/compaction/compaction-worker.ts')
+
 /** @param {string} outdir beside `package.json` and `templates` of the command */
 export async function bundleCommand(outdir) {
   await build({
-    entryPoints: ENTRIES,
+    entryPoints: [...ENTRIES, WORKER],
+    entryNames: '[name]',
     outdir,
     bundle: true,
     splitting: true,

@@ -34,7 +34,6 @@ export async function foldStore(
   })
   const compactor = new Compactor({
     store,
-    loader,
     keptVersions,
     limits: serviceLimits,
     nowMs,
@@ -42,5 +41,5 @@ export async function foldStore(
     onFailed: () => {},
     onWarning: undefined,
   })
-  return foldAll({ store, compactor, keptVersions }, options)
+  return foldAll({ store, compactor, keptVersions }, options).finally(() => compactor.finish())
 }

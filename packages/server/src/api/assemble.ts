@@ -129,7 +129,7 @@ export function assemble(options: DocumentServiceOptions): Parts {
   })
   const kept = options.openHistory?.({ ...context, loader, gate, previews, scheduler })
   const keptVersions: ServiceContext['keptVersions'] = kept?.keptVersions
-  const compactor = compactorOf(options, { ...context, loader, registry, keptVersions })
+  const compactor = compactorOf(options, { ...context, registry, keptVersions })
   const turns = new Turns({ store, nowMs })
   const lists = listsOf({ ...shared, ...context, onWarning, store: watched, registry, loader, sessionLimits: sessions })
   const committer = new Committer({ ...context, ...lists, registry, turns, compactor })
@@ -164,14 +164,13 @@ export function assemble(options: DocumentServiceOptions): Parts {
 
 function compactorOf(
   { observer, quotas, webhooks, onWarning }: DocumentServiceOptions,
-  parts: Pick<CompactorOptions, 'store' | 'loader' | 'limits' | 'nowMs' | 'keptVersions'> & {
+  parts: Pick<CompactorOptions, 'store' | 'limits' | 'nowMs' | 'keptVersions'> & {
     readonly registry: DocumentRegistry
   },
 ): Compactor {
-  const { store, loader, limits, nowMs, keptVersions, registry } = parts
+  const { store, limits, nowMs, keptVersions, registry } = parts
   return new Compactor({
     store,
-    loader,
     limits,
     nowMs,
     keptVersions,

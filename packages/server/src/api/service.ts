@@ -33,6 +33,7 @@ export function createDocumentService(
   const drainLive = async (): Promise<void> => {
     live.draining = true
     await peers?.settled()
+    await registry.inboxesSettled()
     await mutex.idle()
   }
   return {

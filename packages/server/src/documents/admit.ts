@@ -96,10 +96,11 @@ export function admitAll(
     const { principal, source } = submission
     const nowMs = scheduler.nowMs()
     const by = { node: principal.node, time: new Date(nowMs).toISOString() }
-    const made = { ...by, op: { type: 'change' } } as const
-    const attributes = writeEntryAttributes({ ...made, subject: principal.subject })
+    const op = { type: 'change' } as const
+    // Without a spread, which is slow if properties follow it.
+    const attributes = writeEntryAttributes({ node: by.node, time: by.time, op, subject: principal.subject })
     const attributesOf = ({ actor }: ChangeHeader): string =>
-      isReservedActor(actor) ? writeEntryAttributes({ ...made, by: principal.subject }) : attributes
+      isReservedActor(actor) ? writeEntryAttributes({ ...by, op, by: principal.subject }) : attributes
     const recoveryOf = (arrived: readonly Arrived[]): string =>
       writeEntryAttributes({ ...by, op: { type: 'recovery' }, arrived })
     const rules = { principal, type, nowMs, driftMsMax, arrivals, rights, full }
@@ -129,7 +130,7 @@ export function admitAll(
   const made = { doc: doc ?? newDocument(''), type, entries, access: rights.created, sources, headers, lossAt }
   // Closing depends on the stored grants, so it is never repeated as it is.
   const closed = rights.closed && { ...rights.closed, audit: closing, isWhole: false }
-  return { outcome: { ...made, isWhole, ...closed, answer }, decisions }
+  return { outcome: { answer, isWhole, ...made, ...closed }, decisions }
 }
 
 /** A lost document may have changes of this server's actor, which would refuse them as a fork of its own history. */
@@ -188,7 +189,7 @@ function admitBatch(
   try {
     if (doc === undefined) throw new SessionRefusal('deleted', 'the document does not exist')
     for (const [i, change] of changes.entries()) {
-      const applied = admit(doc, change, { ...rules, denied: judgement[i] })
+      const applied = admit(doc, change, { denied: judgement[i], ...rules })
       if (applied !== undefined) onApplied(change, applied)
       accepted += 1
     }

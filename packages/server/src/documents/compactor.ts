@@ -3,18 +3,15 @@
  */
 
 import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
+import { SnapshotThread } from '../compaction/snapshot-thread.ts'
 import { documentAttributes } from './attributes.ts'
 import { labelOf, nameOf } from './document-name.ts'
 import type { KeptVersions } from './kept-versions.ts'
 import type { ServiceLimits } from './limits.ts'
-import type { DocumentLoader } from './loaded-document.ts'
 import { isConflict } from './other-servers.ts'
-import { othersTurn } from './others-turn.ts'
-import { writeSnapshotAttributes } from './snapshot-attributes.ts'
 
 export interface CompactorOptions {
   readonly store: Store
-  readonly loader: DocumentLoader
   readonly limits: ServiceLimits
   readonly nowMs: () => number
   /** Whether something follows the log of a tenant, and may be behind. */
@@ -49,6 +46,7 @@ interface Cause {
 
 export class Compactor {
   readonly #options: CompactorOptions
+  readonly #thread: SnapshotThread
   /** When documents may be compacted again, for those that were compacted lately. */
   readonly #dueMs = new Map<string, number>()
   /** Long histories that were compacted too recently. */
@@ -65,6 +63,7 @@ export class Compactor {
 
   constructor(options: CompactorOptions) {
     this.#options = options
+    this.#thread = new SnapshotThread(options.onWarning)
   }
 
   get #keepsAll(): boolean {
@@ -170,6 +169,7 @@ export class Compactor {
       if (nowMs() >= until) break
       await this.#foldBeside(name, head.key)
     }
+    await this.#thread.stop()
   }
 
   async #fold(head: DocumentHead, kept: Kept, { isBackground, erased }: Cause): Promise<boolean> {
@@ -179,9 +179,11 @@ export class Compactor {
     const isDone = version <= Math.max(beginOf(head), kept === 'all' ? head.snapshotVersion : 0)
     // The snapshot may have the name, also where nothing else is left to compact.
     if (isDone && erased === undefined) return false
+    const stored = await store.snapshot(key)
+    const log: Store['log'] = (...asked) => store.log(...asked)
     // A newer snapshot stays. There is one if all history was kept until now.
     const snapshot =
-      version < head.snapshotVersion ? await store.snapshot(key) : await this.#snapshotAt(head, version, erased)
+      version < head.snapshotVersion ? stored : await this.#thread.build({ head, stored, version, erased }, log)
     if (snapshot === undefined) return false
     const keepAfter = kept === 'all' ? head.compactedVersion : version
     if (kept !== 'all')
@@ -189,23 +191,6 @@ export class Compactor {
     await store.compact(key, snapshot, keepAfter)
     onDone(key, snapshot, keepAfter)
     return true
-  }
-
-  async #snapshotAt(
-    head: DocumentHead,
-    version: number,
-    erased: string | undefined,
-  ): Promise<StoredSnapshot | undefined> {
-    const past = await this.#options.loader.at(head, version)
-    if (past?.doc === undefined) return undefined
-    if (erased !== undefined) past.arrivals.forget(erased)
-    // Each takes milliseconds where the document is large.
-    await othersTurn()
-    const attributes = writeSnapshotAttributes(past.doc, past.arrivals)
-    await othersTurn()
-    const bytes = past.doc.snapshot()
-    await othersTurn()
-    return { version, incarnation: head.incarnation, bytes, attributes }
   }
 
   #failed(key: DocumentKey, cause: unknown): void {

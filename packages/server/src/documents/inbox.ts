@@ -21,6 +21,7 @@ import { type Excess, sessionRefusalOf } from '../quotas/refusals.ts'
 import type { EditTracer } from '../tracing/edit-tracer.ts'
 import type { DocumentType } from '../types.ts'
 import { type AdmitOptions, admitAll, type Batch, type Decision } from './admit.ts'
+import { CommitPace } from './commit-pace.ts'
 import type { LoadedDocument } from './loaded-document.ts'
 import type { Commit, Outcome, WriteTask } from './outcome.ts'
 import type { Previews } from './previews.ts'
@@ -71,6 +72,7 @@ export class Inbox {
   readonly #document: InboxDocument
   readonly #options: InboxOptions
   readonly #batches: WaitingBatch[] = []
+  readonly #pace = new CommitPace()
   /** Known after the first commit. */
   #type: DocumentType | undefined
   #changes = 0
@@ -89,6 +91,19 @@ export class Inbox {
   /** Changes that wait to be stored. */
   get waiting(): number {
     return this.#changes
+  }
+
+  /** Resolves when the batches that now wait for a commit have their verdicts. */
+  settled(): Promise<void> {
+    return new Promise((done) => {
+      const last = this.#batches.pop()
+      if (last === undefined) return done()
+      const resolve = (verdict: Verdict): void => {
+        last.resolve(verdict)
+        done()
+      }
+      this.#batches.push({ ...last, resolve })
+    })
   }
 
   submit(submission: Submission): Promise<Verdict> {
@@ -138,7 +153,7 @@ export class Inbox {
       const { source } = submission
       const earlier = this.#judging.get(source)
       if (earlier === undefined && !(judgement instanceof Promise)) {
-        this.#add({ ...batch, judgement })
+        this.#add({ submission, changes, receivedMs, resolve, judgement })
         return
       }
       const judged = Promise.all([judgement, earlier])
@@ -165,6 +180,7 @@ export class Inbox {
       return
     }
     this.#batches.push(batch)
+    this.#pace.arrived(batch.submission.source)
     if (!this.#isStoring) void this.#storeAll()
   }
 
@@ -201,7 +217,12 @@ export class Inbox {
 
   async #storeAll(): Promise<void> {
     this.#isStoring = true
-    while (this.#batches.length > 0) await this.#store(this.#take())
+    while (this.#batches.length > 0) {
+      const pause = this.#pace.begin()
+      await this.#store(this.#take())
+      if (this.#batches.length === 0) this.#pace.idle()
+      if (pause !== undefined && this.#changes < this.#options.limits.commitChangesMax) await pause
+    }
     this.#isStoring = false
   }
 
@@ -223,7 +244,7 @@ export class Inbox {
   }
 
   async #verdictsOf(batches: readonly WaitingBatch[]): Promise<readonly Verdict[]> {
-    const { commit, late, limits } = this.#options
+    const { commit, late, limits, scheduler, driftMsMax, observer, newDocument, permissions } = this.#options
     const { key, recovery } = this.#document
     let decisions: readonly Decision[] = []
     let isClosed = false
@@ -232,7 +253,11 @@ export class Inbox {
       const admit = (excess: Excess | undefined, hasRemains?: AdmitOptions['hasRemains']): Outcome<number> => {
         const full = excess && sessionRefusalOf(excess)
         const admitted = admitAll(loaded, batches, {
-          ...this.#options,
+          scheduler,
+          driftMsMax,
+          observer,
+          newDocument,
+          permissions,
           document: key.id,
           full,
           recovery,
@@ -254,7 +279,7 @@ export class Inbox {
       const version = await commit(key, write)
       if (hasSnapshot) recovery.end()
       if (isClosed) this.#warnOfClosing()
-      return decisions.map((decision) => ({ ...decision, version }))
+      return decisions.map((decision) => ({ version, ...decision }))
     } catch (error) {
       const refusal = asSessionRefusal(error, limits)
       return batches.map(() => refused(refusal))

@@ -47,3 +47,10 @@ export const serviceLimits = {
 } as const
 
 export type ServiceLimits = { readonly [Name in keyof typeof serviceLimits]: number }
+
+/** Interval between the commits of a document while several clients write to it at once. A single writer never waits. */
+export const commitGatherMsMax = 5
+/** Size of a stored snapshot from which its document is compacted in a worker thread. Smaller ones cause no long pause. */
+export const compactionThreadBytesMin = 65_536
+/** The compaction thread ends after this long without work, which frees its memory. */
+export const compactionThreadIdleMsMax = 60_000

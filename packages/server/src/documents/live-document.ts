@@ -97,6 +97,11 @@ export class LiveDocument implements HostedDocument {
     return this.#inbox.waiting
   }
 
+  /** Resolves when the batches that now wait for a commit have their verdicts. */
+  settled(): Promise<void> {
+    return this.#inbox.settled()
+  }
+
   get isLost(): boolean {
     return this.incarnation === '' && this.recovery.lostAuthors !== undefined
   }

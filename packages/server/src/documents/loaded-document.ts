@@ -56,48 +56,15 @@ const TURN = 50
 /** Size of an empty document in memory. */
 export const EMPTY_BYTES = 2_000
 
-export class DocumentLoader {
-  readonly actors: RunActors
-  readonly #store: Store
+/** Reads earlier versions of documents. */
+export class PastLoader {
+  readonly #store: Pick<Store, 'log' | 'snapshot'>
   /** Owner of earlier states, which are only read. */
   readonly #reader: Actor
 
-  readonly #servers: readonly ActorId[]
-
-  /**
-   * @param actor stamps the changes that this server makes to loaded documents.
-   * @param servers actors of all servers on the store. Snapshots of earlier versions do not say whose they are.
-   */
-  constructor(store: Store, actor: Actor, servers: readonly ActorId[] = []) {
+  constructor(store: Pick<Store, 'log' | 'snapshot'>, clock: Actor['clock']) {
     this.#store = store
-    this.actors = new RunActors(actor, store.identity)
-    this.#servers = servers
-    this.#reader = { id: actorId(replicaId('reader'), new Uint8Array(12)), clock: actor.clock }
-  }
-
-  /** The current state of a document; undefined if it never existed. Reads again if its history was compacted meanwhile. */
-  load(key: DocumentKey): Promise<LoadedDocument | undefined> {
-    return readConsistently(this.#store, key, async (head) =>
-      head.deleted ? { head, doc: undefined, arrivals: new Arrivals(), bytes: EMPTY_BYTES } : this.#current(head),
-    )
-  }
-
-  async #current(head: DocumentHead): Promise<LoadedDocument | undefined> {
-    const content = await readContent(this.#store, head)
-    if (content === undefined) return undefined
-    const { snapshot, log } = content
-    // Without a snapshot, only a deletion cuts the log. The store reports damage if there was none.
-    if (!snapshot && head.compactedVersion > 0 && head.compactedVersion > documentAttributes(head).base)
-      await this.#store.tombstone(head.key)
-    const arrivals = snapshot === undefined ? new Arrivals() : readSnapshotAttributes(snapshot.attributes).arrivals
-    for (const server of this.#servers) arrivals.bind(server, SERVER)
-    for (const entry of log) noteArrival(arrivals, entry)
-    const blocks = blocksOf(content)
-    const { incarnation } = head
-    const actor = this.actors.of(head)
-    const doc = blocks.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(blocks, { actor })
-    const bytes = blocks.reduce((sum, block) => sum + block.length, EMPTY_BYTES)
-    return { head, doc, arrivals, bytes }
+    this.#reader = { id: actorId(replicaId('reader'), new Uint8Array(12)), clock }
   }
 
   /**
@@ -140,6 +107,48 @@ export class DocumentLoader {
       }
     }
     return { head: { ...head, version }, doc, arrivals, bytes: size }
+  }
+}
+
+export class DocumentLoader extends PastLoader {
+  readonly actors: RunActors
+  readonly #store: Store
+  readonly #servers: readonly ActorId[]
+
+  /**
+   * @param actor stamps the changes that this server makes to loaded documents.
+   * @param servers actors of all servers on the store. Snapshots of earlier versions do not say whose they are.
+   */
+  constructor(store: Store, actor: Actor, servers: readonly ActorId[] = []) {
+    super(store, actor.clock)
+    this.#store = store
+    this.actors = new RunActors(actor, store.identity)
+    this.#servers = servers
+  }
+
+  /** The current state of a document; undefined if it never existed. Reads again if its history was compacted meanwhile. */
+  load(key: DocumentKey): Promise<LoadedDocument | undefined> {
+    return readConsistently(this.#store, key, async (head) =>
+      head.deleted ? { head, doc: undefined, arrivals: new Arrivals(), bytes: EMPTY_BYTES } : this.#current(head),
+    )
+  }
+
+  async #current(head: DocumentHead): Promise<LoadedDocument | undefined> {
+    const content = await readContent(this.#store, head)
+    if (content === undefined) return undefined
+    const { snapshot, log } = content
+    // Without a snapshot, only a deletion cuts the log. The store reports damage if there was none.
+    if (!snapshot && head.compactedVersion > 0 && head.compactedVersion > documentAttributes(head).base)
+      await this.#store.tombstone(head.key)
+    const arrivals = snapshot === undefined ? new Arrivals() : readSnapshotAttributes(snapshot.attributes).arrivals
+    for (const server of this.#servers) arrivals.bind(server, SERVER)
+    for (const entry of log) noteArrival(arrivals, entry)
+    const blocks = blocksOf(content)
+    const { incarnation } = head
+    const actor = this.actors.of(head)
+    const doc = blocks.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(blocks, { actor })
+    const bytes = blocks.reduce((sum, block) => sum + block.length, EMPTY_BYTES)
+    return { head, doc, arrivals, bytes }
   }
 }
 

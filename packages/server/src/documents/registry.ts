@@ -2,12 +2,14 @@
  * The one list of documents that this server has in use: in memory, followed by clients, or both. Documents in memory follow every commit. They are
  * dropped when a commit fails, when they are idle, and when others need the memory.
  */
+
 import type { DocumentHead, DocumentKey, DocumentType, StoredSnapshot } from '@joinery/sync'
+import { shortenLog } from '../compaction/shorten-log.ts'
 import { documentAttributes } from './attributes.ts'
 import type { ServiceContext } from './context.ts'
 import { labelOf, nameOf, prefixOf } from './document-name.ts'
 import { LiveDocument, type LiveDocumentOptions } from './live-document.ts'
-import { type DocumentLoader, EMPTY_BYTES, type FoundDocument, type LoadedDocument } from './loaded-document.ts'
+import type { DocumentLoader, FoundDocument, LoadedDocument } from './loaded-document.ts'
 import { RecentlyUsed } from './recently-used.ts'
 
 export interface RegistryOptions extends ServiceContext {
@@ -61,6 +63,11 @@ export class DocumentRegistry {
   /** Changes that wait to be stored. */
   get waiting(): number {
     return [...this.#live.values()].reduce((sum, { waiting }) => sum + waiting, 0)
+  }
+
+  /** Resolves when all inboxes have stored their batches. They hold no lock between two commits. */
+  async inboxesSettled(): Promise<void> {
+    await Promise.all([...this.#live.values()].map((document) => document.settled()))
   }
 
   /** All documents in use, in memory or followed by clients. */
@@ -225,13 +232,6 @@ export class DocumentRegistry {
     if (loaded?.doc === undefined || loaded.head.incarnation !== incarnation) return
     const { doc } = loaded
     const head = { ...loaded.head, snapshotVersion: version, compactedVersion: keepAfter }
-    const compactBytes = EMPTY_BYTES + snapshot.bytes.length
-    // What the store has can leave memory, where changes would pile up. It costs as much as the document is long, so they have to be as long, too.
-    if (loaded.bytes < 2 * compactBytes) {
-      this.keep({ ...loaded, head })
-      return
-    }
-    doc.compact()
-    this.keep({ head, doc, arrivals: loaded.arrivals.pruned(doc.tags(), version), bytes: compactBytes })
+    this.keep(shortenLog({ ...loaded, head, doc }, snapshot))
   }
 }

@@ -73,7 +73,8 @@ export class ReleasedLiveDocuments extends LiveDocuments {
   }
 
   /** Waits until the changes that were submitted are stored. */
-  submit({ key }: LiveDocument): Promise<void> {
-    return this.#options.registry.locked(key, async () => {})
+  async submit(document: LiveDocument): Promise<void> {
+    await document.settled()
+    await this.#options.registry.locked(document.key, async () => {})
   }
 }

@@ -39,6 +39,13 @@ export function readSnapshotAttributes(text: string): SnapshotAttributes {
   return { arrivals: Arrivals.of(read.arrivals, owners), chain }
 }
 
+/** The chain alone, without the work of indexing the arrivals; undefined for old snapshots. */
+export function readSnapshotChain(text: string): ReturnType<Doc['chain']> | undefined {
+  const read = JSON.parse(text) as Written | ArrivalsJson
+  if (!isWritten(read)) return undefined
+  return Object.entries(read.chain).map(([actor, [counter, check]]) => ({ actor: actor as ActorId, counter, check }))
+}
+
 function isWritten(read: Written | ArrivalsJson): read is Written {
   return 'chain' in read && 'arrivals' in read
 }

@@ -6,7 +6,6 @@ import type { Store } from '@joinery/sync'
 import { expect, test } from 'vitest'
 import { Compactor } from '../../src/documents/compactor.ts'
 import { type ServiceLimits, serviceLimits } from '../../src/documents/limits.ts'
-import { DocumentLoader } from '../../src/documents/loaded-document.ts'
 import { testService } from '../http/harness.ts'
 
 const caller = { tenant: 't', node: 'n' }
@@ -149,11 +148,9 @@ test('what was put off is folded later, though nobody writes to it any more', as
   const store = memoryStore()
   let nowMs = 0
   const limits = { ...serviceLimits, historyVersionsMin: 20, compactionMsMin: 5_000 }
-  const loader = new DocumentLoader(store, newActor('server'))
   const done: number[] = []
   const compactor = new Compactor({
     store,
-    loader,
     limits,
     nowMs: () => nowMs,
     onDone: (_, { version }) => done.push(version),
@@ -198,7 +195,6 @@ test('a document that took long to fold rests for longer than compactionMsMin', 
   const done: number[] = []
   const compactor = new Compactor({
     store: at.store,
-    loader: new DocumentLoader(at.store, newActor('server')),
     limits: { ...serviceLimits, historyVersionsMin: 20, compactionMsMin: 5_000 },
     nowMs: () => nowMs,
     onDone: (_, { version }) => done.push(version),
@@ -239,7 +235,6 @@ test('a history that waits for its turn waits once, and is folded as it is by th
   const done: number[] = []
   const compactor = new Compactor({
     store: at.store,
-    loader: new DocumentLoader(at.store, newActor('server')),
     limits,
     nowMs: () => nowMs,
     onDone: (_, { version }) => done.push(version),

@@ -1,0 +1,105 @@
+/** Builds the snapshots of large documents in a worker thread, or on the main thread if that is not possible. */
+import { existsSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { Worker } from 'node:worker_threads'
+import type { LogEntry, Store, StoredSnapshot } from '@joinery/sync'
+import { compactionThreadBytesMin, compactionThreadIdleMsMax } from '../documents/limits.ts'
+import type { WorkerMessage } from './compaction-worker.ts'
+import { type SnapshotJob, snapshotAt } from './snapshot-at.ts'
+
+type OnWarning = ((message: string, cause: unknown) => void) | undefined
+
+const FAILED = { kind: 'failed' } as const
+
+/** Undefined if an application has bundled the server. Not written as a URL, which bundlers would take for an asset. */
+function workerFile(): string | undefined {
+  if (!import.meta.url?.startsWith('file:')) return undefined
+  const file = join(dirname(fileURLToPath(import.meta.url)), 'compaction-worker.js')
+  return existsSync(file) ? file : undefined
+}
+
+export class SnapshotThread {
+  readonly #onWarning: OnWarning
+  /** Undefined if no thread can be used. */
+  #file: string | undefined
+  #worker: Worker | undefined
+  #onReply: ((message: WorkerMessage) => void) | undefined
+  #idle: NodeJS.Timeout | undefined
+
+  constructor(onWarning: OnWarning, file: string | undefined = workerFile()) {
+    this.#onWarning = onWarning
+    this.#file = file
+  }
+
+  /** Returns and throws the same as `snapshotAt`. One call at a time. */
+  async build(job: SnapshotJob, log: Store['log']): Promise<StoredSnapshot | undefined> {
+    const isLarge = (job.stored?.bytes.length ?? 0) >= compactionThreadBytesMin
+    const reply = isLarge ? await this.#run(job, log) : FAILED
+    return reply.kind === 'done' ? reply.snapshot : snapshotAt(job, log)
+  }
+
+  /** Ends the thread. A job in progress is repeated on the main thread, and a later one starts a new thread. */
+  async stop(): Promise<void> {
+    const worker = this.#worker
+    this.#worker = undefined
+    clearTimeout(this.#idle)
+    this.#onReply?.(FAILED)
+    await worker?.terminate()
+  }
+
+  async #run(job: SnapshotJob, log: Store['log']): Promise<WorkerMessage> {
+    clearTimeout(this.#idle)
+    this.#worker ??= this.#start()
+    this.#worker?.ref()
+    try {
+      let reply = await this.#ask(job)
+      while (reply.kind === 'read') reply = await this.#ask(await log(job.head.key, reply.range))
+      this.#worker?.unref()
+      this.#idle = setTimeout(() => void this.stop(), compactionThreadIdleMsMax).unref()
+      return reply
+    } catch (error) {
+      // The thread still waits for the page that the store could not read.
+      await this.stop()
+      throw error
+    }
+  }
+
+  #ask(message: SnapshotJob | readonly LogEntry[]): Promise<WorkerMessage> {
+    return new Promise((resolve) => {
+      if (this.#worker === undefined) return resolve(FAILED)
+      this.#onReply = resolve
+      try {
+        this.#worker.postMessage(message)
+      } catch (cause) {
+        // A custom store may return objects that cannot be cloned.
+        this.#giveUp(cause)
+      }
+    })
+  }
+
+  #start(): Worker | undefined {
+    if (this.#file === undefined) return undefined
+    try {
+      // Flags of the application, such as --input-type or --import, are not meant for this thread.
+      const worker = new Worker(this.#file, { execArgv: [] })
+      const onEnd = (cause: unknown): void => {
+        if (this.#worker === worker) this.#giveUp(cause)
+      }
+      worker.on('message', (message: WorkerMessage) => {
+        if (this.#worker === worker) this.#onReply?.(message)
+      })
+      worker.on('exit', (code) => onEnd(new Error(`the thread exited with code ${code}`)))
+      return worker.on('error', onEnd).on('messageerror', onEnd)
+    } catch (cause) {
+      this.#giveUp(cause)
+      return undefined
+    }
+  }
+
+  #giveUp(cause: unknown): void {
+    this.#file = undefined
+    void this.stop()
+    this.#onWarning?.('the compaction thread failed; compaction continues on the main thread', cause)
+  }
+}
