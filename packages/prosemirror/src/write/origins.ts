@@ -30,6 +30,7 @@ const endOf = ({ node, pos }: Located): number => pos + node.nodeSize - 1
 export class Origins {
   readonly #leaves = new Map<Leaf, Origin>()
   readonly #containers = new Map<Located, Located>()
+  readonly #pulled = new Map<Leaf, Leaf>()
   /** Former nodes that are the origin of something. */
   readonly #taken = new Set<Located | undefined>()
 
@@ -48,6 +49,11 @@ export class Origins {
 
   ofLeaf(leaf: Leaf): Origin {
     return this.#leaves.get(leaf) ?? {}
+  }
+
+  /** The former leaf whose last text a leaf ends with, if a step has pulled that text out because the two cannot be joined. */
+  pulledInto(leaf: Leaf): Leaf | undefined {
+    return this.#pulled.get(leaf)
   }
 
   ofContainer(container: Located): Located | undefined {
@@ -118,7 +124,10 @@ export class Origins {
     const byStart = new Map(old.map((leaf) => [leaf.pos, leaf]))
     const byEnd = new Map(old.map((leaf) => [endOf(leaf), leaf]))
     for (const leaf of next) {
-      this.#pairLeaf(leaf, { head: byStart.get(former(leaf.pos)), tail: byEnd.get(former(endOf(leaf))) })
+      const [head, tail] = [byStart.get(former(leaf.pos)), byEnd.get(former(endOf(leaf)))]
+      this.#pairLeaf(leaf, { head, tail })
+      const source = tail || isEmpty(leaf.node) ? undefined : byEnd.get(former(endOf(leaf) - 1) + 1)
+      if (source && source !== head) this.#pulled.set(leaf, source)
     }
     for (const [i, leaf] of next.entries()) this.#followPushedItem(leaf, next[i - 1])
     const containers = new Map(old.flatMap(({ parents }) => parents).map((parent) => [parent.pos, parent]))

@@ -24,11 +24,13 @@ export interface Lineage {
   readonly kept: readonly Kept[]
   /** The numbers of new blocks, and whether each needs a line of its own, as images and cells do. */
   readonly added: ReadonlyMap<number, boolean>
+  /** By wanted block, the former one whose last text was pulled into it. Empty blocks may have taken its place. */
+  readonly pulled: ReadonlyMap<number, number>
 }
 
 /** Compares texts only between the blocks that are known to be unchanged, or to have stayed in their cells. */
 export function planAround(
-  { kept, added }: Lineage,
+  { kept, added, pulled }: Lineage,
   blocks: readonly Block[],
   wanted: readonly Block[],
 ): NonNullable<PlannedWrite['plan']> {
@@ -55,6 +57,12 @@ export function planAround(
       return [
         { first: end, end, wanted: texts, isApart: true },
         { first, end, wanted: [] },
+      ]
+    const joined = texts.findIndex((_, k) => ranks.get(pulled.get(nextFirst + k) ?? -1) === end - 1) + 1
+    if (first < end && joined > 0 && joined < texts.length)
+      return [
+        { first: end, end, wanted: texts.slice(joined) },
+        { first, end, wanted: texts.slice(0, joined) },
       ]
     return gapsBetween(old.slice(first, end), texts).map((gap) => ({
       ...gap,

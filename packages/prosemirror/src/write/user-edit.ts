@@ -62,6 +62,7 @@ export class UserEdit {
   #lineage({ first, layout: edited }: Replacement): Lineage {
     const { layout, next, origins } = this.#comparison
     const [kept, added]: [Kept[], Map<number, boolean>] = [[], new Map()]
+    const pulled = new Map<number, number>()
     for (const leaf of next.changed.filter(({ index }) => edited.startOf(index) === 0)) {
       const { head, tail, isMoved = false } = origins.ofLeaf(leaf)
       const wanted = edited.blocksBefore(leaf.index) - first
@@ -70,8 +71,10 @@ export class UserEdit {
       if (isWhole && (isInFormerTable || leaf.node.isLeaf || !isMoved))
         kept.push({ former: layout.blocksBefore(head.index) - first, wanted, isMoved, isInCell: isInFormerTable })
       if (!this.#stored.has(head ?? tail)) added.set(wanted, leaf.node.isLeaf || isInFormerTable || isEmptyCell(leaf))
+      const source = origins.pulledInto(leaf)
+      if (source) pulled.set(wanted, layout.blocksBefore(source.index + 1) - 1 - first)
     }
-    return { kept, added }
+    return { kept, added, pulled }
   }
 
   /** A predicate that is false for the marks which the editor cannot show. They grow and shrink with the stored text. */
@@ -116,7 +119,8 @@ export class UserEdit {
   }
 
   #runs(leaf: Leaf): Run[] {
-    const { head, tail } = this.#comparison.origins.ofLeaf(leaf)
+    const { origins } = this.#comparison
+    const { head, tail = origins.pulledInto(leaf) } = origins.ofLeaf(leaf)
     const first = this.#formerRuns(head)
     const last = tail === head ? first : this.#formerRuns(tail)
     const offset = head === undefined || this.position === undefined ? -1 : this.position - head.pos - 1
