@@ -3,11 +3,12 @@ import type { RichText } from '@joinery/core'
 import { suggest, suggestions } from '@joinery/core/suggestions'
 import { type Command, type EditorState, Plugin, PluginKey } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
-import { attached, type Suggester, suggesting } from './editor/attachment.ts'
+import { aroundEdits, attached, type Suggester, suggesting } from './editor/attachment.ts'
 import type { BoundDocument } from './plugin.ts'
 import { copyWithout, pasteWithSuggestions, plainText } from './suggestions/clipboard.ts'
 import type { SuggestionLook, SuggestionView } from './suggestions/decorations.ts'
 import { type Drawing, NOTHING_DRAWN, redraw, type ShownSuggestion } from './suggestions/drawing.ts'
+import { keepingSuggestions } from './suggestions/rewritten.ts'
 
 export type { SuggestionView } from './suggestions/decorations.ts'
 export type { ShownSuggestion } from './suggestions/drawing.ts'
@@ -67,6 +68,7 @@ export function suggestionsPlugin<R>(
     },
     view(view) {
       suggesting.set(view, (text) => (isSuggesting(view.state) ? writer(view, text, by) : undefined))
+      aroundEdits.set(view, keepingSuggestions)
       let isDue = false
       const later = (): void => {
         if (isDue) return
@@ -90,6 +92,7 @@ export function suggestionsPlugin<R>(
         destroy() {
           end()
           suggesting.delete(view)
+          aroundEdits.delete(view)
         },
       }
     },

@@ -7,7 +7,7 @@ import { ReplaceStep, Transform } from 'prosemirror-transform'
 import type { EditorView } from 'prosemirror-view'
 import { Binding, type BlockWriter, type Rendering } from '../binding.ts'
 import { patch } from '../render/patch.ts'
-import { asOneEdit, editsOf } from '../write/edit.ts'
+import { asOneEdit, type Edit, editsOf } from '../write/edit.ts'
 import { isFormatting, reactionTo } from '../write/reaction.ts'
 import { Rebase } from '../write/rebase.ts'
 import { RetypedWords } from '../write/retyped.ts'
@@ -30,6 +30,12 @@ export const attached: WeakMap<EditorView, Attachment> = new WeakMap()
 
 /** Editors that can suggest. The function returns undefined while edits are made directly. */
 export const suggesting: WeakMap<EditorView, (text: RichText) => Suggester | undefined> = new WeakMap()
+
+/** Wraps the write of each direct edit of an editor. */
+export const aroundEdits: WeakMap<
+  EditorView,
+  (edit: Edit, before: Binding, text: RichText, write: () => Binding) => Binding
+> = new WeakMap()
 
 /** Adds to the next direct edit of an editor, in the same change. It gets the binding of the edited document. */
 export const afterNextEdit: WeakMap<
@@ -267,8 +273,10 @@ export class Attachment {
     let binding = present
     let caret: number | undefined
     if (suggest === undefined) {
-      for (const edit of editsOf(transforms))
-        binding = binding.write(edit, text, text.replace.bind(text), this.#retyped)
+      for (const edit of editsOf(transforms)) {
+        const write = (): Binding => binding.write(edit, text, text.replace.bind(text), this.#retyped)
+        binding = aroundEdits.get(this.#view)?.(edit, binding, text, write) ?? write()
+      }
       const complete = afterNextEdit.get(this.#view)
       afterNextEdit.delete(this.#view)
       complete?.(transforms, binding, text)

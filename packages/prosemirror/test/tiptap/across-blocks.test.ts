@@ -5,7 +5,7 @@ import { suggestions } from '@joinery/core/suggestions'
 import type { Editor } from '@tiptap/core'
 import { describe, expect, test } from 'vitest'
 import { toggleSuggesting } from '../../src/suggestions.ts'
-import { behind, exchange, node, p, pair } from './editors.ts'
+import { type BoundEditor, behind, exchange, node, p, pair } from './editors.ts'
 
 const item = (...content: Parameters<typeof p>) => node('bulletList', node('listItem', ...content))
 const shapes = {
@@ -24,6 +24,16 @@ const edits: Record<string, (editor: Editor) => unknown> = {
 const select = (editor: Editor, after: string, upTo: string) =>
   editor.commands.setTextSelection({ from: behind(editor, after), to: behind(editor, upTo) })
 
+function suggestPrice(editor: Editor): void {
+  toggleSuggesting(editor.state, editor.view.dispatch)
+  select(editor, 'pay ', '100')
+  editor.view.dispatch(editor.state.tr.insertText('257'))
+  toggleSuggesting(editor.state, editor.view.dispatch)
+}
+
+const suggested = ({ shared }: BoundEditor) =>
+  suggestions(shared.root.body).all.map(({ parts }) => parts.map(({ text }) => text))
+
 const cases = Object.entries(shapes).flatMap(([from, first]) =>
   Object.entries(shapes).map(([to, last]) => ({
     from,
@@ -35,10 +45,7 @@ const cases = Object.entries(shapes).flatMap(([from, first]) =>
 describe.each(cases)('from $from to $to', ({ content }) => {
   test.each(Object.entries(edits))('%s keeps suggestions and concurrent typing in place', async (_, edit) => {
     const [ada, ben] = await pair(content)
-    toggleSuggesting(ben.state, ben.view.dispatch)
-    select(ben, 'pay ', '100')
-    ben.view.dispatch(ben.state.tr.insertText('257'))
-    toggleSuggesting(ben.state, ben.view.dispatch)
+    suggestPrice(ben)
     await exchange(ada, ben)
     ben.view.dispatch(ben.state.tr.insertText(' me', behind(ben, 'pay')))
     select(ada, 'Tit', 'old')
@@ -46,7 +53,21 @@ describe.each(cases)('from $from to $to', ({ content }) => {
     await exchange(ada, ben)
     const { body } = ada.shared.root
     expect(`${body}`).toContain(' pay me 100 euros\n')
-    expect(suggestions(body).all.map(({ parts }) => parts.map(({ text }) => text))).toEqual([['100', '257']])
+    expect(suggested(ada)).toEqual([['100', '257']])
     expect(ben.getJSON()).toEqual(ada.getJSON())
   })
+})
+
+test('joining a block that was moved keeps its suggestions', async () => {
+  const [ada, ben] = await pair([p('old pay 100 euros'), p('one'), p('Title'), p('end')])
+  suggestPrice(ben)
+  await exchange(ada, ben)
+  const moved = ada.state.doc.child(0)
+  ada.view.dispatch(ada.state.tr.insert(behind(ada, 'Title') + 1, moved).delete(0, moved.nodeSize))
+  await exchange(ada, ben)
+  select(ada, 'Tit', 'old')
+  ada.commands.deleteSelection()
+  await exchange(ada, ben)
+  expect(`${ben.shared.root.body}`).toBe('one\nTit pay 100 euros\nend')
+  expect(suggested(ben)).toEqual([['100', '257']])
 })

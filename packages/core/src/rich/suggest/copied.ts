@@ -36,12 +36,13 @@ export const offsetsOf = (parts: readonly CopiedPart[], edit: 'insertion' | 'del
 export function pasteSuggestions(text: RichText, parts: readonly CopiedPart[], units: Units): void {
   const stored = new StoredSuggestions(text)
   const present = new Map(stored.parts().map(({ name, ranges }) => [name, ranges]))
-  const ids = new Map(parts.map(({ id }) => [id, text.parts.newId()]))
+  const ids = new Map<string, string>()
   for (const { id, kind, value, offsets } of parts) {
     const ranges = offsets
       .flatMap((offset) => units[offset] ?? [])
       .filter((unit) => !covers(present.get(kind + id) ?? [], unit))
       .map((start) => ({ start, end: start + 1 }))
+    if (ranges.length > 0 && !ids.has(id)) ids.set(id, text.parts.newId())
     for (const { start, end } of joinRanges(ranges)) stored.write(kind + ids.get(id), value, start, end)
   }
 }

@@ -1,0 +1,34 @@
+/** Some edits of the structure write text again, such as joining a block that was moved. It keeps its suggestions. */
+import type { RichText } from '@joinery/core'
+import { copySuggestions, pasteSuggestions } from '@joinery/core/internal'
+import { suggestions } from '@joinery/core/suggestions'
+import { Mapping } from 'prosemirror-transform'
+import type { Binding } from '../binding.ts'
+import type { Edit } from '../write/edit.ts'
+import { type EditorRange, excerptOf, storedUnits } from './excerpt.ts'
+
+/** Runs the write of an edit, and returns its result. */
+export function keepingSuggestions(edit: Edit, before: Binding, text: RichText, write: () => Binding): Binding {
+  const range = blocksAround(edit, before)
+  if (range === undefined || suggestions(text).all.length === 0) return write()
+  const excerpt = excerptOf(before.doc.content, [range]).filter(({ isBorder }) => !isBorder)
+  const parts = copySuggestions(text, storedUnits(excerpt, before, text))
+  const after = write()
+  const mapping = new Mapping(edit.steps.map((step) => step.getMap()))
+  const units: (number | undefined)[] = []
+  for (const offset of parts.flatMap(({ offsets }) => offsets)) {
+    const { pos, deleted } = mapping.mapResult((excerpt[offset] as EditorRange).from)
+    if (!deleted) units[offset] = after.unitAt(text, pos)
+  }
+  pasteSuggestions(text, parts, units)
+  return after
+}
+
+/** The blocks that an edit changes; undefined if that is at most one text block. */
+function blocksAround(edit: Edit, { doc }: Binding): EditorRange | undefined {
+  const [start, end] = [doc.content.findDiffStart(edit.doc.content), doc.content.findDiffEnd(edit.doc.content)]
+  if (start === null || end === null || end.a <= start) return undefined
+  const [$from, $to] = [doc.resolve(start), doc.resolve(end.a)]
+  if ($from.sameParent($to) && $from.parent.inlineContent) return undefined
+  return { from: start, to: $to.parent.inlineContent ? $to.end() : end.a }
+}
