@@ -9,7 +9,7 @@ import type { WriteContext } from '../records/context.ts'
 import { contentOf, isContainer } from '../records/places.ts'
 import { childAt } from '../records/pointers.ts'
 import { restore } from '../records/restore.ts'
-import { isRichText } from '../rich-text/stored.ts'
+import { mayBeRichText } from '../rich-text/stored.ts'
 import type { OfflineCopy } from './offline-copy.ts'
 import type { Scope } from './scopes.ts'
 
@@ -21,7 +21,7 @@ function isUndeleted(found: Found, present: Doc): boolean {
 
 /** Whether all that remains of a text or list are copies, and none of them is an assigned value. */
 function isCopiedWhole(found: Found, present: Doc): boolean {
-  const seen = found instanceof Struct && isRichText(found) ? childOf(found, 'text') : found
+  const seen = found instanceof Struct && mayBeRichText(found) ? childOf(found, 'text') : found
   if (!(seen instanceof Text || seen instanceof Rga) || seen.length === 0) return false
   const now = counterpart(seen, present) as Text | Rga | undefined
   if (now === undefined || ![0, seen.length - 1].every((index) => hasCopy(now, seen.idAt(index)))) return false
@@ -29,6 +29,19 @@ function isCopiedWhole(found: Found, present: Doc): boolean {
     now.idAt(at) !== seen.idAt(index) &&
     (seen instanceof Text || isSameJson(jsonOf(below(seen, index)), jsonOf(below(now, at)) ?? null))
   return presentIndices(now, seen).every((at, index) => at === undefined || isRestored(at, index))
+}
+
+/** By request, the containers of its twin that were found to be copied whole. */
+const copiedWhole = new WeakMap<OfflineCopy, Set<Container | undefined>>()
+
+/** The answer is remembered, because what the request itself inserts is not a copy. */
+function wasCopiedWhole(found: Found, present: Doc, copy: OfflineCopy): boolean {
+  if (!isContainer(found)) return false
+  const known = copiedWhole.get(copy)
+  if (known?.has(counterpart(found, copy.twin))) return true
+  const merged = isCopiedWhole(found, present) && counterpart(found, copy.twin)
+  if (merged) copiedWhole.set(copy, (known ?? new Set<Container>()).add(merged))
+  return Boolean(merged)
 }
 
 function outermost(seen: Doc, path: Scope['path'], matches: (found: Found) => boolean): Container | undefined {
@@ -56,19 +69,21 @@ const withDescendants = (container: Container): Container[] => [
 ]
 
 /** The outermost lists and texts in a value that have such records, or were copied whole. */
-function listsIn(found: Found, present: Doc): Container[] {
-  if (isCopiedWhole(found, present)) return [found as Container]
+function listsIn(found: Found, present: Doc, isCopied: (found: Found) => boolean): Container[] {
+  if (isCopied(found)) return [found as Container]
   const content = childrenOf(found)
   if (content.some((element) => isUndeleted(element, present))) return [found as Rga]
-  return content.flatMap((element) => listsIn(element, present))
+  return content.flatMap((element) => listsIn(element, present, isCopied))
 }
 
 /** The containers of the copy that have to be merged in this way for an edit. */
-function affected(present: Doc, seen: Doc, { path }: Scope): Container[] {
+function affected(present: Doc, copy: OfflineCopy, { path }: Scope): Container[] {
+  const seen = copy.doc
+  const isCopied = (found: Found): boolean => wasCopiedWhole(found, present, copy)
   const record = outermost(seen, path, (found) => isUndeleted(found, present))
   if (record === undefined) {
-    const copied = outermost(seen, path, (found) => isCopiedWhole(found, present))
-    return copied ? [copied] : listsIn(path.reduce<Found>(childAt, seen.find([])), present)
+    const copied = outermost(seen, path, isCopied)
+    return copied ? [copied] : listsIn(path.reduce<Found>(childAt, seen.find([])), present, isCopied)
   }
   const name = path[depthOf(record)]
   // The record itself may be moved or deleted.
@@ -88,7 +103,7 @@ export function followUndeleted(
   scopes: readonly Scope[],
   context: WriteContext,
 ): () => void {
-  const containers = new Set(scopes.flatMap((scope) => affected(present, copy.doc, scope)))
+  const containers = new Set(scopes.flatMap((scope) => affected(present, copy, scope)))
   const pairs = () =>
     [...containers].flatMap((seen) => {
       const [merged, now] = [counterpart(seen, copy.twin), counterpart(seen, present)]
