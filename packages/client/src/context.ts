@@ -11,7 +11,8 @@ import type { ServerClock } from './connection/server-clock.ts'
 import type { LiveDocEvent } from './document-types.ts'
 import type { LiveLimits } from './limits.ts'
 import type { LocalChange } from './local/pending-changes.ts'
-import type { OpenStorage, Shelf, Tabs, WriteAhead } from './storage-provider.ts'
+import type { PageWriteAhead } from './local/write-behind.ts'
+import type { OpenStorage, Shelf, Tabs } from './storage-provider.ts'
 
 /** Sees what becomes of changes at the server. */
 export interface EditObserver {
@@ -50,7 +51,7 @@ export interface ClientContext {
   /** Undefined where there is none. */
   readonly storage: () => Promise<OpenStorage | undefined>
   readonly tabs: Tabs | undefined
-  readonly writeAhead: WriteAhead | undefined
+  readonly writeAhead: PageWriteAhead | undefined
   readonly shelf: () => Promise<Shelf | undefined>
   /** The storage failed; undefined when it works again. */
   readonly onStorageError: (error: unknown) => void

@@ -1,6 +1,6 @@
 /** The handle of a document that the application uses. */
 
-import type { FieldSpecs, Fields, JsonOf, Migration, Path, RootFields, Seed } from '@joinery/core'
+import type { FieldSpecs, Fields, JsonOf, Migration, Path, RootFields, SchemaDoc, Seed } from '@joinery/core'
 import { ClientError } from '@joinery/http-client/common'
 import type { HistoryPage, HistoryQuery } from '@joinery/http-client/document-requests'
 import { facadeOf } from '@joinery/http-client/internal'
@@ -255,6 +255,11 @@ export class LiveDocument<S extends FieldSpecs> implements OpenDoc<S> {
   /** For files, which belong to one incarnation. */
   get incarnation(): string | undefined {
     return this.#replica.incarnation
+  }
+
+  /** The document that is shown. In pages, the storage may be a second behind it. */
+  get shown(): Pick<SchemaDoc, 'incarnation' | 'version'> {
+    return this.#replica.doc
   }
 
   /** That of the copy that is shown. */

@@ -8,7 +8,7 @@ export const defaultLiveLimits = {
   journalBytesMax: 4_194_304,
   /** Entries stored in one step, so that a long queue does not make one step that takes seconds. */
   stepEntriesMax: 1_000,
-  /** The record of what the server has stored is written within this time. If it is lost, changes are sent again. */
+  /** What the server has, too, is written within this time: its acknowledgements, and in pages the updates and edits of a burst. */
   markDelayMs: 1_000,
   /** First wait before a failed write to the storage is tried again; each failure doubles it. */
   storageRetryMsMin: 100,

@@ -165,12 +165,16 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   async saved(): Promise<void> {
     if (this.#closed) refuse('CLIENT_CLOSED', 'the document was closed')
-    await this.#copy.saved()
+    const { behind, log } = this.#copy
+    behind?.endBurst()
+    // What is saved is on the device, too.
+    await Promise.all([this.#copy.saved(), behind?.ahead.size && log?.flush()])
     this.#copy.waiters.report(this.#parked.parked[0])
   }
 
   async durable(): Promise<void> {
     await this.loaded
+    this.#copy.behind?.endBurst()
     await this.#copy.log?.flush()
   }
 
@@ -209,7 +213,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     await this.loaded.catch(() => {
       // `doc.ready` has the error, and there is nothing to write.
     })
-    await this.#copy.log?.close()
+    await (this.#copy.behind ?? this.#copy.log)?.close()
   }
 
   async move(storage: OpenStorage): Promise<void> {

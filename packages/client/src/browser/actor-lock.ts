@@ -2,6 +2,13 @@
 import type { ActorId } from '@joinery/core'
 import type { Bus } from './bus.ts'
 
+/** Whether no open tab writes under the actor. */
+export async function isActorFree(bus: Bus, actor: ActorId): Promise<boolean> {
+  const release = await bus.hold(`actor/${actor}`, { ifAvailable: true })
+  release?.()
+  return release !== undefined
+}
+
 export class ActorLock {
   readonly #bus: Bus
   #held: { readonly actor: ActorId; readonly release: () => void } | undefined

@@ -1,11 +1,11 @@
 /** The storage of browsers, which all tabs of an application share. */
-import type { ActorId } from '@joinery/core'
 import type { IndexedDbStoreOptions } from '@joinery/storage/indexeddb'
 import { defaultIndexedDbLimits } from '@joinery/storage/indexeddb/limits'
 import { afterRunning } from '@joinery/storage/indexeddb/timeout'
 import { openBasicStore } from '@joinery/storage/internal/basic-indexeddb'
 import { type Store, StoreError } from '@joinery/sync'
 import type { Shelf, StorageProvider } from '../storage-provider.ts'
+import { isActorFree } from './actor-lock.ts'
 import { Bus, type TabsPlatform } from './bus.ts'
 import { earlierTabs, formatOf } from './earlier-tabs.ts'
 import { localWriteAhead } from './local-write-ahead.ts'
@@ -66,17 +66,12 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
       stop()
     }
   }
-  const isGone = async (actor: ActorId): Promise<boolean> => {
-    const release = await bus.hold(`actor/${actor}`, { ifAvailable: true })
-    release?.()
-    return release !== undefined
-  }
   const earlier = earlierTabs(bus, () => formatOf(platform?.indexedDB ?? indexedDB, name), answerMsMax)
   return {
     ...sharedStorage(bus, openStore, answerMsMax, earlier),
     name,
     shelf: tabShelf(name),
-    writeAhead: localWriteAhead(name, isGone),
+    writeAhead: localWriteAhead(name, (actor) => isActorFree(bus, actor)),
   }
 }
 

@@ -1,8 +1,10 @@
 /** Holds edits in `localStorage` on their way into the storage: they survive even if the page ends in the same moment. */
 import { type ActorId, openChange } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
+import type { Outgoing } from '@joinery/sync'
 import { nameOf } from '../local/pending-changes.ts'
-import type { WriteAhead } from '../storage-provider.ts'
+import { UnwrittenUpdates } from '../local/unwritten-updates.ts'
+import { type PageWriteAhead, WriteBehind } from '../local/write-behind.ts'
 
 /** Larger changes go to the storage only: writing one as text takes milliseconds, and there is room for a few. */
 const CHANGE_BYTES_MAX = 1_000_000
@@ -11,22 +13,31 @@ const CHANGE_BYTES_MAX = 1_000_000
  * @param name of the storage.
  * @param isGone whether no open page writes under the actor.
  */
-export function localWriteAhead(name: string, isGone: (actor: ActorId) => Promise<boolean>): WriteAhead | undefined {
+export function localWriteAhead(
+  name: string,
+  isGone: (actor: ActorId) => Promise<boolean>,
+): PageWriteAhead | undefined {
   const texts = localTexts()
   if (texts === undefined) return undefined
   const all = `joinery-edits:${name}/`
   const of = (tenant: string, id: string): string => `${all}${JSON.stringify([tenant, id])}/`
+  // Earlier releases take all keys that begin with `all` for edits.
+  const updatesOf = (tenant: string, id: string): string => `joinery-updates:${name}/${JSON.stringify([tenant, id])}`
   const keys = (prefix: string): string[] => Object.keys(texts).filter((key) => key.startsWith(prefix))
+  const put = (tenant: string, id: string, own: Outgoing): boolean => {
+    if (own.bytes.length > CHANGE_BYTES_MAX) return false
+    try {
+      texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
+      return true
+    } catch {
+      // There is no room. The storage takes it a moment later.
+      return false
+    }
+  }
+  const drop: PageWriteAhead['drop'] = (tenant, id, own) => texts.removeItem(of(tenant, id) + nameOf(own))
   return {
-    put(tenant, id, own) {
-      if (own.bytes.length > CHANGE_BYTES_MAX) return
-      try {
-        texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
-      } catch {
-        // There is no room. The storage takes it a moment later.
-      }
-    },
-    drop: (tenant, id, own) => texts.removeItem(of(tenant, id) + nameOf(own)),
+    put,
+    drop,
     async leftBehind(tenant, id) {
       const found = keys(of(tenant, id)).flatMap((key) => changeOf(texts.getItem(key)))
       const gone = new Map<ActorId, boolean>()
@@ -42,8 +53,14 @@ export function localWriteAhead(name: string, isGone: (actor: ActorId) => Promis
       return [...new Set(ids)]
     },
     forget(tenant, id) {
-      for (const key of keys(of(tenant, id))) texts.removeItem(key)
+      for (const key of [...keys(of(tenant, id)), updatesOf(tenant, id)]) texts.removeItem(key)
     },
+    writeBehind: (tenant, id, options) =>
+      new WriteBehind(options, {
+        updates: new UnwrittenUpdates(texts, updatesOf(tenant, id)),
+        put: (own) => put(tenant, id, own),
+        drop: (own) => drop(tenant, id, own),
+      }),
   }
 }
 

@@ -36,6 +36,8 @@ export interface TabLeaderOptions<S extends FieldSpecs> {
   readonly present: (state: Uint8Array) => void
 }
 
+type Follow = Extract<ToLeader, { is: 'follow' }>
+
 /** The status of other tabs may lag behind by this much. */
 const STATUS_MS = 20
 
@@ -48,6 +50,8 @@ export class TabLeader<S extends FieldSpecs> {
   readonly #presence = new Map<string, Uint8Array>()
   /** Tabs whose changes depend on updates that they got from the document leader before, and this one did not. */
   readonly #ahead = new Set<string>()
+  /** Tabs that get the document once the edits of a burst are in the storage or at the server. */
+  readonly #joining = new Map<string, Follow>()
   #states = 1
   /** Pending edits of the state before: they went along, or were parked. */
   #gone: ReadonlySet<string> = new Set()
@@ -62,6 +66,7 @@ export class TabLeader<S extends FieldSpecs> {
     const { bus, topic, copy } = options
     this.#unlisten = bus.on<ToLeader>(topic, (said, from) => this.#take(said, from))
     copy.observer = {
+      isShared: () => this.#followers.size > 0,
       written: (changes) => {
         this.#written.push(...changes)
         this.#schedule()
@@ -79,6 +84,7 @@ export class TabLeader<S extends FieldSpecs> {
       replaced: (state, before) => {
         this.#states += 1
         this.#written = []
+        this.#joining.clear()
         this.#gone = new Set(before.pending.map(editIdOf))
         for (const [tab] of this.#followers) this.#state(tab, state.actor.id === before.actor.id)
       },
@@ -94,6 +100,7 @@ export class TabLeader<S extends FieldSpecs> {
     if (this.#followers.size === 0) return
     this.#cancelStatus ??= this.#options.host.setTimer(STATUS_MS, () => {
       this.#cancelStatus = undefined
+      this.#admit()
       this.#post(this.#status())
       if (this.#awaitsServer) return
       // Each answers with its pending changes.
@@ -207,7 +214,7 @@ export class TabLeader<S extends FieldSpecs> {
     bus.post(topic, { is: 'durable', names: edits.map(({ id }) => id) } satisfies FromLeader, from)
   }
 
-  #follow(said: Extract<ToLeader, { is: 'follow' }>, from: string): void {
+  #follow(said: Follow, from: string): void {
     const { bus, topic, copy } = this.#options
     // The tab that used this actor before has gone, with what it sent and was not taken.
     for (const [tab, actor] of this.#followers) if (actor === said.actor && tab !== from) this.#left(tab)
@@ -224,11 +231,22 @@ export class TabLeader<S extends FieldSpecs> {
     }
     if (!this.#followers.has(from)) bus.whenGone(from, () => this.#left(from))
     this.#followers.set(from, said.actor)
-    this.#catchUp(said, from)
+    this.#joining.set(from, said)
+    copy.behind?.endBurst()
+    this.#admit()
+  }
+
+  /** The next document leader would take an edit that only this tab has for an update, and never send it. */
+  #admit(): void {
+    const { behind, state } = this.#options.copy
+    if (behind?.ahead.size && state.pending.some((change) => behind.ahead.has(change))) return
+    for (const [tab, said] of this.#joining) this.#catchUp(said, tab)
+    this.#joining.clear()
   }
 
   #left(tab: string): void {
     this.#followers.delete(tab)
+    this.#joining.delete(tab)
     void this.#options.leftBehind().then((changes) => this.#options.copy.takeLeftBehind(changes))
     if (this.#presence.has(tab)) this.present(tab, new Uint8Array(0))
   }
@@ -279,7 +297,7 @@ export class TabLeader<S extends FieldSpecs> {
   }
 
   /** Sends the rest of the state to a tab that has a part of it. */
-  #catchUp({ incarnation, known }: Extract<ToLeader, { is: 'follow' }>, from: string): void {
+  #catchUp({ incarnation, known }: Follow, from: string): void {
     this.#tell()
     if (this.#options.copy.isEntering) return
     const { doc } = this.#options.copy.state

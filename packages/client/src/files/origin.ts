@@ -48,7 +48,8 @@ export async function presentOrigin(parts: ClientParts, id: string): Promise<Ori
   }
   const copy = await storedCopy(context, id)
   if (copy === undefined || !isSynced(copy)) return undefined
-  const stored = [...receivedDots(copy).filter(isForeign), ...ownDots(copy.record)]
+  const received = [...receivedDots(copy), ...shownDots(open, copy.head.incarnation)]
+  const stored = [...received.filter(isForeign), ...ownDots(copy.record)]
   return { incarnation: copy.head.incarnation, seen: seenOf(stored, context.nodeId) }
 }
 
@@ -57,7 +58,7 @@ export async function isInCopy(parts: ClientParts, id: string, { incarnation, se
   const open = openDocument(parts, id)
   const copy = open?.incarnation === undefined ? await storedCopy(parts.context, id) : undefined
   if ((copy?.head.incarnation ?? open?.incarnation) !== incarnation) return false
-  const dots = copy === undefined ? dotsIn((open as Document).snapshot()) : blocksOf(copy).flatMap(dotsIn)
+  const dots = [...shownDots(open, incarnation), ...(copy === undefined ? [] : blocksOf(copy).flatMap(dotsIn))]
   return Object.entries(seen).every(([actor, last]) => dots.some((dot) => dot[0] === actor && dot[1] >= last))
 }
 
@@ -99,6 +100,10 @@ function seenOf(dots: readonly Dot[], nodeId: string): Seen {
 
 function ownDots(record: DocRecord | undefined): Dot[] {
   return record === undefined ? [] : [record, ...record.former].map(({ actor, stored }) => [actor, stored])
+}
+
+function shownDots(open: Document | undefined, incarnation: string): Dot[] {
+  return open?.shown.incarnation === incarnation ? [...open.shown.version().entries()] : []
 }
 
 function receivedDots({ snapshot, log }: StoredCopy): Dot[] {

@@ -56,7 +56,7 @@ export async function loadReplica({ store, epoch }: OpenStorage, options: LoadOp
   const leftBehind = (await context.writeAhead?.leftBehind(scope, id)) ?? []
   const text = await store.value(recordName(scope, id))
   const found = text === undefined ? undefined : readRecord(text)
-  const wanted = found && (mayBeUnfinished(found.actor, leftBehind) ? drawn : found.actor)
+  const wanted = found && (found.epoch !== epoch || mayBeUnfinished(found.actor, leftBehind) ? drawn : found.actor)
   const isOther = options.isTakingOver || (wanted && (await claim?.(wanted))) === false || wanted === drawn
   const timed = found === undefined ? context.clock.isKnown : found.timed === true
   const record = { ...continued(found, epoch, drawn, isOther), timed, openedAtMs: host.nowMs() }

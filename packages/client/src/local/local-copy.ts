@@ -1,6 +1,6 @@
 /**
  * The copy of a document on this device: its present state, the list of changes that the server has not stored, and their way into the storage.
- * A change is written before it is sent; what comes from the server is written beside it.
+ * A change is written before it is sent, except in a burst (`WriteBehind`); what comes from the server is written beside it.
  */
 import {
   type Actor,
@@ -32,6 +32,7 @@ import { SaveWaiters } from './save-waiters.ts'
 import type { LogSource } from './stored-document.ts'
 import { writePosition } from './stored-log.ts'
 import { joinPending, unstoredUpdates } from './take-over.ts'
+import type { WriteBehind } from './write-behind.ts'
 
 /** Writes changes where another tab keeps the document. */
 export interface PersistenceDelegate {
@@ -42,6 +43,8 @@ export interface PersistenceDelegate {
 
 /** Hears what becomes of the copy, to tell other tabs. */
 export interface CopyObserver<S extends FieldSpecs> {
+  /** Whether another tab has the document open. */
+  isShared(): boolean
   written(changes: readonly LocalChange[]): void
   received(payload: Uint8Array): void
   stored(names: ReadonlySet<string>): void
@@ -70,6 +73,8 @@ export class LocalCopy<S extends FieldSpecs> {
   #isTaking = false
   #made = 0
   delegate: PersistenceDelegate | undefined
+  /** In pages, decides when the log is written. */
+  behind: WriteBehind<S> | undefined
   observer: CopyObserver<S> | undefined
   storedAtMs: number | undefined
   /** Whether what the server has was ever here, or it had nothing. */
@@ -118,7 +123,7 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Changes made here that would be lost with this process. */
   get undurable(): number {
-    return unwritten(this.#state.pending).length + (this.delegate?.parkedCount ?? 0)
+    return unwritten(this.#state.pending).length + (this.delegate?.parkedCount ?? 0) + (this.behind?.ahead.size ?? 0)
   }
 
   drawActor(id?: Actor['id']): Actor {
@@ -171,6 +176,7 @@ export class LocalCopy<S extends FieldSpecs> {
     for (const change of late) this.#write(change)
     this.#left = []
     this.takeLeftBehind(leftBehind)
+    this.behind?.recover()
     const { id, context } = this.#options
     for (const change of lackingIn(undefined, leftBehind)) {
       if (!lacking.some(({ bytes }) => bytes === change.bytes)) context.writeAhead?.drop(this.#scope, id, change)
@@ -197,22 +203,24 @@ export class LocalCopy<S extends FieldSpecs> {
     const made = unwritten(state.pending)
     state.pending = joinPending(state, pending)
     this.#open(loaded)
-    if (updates !== undefined) this.#log?.receive(updates, undefined)
+    if (updates !== undefined) this.#writeUpdate(updates, undefined)
     this.#written(
       state,
       made.filter((change) => change.state !== 'made'),
     )
     this.takeLeftBehind(leftBehind)
+    this.behind?.recover()
     void this.#log?.write()
     return true
   }
 
   #open({ log, found, scope }: LoadedReplica): void {
     this.#found = scope
-    const { id, context } = this.#options
+    const { id, context, onStatus } = this.#options
     const { host, limits, onStorageError: onError } = context
     this.delegate = undefined
     this.#log = new LogWriter({ tenant: scope, id, host, limits, onError, source: () => this.#source }, log)
+    this.behind = context.writeAhead?.writeBehind?.(scope, id, { copy: this, log: this.#log, context, onStatus })
     noteOpening(this.#log, found)
   }
 
@@ -293,12 +301,12 @@ export class LocalCopy<S extends FieldSpecs> {
 
   #write(change: LocalChange): void {
     const { id, context } = this.#options
-    const writer = this.#log ?? this.delegate
+    const writer = this.behind ?? this.#log ?? this.delegate
     if (writer === undefined) {
       this.#written(this.#state, [change])
       return
     }
-    context.writeAhead?.put(this.#scope, id, change)
+    if (writer !== this.behind) context.writeAhead?.put(this.#scope, id, change)
     void writer.write(change)
   }
 
@@ -473,6 +481,11 @@ export class LocalCopy<S extends FieldSpecs> {
   received(payload: Uint8Array, position: Position): void {
     this.#state.synced = true
     this.observer?.received(payload)
-    this.#log?.receive(payload.slice(), position)
+    this.#writeUpdate(payload.slice(), position)
+  }
+
+  #writeUpdate(update: Uint8Array, position: Position | undefined): void {
+    const writer = this.behind ?? this.#log
+    writer?.receive(update, position)
   }
 }

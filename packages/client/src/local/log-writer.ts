@@ -31,14 +31,21 @@ export interface LogWriterOptions {
 interface Step {
   /** Whether something that was made here would be lost without it. */
   readonly isOwn: boolean
+  readonly replaces?: true
   run(): Promise<unknown>
 }
+
+const isOwnEntry = ({ attributes }: NewEntry): boolean => attributes === OWN
 
 export class LogWriter {
   readonly #options: LogWriterOptions
   readonly #stored: StoredDocument
-  /** Came from the server, and is not written yet. */
-  #received: NewEntry[] = []
+  /** Came from the server, or was sent ahead, and is not written yet. In the order in which it was applied. */
+  #queued: NewEntry[] = []
+  /** Callers that wait for these entries. */
+  #waitingForQueued: (() => void)[] = []
+  /** Present while these entries may wait. */
+  #cancelDelay: (() => void) | undefined
   #replacement: Replacement | undefined
   /** What else is to be done, before changes are written. */
   #tasks: Step[] = []
@@ -63,8 +70,15 @@ export class LogWriter {
     return this.#stored.record
   }
 
+  /** Whether the storage has the present state up to some entry, and takes writes. */
+  get isSteady(): boolean {
+    return !(this.#stored.isEmpty || this.#stored.isUnsure || this.#replacement || this.#steps[0]?.replaces)
+  }
+
   /** Writes what there is to be written. Resolves when all of it is. */
   write(): Promise<void> {
+    this.#cancelDelay?.()
+    this.#cancelDelay = undefined
     return new Promise((resolve) => {
       this.#waiting.push(resolve)
       this.#running ??= this.#run()
@@ -78,8 +92,25 @@ export class LogWriter {
 
   /** Writes what came from the server. */
   receive(change: Uint8Array, position: Position | undefined): void {
-    this.#received.push({ change, attributes: writePosition(position) })
+    this.#queued.push({ change, attributes: writePosition(position) })
     void this.write()
+  }
+
+  /** Writes an entry with the next write, within `markDelayMs`. */
+  defer(entry: NewEntry, onWritten: () => void): void {
+    const { host, limits } = this.#options
+    // Otherwise it goes with a write that is due already.
+    if (this.#queued.length === 0 && this.#waiting.length === 0) {
+      this.#cancelDelay = host.setTimer(limits.markDelayMs, () => void this.write())
+    }
+    this.#queued.push(entry)
+    this.#waitingForQueued.push(onWritten)
+  }
+
+  /** Records whether the actor may send changes before they are written. */
+  setAhead(isAhead: boolean): Promise<void> {
+    this.#stored.isAhead = isAhead
+    return this.save()
   }
 
   /** Changes the record, which need not be written at once. */
@@ -97,7 +128,8 @@ export class LogWriter {
 
   /** Writes the present state of the document in place of the one before. Resolves when that is done. */
   replace(replacement: Replacement): Promise<void> {
-    this.#received = []
+    this.#queued = []
+    this.#waiting.push(...this.#waitingForQueued.splice(0))
     this.#replacement = replacement
     return this.write()
   }
@@ -138,6 +170,7 @@ export class LogWriter {
   /** Resolves when everything until now is written. Rejects with `CLIENT_STORAGE` when an edit was given up. */
   async flush(): Promise<void> {
     if (this.#cancelMark !== undefined) void this.save()
+    if (this.#cancelDelay !== undefined) void this.write()
     while (this.#running !== undefined) await this.#running
     if (this.#hasOwn) refuse('CLIENT_STORAGE', 'closed before the storage took what was changed')
   }
@@ -158,7 +191,7 @@ export class LogWriter {
   }
 
   get #hasOwn(): boolean {
-    const isStep = [...this.#steps, ...this.#tasks].some(({ isOwn }) => isOwn)
+    const isStep = [...this.#steps, ...this.#tasks].some(({ isOwn }) => isOwn) || this.#queued.some(isOwnEntry)
     return isStep || this.#replacement !== undefined || unwritten(this.#options.source().pending).length > 0
   }
 
@@ -210,6 +243,7 @@ export class LogWriter {
 
   /** Makes steps of all that is to be written now. Answers whether there is anything. */
   #gather(): boolean {
+    if (this.#cancelDelay !== undefined) return false
     this.#waitingForSteps = this.#waiting.splice(0)
     this.#gatherSteps()
     if (this.#steps.length > 0) return true
@@ -222,22 +256,24 @@ export class LogWriter {
     const replacement = this.#replacement
     if (replacement !== undefined) {
       this.#replacement = undefined
-      this.#steps.push({ isOwn: true, run: () => this.#stored.replace(source, replacement) })
+      this.#steps.push({ isOwn: true, replaces: true, run: () => this.#stored.replace(source, replacement) })
       return
     }
     this.#steps.push(...this.#tasks.splice(0))
-    // A change may build on what came from the server before, never the other way round.
-    const received = this.#received.splice(0)
+    // A change that was not sent may build on what is queued, never the other way round.
+    const queued = this.#queued.splice(0)
+    this.#waitingForSteps = [...this.#waitingForQueued.splice(0), ...this.#waitingForSteps]
     const made = unwritten(source.pending)
-    const entries = [...received, ...made.map(({ bytes }) => ({ change: bytes, attributes: OWN }))]
+    const entries = [...queued, ...made.map(({ bytes }) => ({ change: bytes, attributes: OWN }))]
     const { stepEntriesMax } = this.#options.limits
     for (let from = 0; from < entries.length; from += stepEntriesMax) {
       const to = Math.min(entries.length, from + stepEntriesMax)
-      const changes = made.slice(Math.max(0, from - received.length), Math.max(0, to - received.length))
+      const part = entries.slice(from, to)
+      const changes = made.slice(Math.max(0, from - queued.length), Math.max(0, to - queued.length))
       this.#steps.push({
-        isOwn: changes.length > 0,
+        isOwn: part.some(isOwnEntry),
         run: async () => {
-          await this.#stored.append(source.incarnation, entries.slice(from, to))
+          await this.#stored.append(source.incarnation, part)
           source.written(changes)
         },
       })

@@ -58,6 +58,8 @@ export interface ParkedEdit extends RefusedEdit {
 }
 
 export const EPOCH_NAME = 'client/epoch'
+/** The epoch of an actor that may be ahead of the log. No storage has it, so no release uses that actor again. */
+export const AHEAD_EPOCH = 'ahead'
 export const CLOCK_NAME = 'client/clock'
 /** In place of a correction of the clock: the storage is new, and nothing in it was ever sent. */
 export const NO_CONTACT = 'no contact'

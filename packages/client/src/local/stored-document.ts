@@ -6,6 +6,7 @@ import type { DocumentKey, NewEntry, Position, Store } from '@joinery/sync'
 import type { LiveLimits } from '../limits.ts'
 import type { LocalChange } from './pending-changes.ts'
 import {
+  AHEAD_EPOCH,
   type DocRecord,
   documentKey,
   type ParkedEdit,
@@ -55,6 +56,8 @@ export class StoredDocument {
   #bytes: number
   /** A write failed, and may have been done all the same. */
   isUnsure = false
+  /** Others may have changes of the actor that the log lacks. */
+  isAhead = false
   /** The log has entries that were never read here: it must not be folded. */
   #hasUnread = false
 
@@ -73,6 +76,10 @@ export class StoredDocument {
     this.store = store
     this.#version = 0
     this.isUnsure = false
+  }
+
+  get isEmpty(): boolean {
+    return this.#version === 0
   }
 
   #key(generation: number): DocumentKey {
@@ -172,6 +179,7 @@ export class StoredDocument {
   }
 
   writeRecord(record: DocRecord = this.record): Promise<void> {
-    return this.store.setValue(recordName(this.#tenant, this.#id), writeRecord(record))
+    const stored = this.isAhead ? { ...record, epoch: AHEAD_EPOCH } : record
+    return this.store.setValue(recordName(this.#tenant, this.#id), writeRecord(stored))
   }
 }

@@ -2,6 +2,7 @@
 import { BroadcastChannel } from 'node:worker_threads'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
+import { isActorFree } from '../../src/browser/actor-lock.ts'
 import { Bus, type TabsPlatform } from '../../src/browser/bus.ts'
 import { localWriteAhead } from '../../src/browser/local-write-ahead.ts'
 import { sharedStorage } from '../../src/browser/shared-storage.ts'
@@ -45,14 +46,9 @@ export function newOrigin(url = 'http://127.0.0.1:9'): Origin {
     medium,
     openTab({ openStore = async () => memoryStore({ medium }), writesAhead, misses, ...options } = {}) {
       const bus = new Bus(name, { locks, BroadcastChannel: channelThat(misses) } as unknown as TabsPlatform)
-      const isGone = async (actor: string): Promise<boolean> => {
-        const release = await bus.hold(`actor/${actor}`, { ifAvailable: true })
-        release?.()
-        return release !== undefined
-      }
       const storage = {
         ...sharedStorage(bus, openStore, 30_000),
-        writeAhead: writesAhead ? localWriteAhead(name, isGone) : undefined,
+        writeAhead: writesAhead ? localWriteAhead(name, (actor) => isActorFree(bus, actor)) : undefined,
       }
       const limits = { storageRetryMsMin: 10, storageRetryMsMax: 40, ...options.limits }
       const tab = open(url, 'anna', { storage, ...options, limits })

@@ -5,6 +5,7 @@ import type { Store } from '@joinery/sync'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { startServer } from '../../../server/test/live/harness.ts'
 import type { Client, OpenDoc } from '../../src/index.ts'
+import { LocalStorage } from '../support/local-storage.ts'
 import { type CuttableLine, startProxy } from '../support/proxy.ts'
 import { newOrigin, type Origin, type TabOptions } from './origin.ts'
 import { client, until } from './support.ts'
@@ -21,19 +22,6 @@ let origin: Origin
 let line: CuttableLine
 /** Another device. */
 let ben: Tab
-
-/** As in browsers, its items are its own properties. */
-class LocalStorage {
-  getItem(key: string): string | null {
-    return Reflect.get(this, key) ?? null
-  }
-  setItem(key: string, text: string): void {
-    Reflect.set(this, key, text)
-  }
-  removeItem(key: string): void {
-    Reflect.deleteProperty(this, key)
-  }
-}
 
 beforeEach(async () => {
   vi.stubGlobal('localStorage', new LocalStorage())
@@ -83,7 +71,7 @@ async function expectEverywhere(tabs: readonly Tab[], expected: readonly string[
     await doc.saved()
     expect(doc.refused.list).toEqual([])
   }
-  expect(Object.keys(localStorage)).toEqual([])
+  await expect.poll(() => Object.keys(localStorage)).toEqual([])
 }
 
 it('sends an edit of a closed tab that depends on an unwritten edit of an open tab', async () => {

@@ -1,0 +1,69 @@
+/**
+ * Updates of the server that the storage does not have yet. They are copied to `localStorage` when an edit may depend
+ * on them and when the page is left, so that the next page shows both without a connection.
+ */
+import { fromBase64, toBase64 } from '@joinery/core/base64'
+
+/** More is committed at once: each edit may copy all of it. */
+const BYTES_MAX = 32_768
+
+interface Texts {
+  getItem(key: string): string | null
+  setItem(key: string, text: string): void
+  removeItem(key: string): void
+}
+
+export class UnwrittenUpdates {
+  readonly #texts: Texts
+  readonly #key: string
+  readonly #updates = new Set<Uint8Array>()
+  #bytes = 0
+  #isKept = true
+
+  constructor(texts: Texts, key: string) {
+    this.#texts = texts
+    this.#key = key
+  }
+
+  get isFull(): boolean {
+    return this.#bytes > BYTES_MAX
+  }
+
+  /** Returns a function to call when the storage has the update. */
+  add(update: Uint8Array): () => void {
+    this.#updates.add(update)
+    this.#bytes += update.length
+    this.#isKept = false
+    return () => {
+      this.#updates.delete(update)
+      this.#bytes -= update.length
+      if (this.#updates.size > 0) return
+      this.#texts.removeItem(this.#key)
+      this.#isKept = true
+    }
+  }
+
+  /** Returns whether all of them survive the page. */
+  keep(generation: number): boolean {
+    if (this.#isKept || this.isFull) return this.#isKept
+    try {
+      this.#texts.setItem(this.#key, [generation, ...[...this.#updates].map((update) => toBase64(update))].join())
+      this.#isKept = true
+    } catch {
+      // There is no room, which the caller learns from the result.
+    }
+    return this.#isKept
+  }
+
+  /** Removes what an earlier page kept, and returns it if it continues this generation. */
+  leftBehind(generation: number): Uint8Array[] {
+    const [keptFor, ...updates] = this.#texts.getItem(this.#key)?.split(',') ?? []
+    this.#texts.removeItem(this.#key)
+    try {
+      return keptFor === `${generation}` ? updates.map((text) => fromBase64(text)) : []
+    } catch {
+      // Another script has changed it. The server sends the updates again.
+      return []
+    }
+  }
+}

@@ -1,0 +1,154 @@
+/**
+ * Lets a live document commit about once a second instead of once per key. `DESIGN.md` says why no edit is lost.
+ *
+ * Updates and edits wait only during a burst: while the stored record retires the actor, so that nobody uses its dots
+ * again if the page ends or the power fails.
+ */
+import { CoreError, type FieldSpecs } from '@joinery/core'
+import type { Position } from '@joinery/sync'
+import type { ReplicaOptions } from '../context.ts'
+import { onHide } from '../host.ts'
+import type { WriteAhead } from '../storage-provider.ts'
+import type { LocalCopy } from './local-copy.ts'
+import type { LogWriter } from './log-writer.ts'
+import type { LocalChange } from './pending-changes.ts'
+import { OWN, writePosition } from './stored-log.ts'
+import type { UnwrittenUpdates } from './unwritten-updates.ts'
+
+/** So many commits within `markDelayMs` begin a burst, which costs two more. */
+const BURST_COMMITS_MIN = 3
+
+/** Only the write-ahead of pages brings this module along. */
+export interface PageWriteAhead extends WriteAhead {
+  writeBehind?<S extends FieldSpecs>(tenant: string, id: string, options: WriteBehindOptions<S>): WriteBehind<S>
+}
+
+interface WriteBehindOptions<S extends FieldSpecs> extends Pick<ReplicaOptions<S>, 'context' | 'onStatus'> {
+  readonly copy: LocalCopy<S>
+  readonly log: LogWriter
+}
+
+/** What `localStorage` has of one document. */
+interface Interim {
+  readonly updates: UnwrittenUpdates
+  /** Returns whether the change fits. */
+  put(change: LocalChange): boolean
+  drop(change: LocalChange): void
+}
+
+export class WriteBehind<S extends FieldSpecs> {
+  /** Edits that may have been sent, and are not committed. */
+  readonly ahead: Set<LocalChange> = new Set()
+  readonly #options: WriteBehindOptions<S>
+  readonly #interim: Interim
+  readonly #endHide = onHide(() => this.#keepUpdates())
+  #burst: { isRecorded?: true } | undefined
+  /** Updates and edits of the present period that would each need a commit. */
+  #entries = 0
+  #cancelPeriod: (() => void) | undefined
+
+  constructor(options: WriteBehindOptions<S>, interim: Interim) {
+    this.#options = options
+    this.#interim = interim
+  }
+
+  /** Applies the updates that a page left behind, in turn with its edits: each may depend on the other. */
+  recover(): void {
+    const { copy, log } = this.#options
+    for (const update of this.#interim.updates.leftBehind(log.record.generation)) {
+      try {
+        copy.state.doc.apply(update)
+      } catch (error) {
+        // It belongs to a state that is gone.
+        if (error instanceof CoreError) break
+        throw error
+      }
+      this.receive(update, undefined)
+      copy.takeLeftBehind()
+    }
+    this.#keepUpdates()
+  }
+
+  receive(change: Uint8Array, position: Position | undefined): void {
+    const { log } = this.#options
+    const { updates } = this.#interim
+    log.defer({ change, attributes: writePosition(position) }, updates.add(change))
+    if (updates.isFull || !this.#joinBurst()) void log.write()
+  }
+
+  /** Takes the newest pending change, and either sends it ahead or commits it. */
+  write(change: LocalChange): void {
+    const { copy, log } = this.#options
+    const isKept = this.#interim.put(change) && this.#keepUpdates()
+    const isNext = copy.state.pending.at(-2)?.state !== 'made' && change.actor === log.record.actor
+    if (isKept && isNext && !copy.observer?.isShared() && this.#joinBurst()) this.#sendAhead(change)
+    else void log.write()
+    // A listener makes its edit before the update that it reacts to arrives here.
+    queueMicrotask(() => this.#keepUpdates() || log.write())
+  }
+
+  /** Commits the edits that are ahead, and then reinstates the actor. */
+  endBurst(): void {
+    this.#cancelPeriod?.()
+    this.#cancelPeriod = undefined
+    this.#entries = 0
+    if (this.#burst === undefined) return
+    this.#burst = undefined
+    void this.#options.log.write()
+    this.#reinstate()
+  }
+
+  async close(): Promise<void> {
+    this.endBurst()
+    await this.#options.log.close()
+    this.#endHide()
+  }
+
+  #keepUpdates(): boolean {
+    return this.#interim.updates.keep(this.#options.log.record.generation)
+  }
+
+  #sendAhead(change: LocalChange): void {
+    const { copy, log, onStatus } = this.#options
+    this.ahead.add(change)
+    log.defer({ change: change.bytes, attributes: OWN }, () => {
+      this.ahead.delete(change)
+      this.#interim.drop(change)
+      this.#reinstate()
+      onStatus()
+    })
+    change.state = 'written'
+    copy.state.remote?.send()
+  }
+
+  /** Counts an entry towards a burst, and returns whether it may wait. */
+  #joinBurst(): boolean {
+    const { copy, log } = this.#options
+    // Offline, the storage has the only lasting copy of an edit.
+    if (!copy.state.synced || copy.state.remote?.state !== 'live' || !log.isSteady) return false
+    if (this.#cancelPeriod === undefined) this.#beginPeriod()
+    this.#entries += 1
+    if (this.#entries >= BURST_COMMITS_MIN && this.#burst === undefined) void this.#beginBurst()
+    return this.#burst?.isRecorded === true
+  }
+
+  #beginPeriod(): void {
+    const { host, limits } = this.#options.context
+    this.#entries = 0
+    this.#cancelPeriod = host.setTimer(limits.markDelayMs, () => {
+      if (this.#entries > 0) this.#beginPeriod()
+      else this.endBurst()
+    })
+  }
+
+  async #beginBurst(): Promise<void> {
+    this.#burst = {}
+    const burst = this.#burst
+    await this.#options.log.setAhead(true)
+    burst.isRecorded = true
+  }
+
+  #reinstate(): void {
+    if (this.#burst === undefined && this.ahead.size === 0) void this.#options.log.setAhead(false)
+  }
+}
