@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { sdkPages, type Tab } from './pages.ts'
 
-const { started, line, newTab } = sdkPages()
+const { started, line, newTab, browser, stored } = sdkPages()
 
 const labels = Array.from({ length: 50 }, (_, i) => `last ${String(i).padStart(2, '0')}`)
 
@@ -94,6 +94,47 @@ test('a tab that is loaded anew goes on beside the one that has the storage', as
   await leader.until(({ items, pending }) => items.includes('after') && pending === 0, 'the edit after')
   await next.leave()
   await leader.leave()
+})
+
+/** Edits until the server has edits that IndexedDB lacks. */
+async function startBurst(name: string) {
+  const options = { nodeId: name, database: name, id: name, markDelayMs: 600_000 }
+  const tab = await started(options)
+  const made: string[] = []
+  const uncommitted = (of: string) => Object.keys(localStorage).filter((key) => key.includes(of)).length
+  while ((await tab.page.evaluate(uncommitted, name)) < 2) {
+    made.push(`edit ${made.length}`)
+    await tab.edit(made.slice(-1))
+    await tab.until(({ pending }) => pending === 0, 'the acknowledgement')
+  }
+  return { tab, made, options: { ...options, url: line().url } }
+}
+
+test('a burst is there offline after a reload, and can be undone', async () => {
+  const { tab, made, options } = await startBurst('burst-reload')
+  await tab.reload()
+  line().cut()
+  await tab.start(options)
+  expect((await tab.state()).items.toSorted()).toEqual(made.toSorted())
+  await tab.undo()
+  expect((await tab.state()).items.toSorted()).toEqual(made.slice(0, -1).toSorted())
+  line().restore()
+  expect(await tab.saved()).toBeUndefined()
+  await tab.leave()
+})
+
+test('a burst comes back from the server after the browser was killed', async () => {
+  const { made, options } = await startBurst('burst-kill')
+  await browser().crash()
+  await browser().start()
+  line().cut()
+  const tab = await started(options)
+  await tab.edit(['offline'])
+  line().restore()
+  expect(await tab.saved()).toBeUndefined()
+  await tab.until(({ items }) => items.length === made.length + 1, 'all edits')
+  expect((await stored(options.id)).items.toSorted()).toEqual([...made, 'offline'].toSorted())
+  await tab.leave()
 })
 
 test('nothing is left in localStorage of what is durable', async () => {

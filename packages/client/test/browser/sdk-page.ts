@@ -16,6 +16,7 @@ export interface StartOptions {
   readonly lacks?: 'locks' | 'indexedDB'
   /** For how long the browser may leave a request unanswered. */
   readonly answerMsMax?: number
+  readonly markDelayMs?: number
   /** As where no WebSocket gets through. */
   readonly overHttp?: boolean
 }
@@ -101,7 +102,7 @@ async function hold(name: string): Promise<void> {
 }
 
 const sdk: SdkPage = {
-  start({ url, nodeId, database, id = 'shared', type = 'doc', lacks, answerMsMax, overHttp }) {
+  start({ url, nodeId, database, id = 'shared', type = 'doc', lacks, answerMsMax, markDelayMs = 20, overHttp }) {
     const platform: BrowserStorageOptions['platform'] = lacks === undefined ? {} : { [lacks]: undefined }
     client = createClient({
       url,
@@ -112,7 +113,7 @@ const sdk: SdkPage = {
         sockets += 1
         return overHttp ? openHttp(to) : (new PageSocket(to) as never)
       },
-      limits: { connectRetryMsMin: 20, connectRetryMsMax: 200, markDelayMs: 20 },
+      limits: { connectRetryMsMin: 20, connectRetryMsMax: 200, markDelayMs },
     })
     doc = client.open(id, schema, { type })
     return codeOf(doc.ready)
