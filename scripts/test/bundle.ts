@@ -2,11 +2,11 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { build, type Plugin } from 'esbuild'
+import { type BuildOptions, build, type Plugin } from 'esbuild'
 import { root } from '../package/packages.mjs'
 import { extractRelease } from '../releases/history.mjs'
 
-export async function bundle(checkout: string, contents: string): Promise<string> {
+export async function bundle(checkout: string, contents: string, options: BuildOptions = {}): Promise<string> {
   const packages: Plugin = {
     name: 'packages',
     setup: ({ onResolve }) =>
@@ -20,6 +20,7 @@ export async function bundle(checkout: string, contents: string): Promise<string
       }),
   }
   const { outputFiles } = await build({
+    ...options,
     stdin: { contents, resolveDir: root },
     bundle: true,
     write: false,
@@ -32,11 +33,11 @@ export async function bundle(checkout: string, contents: string): Promise<string
   return outputFiles[0]?.text ?? ''
 }
 
-export async function bundleRelease(release: string, contents: string): Promise<string> {
+export async function bundleRelease(release: string, contents: string, options: BuildOptions = {}): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'joinery-release-'))
   try {
     extractRelease(release, folder, ['packages/*/src/*', 'packages/*/package.json'])
-    return await bundle(folder, contents)
+    return await bundle(folder, contents, options)
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { STORAGE_FORMAT } from '../../packages/client/src/browser/bus.ts'
 import { type ServerProcess, startServer } from '../../packages/client/test/support/server-process.ts'
-import { format } from '../../packages/storage/src/indexeddb/database.ts'
+import { compressedFormat, format } from '../../packages/storage/src/indexeddb/database.ts'
 import { startBrowser, type TestBrowser } from '../browser/chromium.ts'
 import { root } from '../package/packages.mjs'
 import { RELEASES } from '../releases/history.mjs'
@@ -17,8 +17,9 @@ const PAGE = `
   import { createClient } from '@joinery/client'
   import { browserStorage } from '@joinery/client/browser'
   import { defineSchema, list } from '@joinery/core'
-  const { url, name } = Object.fromEntries(new URLSearchParams(location.search))
-  globalThis.client = createClient({ url, tenant: 'home', nodeId: name, storage: browserStorage({ name }) })
+  const { url, name, compress } = Object.fromEntries(new URLSearchParams(location.search))
+  globalThis.client = createClient({ url, tenant: 'home', nodeId: name, storage: browserStorage({ name, compress: compress === 'true' }),
+    limits: compress === 'true' ? { journalBytesMax: 1000, markDelayMs: 10 } : {} })
   globalThis.doc = client.open(name, defineSchema({ items: list() }))`
 const [FIRST] = RELEASES as [string]
 
@@ -52,13 +53,14 @@ afterAll(async () => {
 })
 
 /** @param name of the database, the device and the document. */
-async function openTab(release: string, name: string) {
+async function openTab(release: string, name: string, compress = false) {
   const page = await browser.context.newPage()
-  await page.goto(`${origin()}/${release}?url=${server.url}&name=${name}`)
+  await page.goto(`${origin()}/${release}?url=${server.url}&name=${name}&compress=${compress}`)
   await page.evaluate('doc.ready')
   return {
     /** Resolves when the server has stored the item. */
     add: (item: string) => page.evaluate(`doc.change(({ items }) => items.push('${item}')), doc.saved()`),
+    durable: () => page.evaluate('doc.durable()'),
     items: () => page.evaluate<string[]>('doc.root.items.toJSON().toSorted()'),
     error: () => page.evaluate('client.status.lastError?.code'),
     format: () => page.evaluate(`indexedDB.databases().then((all) => all.find((db) => db.name === '${name}').version)`),
@@ -66,8 +68,8 @@ async function openTab(release: string, name: string) {
   }
 }
 
-test('tabs declare the format that the store writes', () => {
-  expect(STORAGE_FORMAT).toBe(format)
+test('tabs declare the newest format that the store opens', () => {
+  expect(STORAGE_FORMAT).toBe(compressedFormat)
 })
 
 test.each(RELEASES)('a tab of %s and new ones keep their edits, whichever holds the storage', async (release) => {
@@ -87,6 +89,27 @@ test.each(RELEASES)('a tab of %s and new ones keep their edits, whichever holds 
   await forgotten.close()
   await reloaded.add('f')
   expect([await reloaded.items(), await reloaded.format()]).toEqual([['a', 'b', 'c', 'd', 'e', 'f'], format])
+})
+
+test('compression waits for a tab of the last release, which refuses the database afterwards', async () => {
+  const [name, last, long] = ['compressed', RELEASES.at(-1) as string, 'c'.repeat(5_000)]
+  const first = await openTab(last, name)
+  await first.add('a')
+  const compressing = await openTab('today', name, true)
+  const forgotten = await openTab(last, name)
+  await first.close()
+  await forgotten.add('b')
+  expect(await forgotten.format()).toBe(format)
+  await forgotten.close()
+  await compressing.add(long)
+  await compressing.durable()
+  expect(await compressing.format()).toBe(compressedFormat)
+  await compressing.close()
+  const plain = await openTab('today', name)
+  expect(await plain.items()).toEqual(['a', 'b', long])
+  const lockedOut = await openTab(last, name)
+  await plain.close()
+  await expect.poll(lockedOut.error).toBe('CLIENT_STORAGE_DAMAGED')
 })
 
 test('a tab that cannot open the upgraded database does not block new ones', async () => {

@@ -14,6 +14,7 @@ import { possibleLoss } from './common/loss.ts'
 import { platformRandom, type RandomBytes } from './common/random.ts'
 import { type Select, sqlReads } from './common/sql-reads.ts'
 import { withStructure } from './common/structure.ts'
+import { zlibCodec } from './common/zlib-codec.ts'
 import { addressOf } from './postgres/address.ts'
 import { connectionPool } from './postgres/connection-pool.ts'
 import { openDocumentLocks } from './postgres/document-locks.ts'
@@ -38,6 +39,11 @@ export interface PostgresStoreOptions {
   readonly schema?: string
   /** Whether a store that is missing is made. Without, it is refused with `STORE_ARGUMENT`. Default true. */
   readonly mayCreate?: boolean
+  /**
+   * Converts the store for good to the format with compressed snapshots, which 0.2.0 and earlier cannot open. Refused with
+   * `STORE_LOCKED` while one of them has it open. Default false.
+   */
+  readonly compress?: boolean
   readonly limits?: Partial<PostgresLimits>
   /** Where the store id comes from. Default: the platform. */
   readonly random?: RandomBytes
@@ -58,13 +64,23 @@ const platformWait: Wait = async (ms, signal) => {
  * when all slots are taken, `STORE_FORMAT` when the schema is something else or newer, `STORE_ARGUMENT`, `STORE_IO`.
  */
 export async function postgresStore(options: PostgresStoreOptions): Promise<Store> {
-  const { random = platformRandom, mayCreate = true, schedule = setImmediate, wait = platformWait } = options
+  const {
+    random = platformRandom,
+    mayCreate = true,
+    compress = false,
+    schedule = setImmediate,
+    wait = platformWait,
+  } = options
   const limits = { ...defaultPostgresLimits, ...options.limits }
   const driver = await loadDriver('pg', () => import('pg'))
   const address = addressOf(options.url, { driver, schema: options.schema ?? 'joinery', limits })
   try {
     const { schema } = address
-    const session = await openSession({ address, slot: { schema, mayCreate, seatsMax: limits.seatsMax, random }, wait })
+    const session = await openSession({
+      address,
+      slot: { schema, mayCreate, compress, seatsMax: limits.seatsMax, random },
+      wait,
+    })
     const { slot, sender } = session
     const pool = connectionPool(address, limits.readConnectionsMax)
     const locks = openDocumentLocks({ address, sender, wait })
@@ -73,6 +89,7 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
     const adapter: Adapter<Select, PostgresTransaction> = {
       identity: slot.identity,
       lost,
+      compression: { codec: zlibCodec, isEnabled: slot.isCompressed },
       reads: currentReads(sqlReads),
       source: selectFrom(pool),
       flush: (writes) => writer.flush(writes),

@@ -16,6 +16,7 @@ import { platformRandom, type RandomBytes } from './common/random.ts'
 import { type Select, sqlReads } from './common/sql-reads.ts'
 import { withStandIn } from './common/stand-in.ts'
 import { saveCounters, withStructure } from './common/structure.ts'
+import { zlibCodec } from './common/zlib-codec.ts'
 import { loadDriver, type SqliteDriver } from './sqlite/driver.ts'
 import { storeFailure } from './sqlite/failure.ts'
 import { Group } from './sqlite/group.ts'
@@ -64,6 +65,7 @@ export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
       identity: opened.identity,
       lost,
       full,
+      compression: { codec: zlibCodec, isEnabled: true },
       reads: currentReads(sqlReads),
       source: selectFrom(opened),
       guard: (read) => group.read(read),

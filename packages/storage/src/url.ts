@@ -11,6 +11,8 @@ export interface PostgresUrl {
   readonly kind: 'postgres'
   readonly address: string
   readonly schema?: string
+  /** See `compress` of `postgresStore`. */
+  readonly compress?: boolean
   /** The address without its password: the only form that may be printed or logged. */
   readonly shown: string
 }
@@ -59,12 +61,21 @@ function parsePostgres(text: string): StoreUrl {
   }
   const schema = url.searchParams.get('schema')
   url.searchParams.delete('schema')
+  const compress = url.searchParams.get('compress') ?? 'false'
+  if (compress !== 'true' && compress !== 'false') throw new StoreUrlError('expected compress=true or compress=false')
+  url.searchParams.delete('compress')
   const address = url.href
   url.password = ''
   // A password may stand among the parameters as well.
   url.search = ''
   const shown = schema === null ? url.href : `${url.href}?schema=${encodeURIComponent(schema)}`
-  return { kind: 'postgres', address, shown, ...(schema !== null && { schema }) }
+  return {
+    kind: 'postgres',
+    address,
+    shown,
+    ...(schema !== null && { schema }),
+    ...(compress === 'true' && { compress: true }),
+  }
 }
 
 /** Opens the store. Only its own adapter is loaded: the drivers of the others would cost a tenth of the memory and of the start. */
@@ -88,7 +99,7 @@ export async function openStore(
     case 'postgres': {
       const { postgresStore } = await import('./postgres.ts')
       const schema = url.schema !== undefined && { schema: url.schema }
-      return await postgresStore({ url: url.address, ...schema, mayCreate })
+      return await postgresStore({ url: url.address, ...schema, mayCreate, compress: url.compress === true })
     }
   }
 }

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
 import { describe, expect, test } from 'vitest'
 import { diceOf } from '../src/testing/random.ts'
-import { writeGolden } from './golden/golden-content.mjs'
+import { compressible, writeCompressible, writeGolden } from './golden/golden-content.mjs'
 import { storePages } from './indexeddb/browser.ts'
 import { type Dump, dump, restore } from './indexeddb/raw.ts'
 import { commitTogether, openIn } from './indexeddb/remote-store.ts'
@@ -393,6 +393,41 @@ function golden(format: number): { readonly file: URL; readonly content: () => D
   const file = new URL(`golden/indexeddb-format-${format}.golden.json`, import.meta.url)
   return { file, content: () => JSON.parse(readFileSync(file, 'utf8')) }
 }
+
+describe('format 4', () => {
+  const { key, snapshot } = compressible
+
+  test.each([1, 2, 3])('format %i is converted on request (JOINERY_UPDATE_GOLDEN=1 writes it)', async (format) => {
+    const [page, name] = [await newPage(), newName()]
+    await restore(page, name, golden(format).content())
+    const store = await openIn(page, { name, compress: true })
+    await writeCompressible(store)
+    await expectGolden(store)
+    expect(await store.snapshot(key)).toEqual(snapshot)
+    await store.close()
+    const written = fixed(await dump(page, name))
+    if (process.env.JOINERY_UPDATE_GOLDEN) writeFileSync(golden(4).file, `${JSON.stringify(written, undefined, 2)}\n`)
+    expect(written.version).toBe(4)
+    expect(JSON.stringify(written).length - JSON.stringify(golden(3).content()).length).toBeLessThan(1_500)
+  })
+
+  test('stays readable, also without the option', async () => {
+    const [page, name] = [await newPage(), newName()]
+    await restore(page, name, golden(4).content())
+    const store = await openIn(page, { name })
+    await expectGolden(store)
+    expect(await store.snapshot(key)).toEqual(snapshot)
+  })
+
+  test('is not written without the option', async () => {
+    const [page, name] = [await newPage(), newName()]
+    const store = await openIn(page, { name })
+    await writeCompressible(store)
+    await store.close()
+    const written = await dump(page, name)
+    expect([written.version, JSON.stringify(written).length > snapshot.bytes.length]).toEqual([2, true])
+  })
+})
 
 describe('formats 2 and 3', () => {
   test('format 3 is written as it always was (JOINERY_UPDATE_GOLDEN=1 writes it)', async () => {

@@ -34,7 +34,7 @@ describe('the directory', () => {
   test('it is created with what is missing above it, for the owner only', async () => {
     const path = join(directory, 'deep', 'er')
     await visit(path, (store) => write(store, 1))
-    expect(readdirSync(path).sort()).toEqual(['fence', databaseName, 'joinery-leveldb-2'])
+    expect(readdirSync(path).sort()).toEqual(['fence', databaseName, 'joinery-leveldb-3'])
     for (const made of [join(directory, 'deep'), path, join(path, databaseName)]) {
       expect(statSync(made).mode & 0o777).toBe(0o700)
     }
@@ -107,18 +107,18 @@ describe('the format', () => {
 
   test('a store of a newer format is refused and left as it is', async () => {
     const { path } = await closedStore()
-    renameSync(join(path, databaseName), join(path, 'joinery-leveldb-3'))
-    await expectRefused(path, 'format 3')
+    renameSync(join(path, databaseName), join(path, 'joinery-leveldb-4'))
+    await expectRefused(path, 'format 4')
   })
 
-  test.each([1, 2])('a store written by format %i is read, and is of format 2 from then on', async (format) => {
+  test.each([1, 2, 3])('a store written by format %i is read, and is of format 3 from then on', async (format) => {
     const path = newPath()
     cpSync(new URL(`golden/leveldb-format-${format}`, import.meta.url), path, { recursive: true })
     const store = await levelStore({ path })
     expect(store.identity.continuous).toBe(false)
     await expectGolden(store)
     await store.close()
-    expect(readdirSync(path)).toContain('joinery-leveldb-2')
+    expect(readdirSync(path)).toContain('joinery-leveldb-3')
   })
 })
 

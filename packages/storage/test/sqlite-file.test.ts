@@ -129,6 +129,7 @@ describe('the format', () => {
       '586e716c36ca690d74179a15fc595d5362e076897419b8fa4f3ebc544fe2d77e',
       '8b78f3d7825b2e5e859069b3828bc879db63a9c152f3e9570b84c1d7c6708f65',
       '8a25fe6d9acc33c76ec6ffa2601b44c954652154f9c8f55f7862f011cff2c657',
+      'bb5874a750a4746f50f42835cbe3f8f2aa4fd5969638919b05fd452f462d4ef6',
     ])
     expect(format).toBe(digests.length)
   })
@@ -140,7 +141,7 @@ describe('the format', () => {
     return path
   }
 
-  test.each(['format-1.sqlite', 'format-2.sqlite', 'format-3.sqlite', 'format-4.sqlite'])(
+  test.each(['format-1.sqlite', 'format-2.sqlite', 'format-3.sqlite', 'format-4.sqlite', 'format-5.sqlite'])(
     'a store is read as it was written: %s',
     async (name) => {
       const path = await copied(name)

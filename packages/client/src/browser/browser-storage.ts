@@ -2,7 +2,7 @@
 import type { IndexedDbStoreOptions } from '@joinery/storage/indexeddb'
 import { defaultIndexedDbLimits } from '@joinery/storage/indexeddb/limits'
 import { afterRunning } from '@joinery/storage/indexeddb/timeout'
-import { openBasicStore } from '@joinery/storage/internal/basic-indexeddb'
+import { openBasicStore, versionFor } from '@joinery/storage/internal/basic-indexeddb'
 import { type Store, StoreError } from '@joinery/sync'
 import type { Shelf, StorageProvider } from '../storage-provider.ts'
 import { isActorFree } from './actor-lock.ts'
@@ -15,7 +15,7 @@ import type { SharedStore } from './tab-store.ts'
 
 export type { TabsPlatform }
 
-export interface BrowserStorageOptions extends Pick<IndexedDbStoreOptions, 'limits' | 'persist'> {
+export interface BrowserStorageOptions extends Pick<IndexedDbStoreOptions, 'limits' | 'persist' | 'compress'> {
   /** Name of the database within the origin; it is created when missing. */
   readonly name: string
   /** The browser's own by default. */
@@ -66,7 +66,8 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
       stop()
     }
   }
-  const earlier = earlierTabs(bus, () => formatOf(platform?.indexedDB ?? indexedDB, name), answerMsMax)
+  const wouldUpgrade = async () => (await formatOf(platform?.indexedDB ?? indexedDB, name)) < versionFor(options)
+  const earlier = earlierTabs(bus, wouldUpgrade, answerMsMax)
   return {
     ...sharedStorage(bus, openStore, answerMsMax, earlier),
     name,

@@ -17,7 +17,7 @@ interface Message {
 type Listener = (body: never, from: string) => void
 
 /** The newest format of the database that this release opens. Each tab declares it with a lock. */
-export const STORAGE_FORMAT = 2
+export const STORAGE_FORMAT = 4
 
 export class Bus {
   /** Names this tab among the others. */

@@ -15,13 +15,14 @@ export interface EarlierTabs {
   displace(tab: string): void
 }
 
-export function earlierTabs(bus: Bus, storedFormat: () => Promise<number>, answerMsMax: number): EarlierTabs {
+/** @param wouldUpgrade whether this tab would convert the database by opening it. */
+export function earlierTabs(bus: Bus, wouldUpgrade: () => Promise<boolean>, answerMsMax: number): EarlierTabs {
   return {
     async mustYield() {
       try {
         const held = await bus.held()
         const isEarlier = (name: string) => name.startsWith('tab/') && !held.has(`format/${STORAGE_FORMAT}/${name}`)
-        return [...held.keys()].some(isEarlier) && (await withTimeout(answerMsMax, storedFormat())) < STORAGE_FORMAT
+        return [...held.keys()].some(isEarlier) && (await withTimeout(answerMsMax, wouldUpgrade()))
       } catch {
         // This tab opens the database next, which reports what is wrong with it.
         return false

@@ -99,7 +99,10 @@ class AdapterStore<Source, T extends Transaction> extends BasicStore<Source, T, 
   async importDocument(document: StoredDocument, options: ImportOptions): Promise<void> {
     this.#calls.requireOpen()
     checkStoredDocument(document)
-    return this.#calls.submit(documentBytes(document), importWrite(document, options))
+    const submit = (stored: StoredDocument) =>
+      this.#calls.submit<void>(documentBytes(stored), importWrite(stored, options))
+    if (!document.snapshot) return submit(document)
+    return this.#calls.storeSnapshot(document.snapshot, (snapshot) => submit({ ...document, snapshot }))
   }
 
   async importReceipts(receipts: readonly Receipt[]): Promise<void> {

@@ -17,6 +17,7 @@ import type {
   StoreIdentity,
 } from '@joinery/sync'
 import type { Unchecked } from './checksums.ts'
+import type { Compression } from './compression.ts'
 import type { Outcome } from './outcome.ts'
 
 export type Answer<T> = T | Promise<T>
@@ -114,6 +115,8 @@ export interface BasicAdapter<Source, T extends Transaction, Queries = BasicRead
   readonly identity: StoreIdentity
   readonly reads: Queries
   readonly source: Source
+  /** Absent where snapshots are stored as they are. */
+  readonly compression?: Compression
   /** Runs each read, where there is more to it than the read itself. */
   readonly guard?: <R>(read: () => Answer<R>) => Answer<R>
   /** Stores writes in one transaction and answers when it is durable. Must neither throw nor reject. */

@@ -14,7 +14,7 @@ import type {
 import { cursorAfter, idOfCursor } from '@joinery/sync/internal/store'
 import type { BasicReads, HostValue, Transaction } from './adapter.ts'
 import { checkCommitArguments, checkCompactionArguments, checkLogArguments } from './arguments.ts'
-import { readEntries, readHead, readSnapshot } from './checked-reads.ts'
+import { readEntries, readHead } from './checked-reads.ts'
 import { checkedHead, checkedValue } from './checked-records.ts'
 import type { StoreCalls } from './store-calls.ts'
 import { commitWrite, compactionWrite, valueWrite } from './writes.ts'
@@ -45,14 +45,15 @@ export class BasicStore<Source, T extends Transaction, Queries extends BasicRead
   }
 
   snapshot(key: DocumentKey): Promise<StoredSnapshot | undefined> {
-    return this.#calls.run((ask) => readSnapshot(ask, key))
+    return this.#calls.snapshot(key)
   }
 
   async compact(key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number): Promise<void> {
     this.#calls.requireOpen()
     checkCompactionArguments(snapshot, keepAfter)
-    const bytes = snapshot.bytes.byteLength + snapshot.attributes.length
-    return this.#calls.submit(bytes, compactionWrite(key, snapshot, keepAfter))
+    return this.#calls.storeSnapshot(snapshot, (stored) =>
+      this.#calls.submit(stored.bytes.byteLength + stored.attributes.length, compactionWrite(key, stored, keepAfter)),
+    )
   }
 
   async documents(tenant: string, options: ListOptions): Promise<Page<DocumentHead>> {

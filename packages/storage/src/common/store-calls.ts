@@ -1,10 +1,11 @@
 /** The way of all calls from a store to its adapter: writes go through the queue, failures become refusals, and closing waits for calls under way. */
-import type { Page, PageOptions } from '@joinery/sync'
+import type { DocumentKey, Page, PageOptions, StoredSnapshot } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
-import type { Answer, BasicAdapter, Range, Transaction, Write } from './adapter.ts'
+import type { Answer, BasicAdapter, BasicReads, Range, Transaction, Write } from './adapter.ts'
 import { checkLimit } from './arguments.ts'
-import { type Ask, readIntact } from './checked-reads.ts'
+import { type Ask, readIntact, readSnapshot } from './checked-reads.ts'
 import type { Unchecked } from './checksums.ts'
+import { compressed, decompressed, isToCompress } from './compression.ts'
 import type { QueueLimits } from './limits.ts'
 import { type WriteQueue, writeQueue } from './write-queue.ts'
 
@@ -21,12 +22,16 @@ interface Listing<Source, Queries, T, Place> {
   readonly check: (found: Unchecked<T>) => T
 }
 
-export class StoreCalls<Source, Writing extends Transaction, Queries> {
+export class StoreCalls<Source, Writing extends Transaction, Queries extends BasicReads<Source>> {
   readonly submit: WriteQueue<Write<Writing>>['submit']
   readonly #queue: WriteQueue<Write<Writing>>
   readonly #adapter: BasicAdapter<Source, Writing, Queries>
   /** Calls that the queue does not know of. */
   readonly #underWay = new Set<unknown>()
+  /** One snapshot is compressed at a time: flushes need the same threads. */
+  #compressing: Promise<unknown> = Promise.resolve()
+  #compressingBytes = 0
+  readonly #limits: QueueLimits
   #closing: Promise<void> | undefined
 
   constructor(adapter: BasicAdapter<Source, Writing, Queries>, { limits, schedule }: AdapterStoreOptions) {
@@ -34,6 +39,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries> {
     this.#queue = writeQueue({ flush: (writes) => adapter.flush(writes), schedule, after, limits })
     this.submit = this.#queue.submit
     this.#adapter = adapter
+    this.#limits = limits
   }
 
   close(): Promise<void> {
@@ -50,6 +56,32 @@ export class StoreCalls<Source, Writing extends Transaction, Queries> {
     } catch (error) {
       throw this.#adapter.failure(error, 'the store did not close cleanly')
     }
+  }
+
+  snapshot(key: DocumentKey): Promise<StoredSnapshot | undefined> {
+    const { compression } = this.#adapter
+    return this.run(async (ask) => {
+      const stored = await readSnapshot(ask, key)
+      return stored && compression ? decompressed(compression.codec, key, stored) : stored
+    })
+  }
+
+  /** Calls `submit` with a snapshot as it is to be stored. Other writes do not wait for its compression. */
+  storeSnapshot(snapshot: StoredSnapshot, submit: (stored: StoredSnapshot) => Promise<void>): Promise<void> {
+    const { compression } = this.#adapter
+    if (!compression || !isToCompress(compression, snapshot)) return submit(snapshot)
+    const { length } = snapshot.bytes
+    if (this.#compressingBytes > 0 && this.#compressingBytes + length > this.#limits.queueBytesMax) {
+      throw new StoreError('STORE_BUSY', 'too many writes wait')
+    }
+    this.#compressingBytes += length
+    const stored = this.#compressing.then(() => this.attempt(() => compressed(compression.codec, snapshot)))
+    const leave = (): void => {
+      this.#compressingBytes -= length
+    }
+    // The caller gets an error from `stored`.
+    this.#compressing = stored.then(leave, leave)
+    return this.run(() => stored.then(submit))
   }
 
   async page<T, Place>(

@@ -1,7 +1,10 @@
 /** What `browserStorage` loads: the same database as `openIndexedDbStore` opens, with only the methods that clients call. */
 import { BasicStore } from '../common/basic-store.ts'
 import { StoreCalls } from '../common/store-calls.ts'
+import { versionFor } from './database.ts'
 import { type IndexedDbStore, type IndexedDbStoreOptions, openWith } from './open.ts'
+
+export { versionFor }
 
 type Basic = Pick<IndexedDbStore, keyof BasicStore<never, never, never> | 'persisted' | 'lost'>
 

@@ -6,12 +6,13 @@ import { platformRandom, type RandomBytes } from '../common/random.ts'
 import type { AdapterStoreOptions } from '../common/store-calls.ts'
 import { basicReads } from './basic-reads.ts'
 import { Connection } from './connection.ts'
-import { openDatabase } from './database.ts'
+import { compressedFormat, openDatabase, versionFor } from './database.ts'
 import { storeFailure } from './failure.ts'
 import { groupOver } from './group.ts'
 import { takeLease } from './lease.ts'
 import { defaultIndexedDbLimits, type IndexedDbLimits } from './limits.ts'
 import { browserPlatform, type IndexedDbPlatform } from './platform.ts'
+import { streamCodec } from './stream-codec.ts'
 import { withTimeout } from './timeout.ts'
 import type { IndexedDbTransaction } from './transaction.ts'
 import { type Hold, holdLock } from './web-lock.ts'
@@ -32,6 +33,11 @@ export interface IndexedDbStoreOptions {
    * choose the moment says `false` here and calls `navigator.storage.persist()` itself.
    */
   readonly persist?: boolean
+  /**
+   * Converts the database for good to the format with compressed snapshots, which 0.2.0 and earlier cannot open. Ignored in
+   * browsers without `CompressionStream`. Default `false`.
+   */
+  readonly compress?: boolean
   /** Where store id and fencing token come from. Default: the platform. */
   readonly random?: RandomBytes
   /** Default: what the browser has. */
@@ -69,7 +75,7 @@ export async function openWith<S extends object>(
     const wait = whenLocked === 'wait'
     if (locks) hold = await holdLock({ locks, name, wait, signal })
     const { answerMsMax } = limits
-    const database = await openDatabase({ indexedDB, name, answerMsMax })
+    const database = await openDatabase({ indexedDB, name, answerMsMax, version: versionFor(options) })
     connection = new Connection({ database, random, release: () => hold?.release() })
     const { identity, end } = hold
       ? await withTimeout(answerMsMax, heldBy(hold, connection))
@@ -79,6 +85,7 @@ export async function openWith<S extends object>(
       identity,
       reads: basicReads,
       source: owner,
+      compression: { codec: streamCodec, isEnabled: database.version === compressedFormat },
       guard: (read) => withTimeout(answerMsMax, read() as Promise<never>),
       flush: groupOver(owner, answerMsMax),
       failure: (error, doing) => owner.failure(error, doing),

@@ -24,8 +24,9 @@ import { decode, record } from './record-codec.ts'
  *
  * 1. The first.
  * 2. Records begin with a checksum. Those of format 1 stay as they are.
+ * 3. Snapshots may be compressed (`common/compression.ts`).
  */
-export const format = 2
+export const format = 3
 
 /** The identity of the store, and the last position. It is not derived from the log, whose last entry may be compacted away. */
 export interface StoreRecord extends StoreMark {

@@ -9,6 +9,7 @@ import { type Presence, watchPresence } from '../common/presence.ts'
 import { platformRandom, type RandomBytes } from '../common/random.ts'
 import { withStandIn } from '../common/stand-in.ts'
 import { saveCounters, withStructure } from '../common/structure.ts'
+import { zlibCodec } from '../common/zlib-codec.ts'
 import { storeFailure } from './failure.ts'
 import { groupOver } from './group.ts'
 import { defaultLevelLimits, type LevelLimits } from './limits.ts'
@@ -50,6 +51,7 @@ export async function storeOver(
       identity: opened.established.identity,
       lost: Promise.race([lost, opened.tables.damaged]),
       full,
+      compression: { codec: zlibCodec, isEnabled: true },
       reads: currentReads(levelReads),
       source,
       guard,

@@ -1,6 +1,7 @@
 import { StoreError } from '@joinery/sync'
 import type { Client } from 'pg'
 import { migrateCompatibly } from './compatible-migrations.ts'
+import { COMPRESSED_FORMAT } from './compressed-format.ts'
 
 /**
  * The tables, as numbered steps. A change of the schema is a new step at the end, with its reason; the steps before it are
@@ -116,7 +117,10 @@ export async function migrate(client: Client, { schema, mayCreate }: MigrateOpti
       'CREATE TABLE migrations (version integer PRIMARY KEY, applied_at timestamptz NOT NULL DEFAULT now())',
     )
   }
-  const applied = await client.query<{ version: number | null }>('SELECT max(version) AS version FROM migrations')
+  const applied = await client.query<{ version: number | null }>(
+    'SELECT max(version) AS version FROM migrations WHERE version <> $1',
+    [COMPRESSED_FORMAT],
+  )
   const version = applied.rows[0]!.version ?? 0
   if (version > migrations.length) {
     const known = `this version knows those up to ${migrations.length}`

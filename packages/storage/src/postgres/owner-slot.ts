@@ -3,8 +3,10 @@ import { missingStepsValue } from '@joinery/sync/internal'
 import type { Client } from 'pg'
 import { notedSteps } from '../common/identity.ts'
 import { newStoreId, type RandomBytes } from '../common/random.ts'
+import { enableCompression, isCompressed } from './compressed-format.ts'
 import { placeOf } from './connect.ts'
 import { stateOf } from './failure.ts'
+import { compressionLock, lockNumber, seatLock } from './lock-names.ts'
 import { migrate } from './migrations.ts'
 import { restoreWitnesses } from './value-witnesses.ts'
 
@@ -14,24 +16,26 @@ export interface OwnerSlot {
   readonly fence: string
   readonly place: string
   readonly identity: StoreIdentity
+  /** Whether the store had the format with compressed snapshots when the slot was claimed. */
+  readonly isCompressed: boolean
 }
 
 export interface OwnerSlotOptions {
   readonly schema: string
   readonly mayCreate: boolean
+  readonly compress: boolean
   readonly seatsMax: number
   readonly random: RandomBytes
 }
 
-/** 64 bits of a name: advisory locks are numbers, shared by all that use the database. */
-const lockNumber = "hashtextextended('joinery/' || $1, 0)"
-
 /** Takes the lock of a slot until the connection ends, unless another connection has it. */
 export async function tryLock(client: Client, schema: string, slot: number): Promise<boolean> {
   const { rows } = await client.query<{ locked: boolean }>(`SELECT pg_try_advisory_lock(${lockNumber}) AS locked`, [
-    `${schema}/seat/${slot}`,
+    seatLock(schema, slot),
   ])
-  return rows[0]!.locked
+  const { locked } = rows[0]!
+  if (locked) await client.query(`SELECT pg_advisory_lock_shared(${lockNumber})`, [compressionLock(schema, slot)])
+  return locked
 }
 
 /** The missing writes of the store that this one was migrated from, until their loss is accepted. */
@@ -49,6 +53,7 @@ export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions):
     // One opener at a time: two must neither migrate nor rename the store together.
     await client.query(`SELECT pg_advisory_xact_lock(${lockNumber})`, [`${options.schema}/open`])
     await migrate(client, options)
+    if (options.compress) await enableCompression(client, options.schema)
     const number = await firstFreeSlot(client, options)
     const place = await placeOf(client)
     const { storeId, isNew } = await establishStore(client, place, options.random)
@@ -64,7 +69,7 @@ export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions):
     // A slot that was free while the store took another id continues nothing.
     const continuous = !isNew && before.rows[0]?.store_id === storeId
     const identity = { storeId, continuous, seat: `${number}`, ...(missingSteps > 0 && { missingSteps }) }
-    return { number, fence: taken.rows[0]!.fence, place, identity }
+    return { number, fence: taken.rows[0]!.fence, place, identity, isCompressed: await isCompressed(client) }
   } catch (error) {
     // The connection is given up by the caller, and the transaction with it.
     throw refusalOf(error, options.schema)

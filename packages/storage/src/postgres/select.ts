@@ -1,5 +1,6 @@
 import type { StoredUse } from '@joinery/sync'
 import type { Pool } from 'pg'
+import { MARKER } from '../common/compression.ts'
 import type { QueryName, Select } from '../common/sql-reads.ts'
 import { toBytes } from '../common/text.ts'
 import { isFull } from './connection-pool.ts'
@@ -60,8 +61,12 @@ export function selectFrom(pool: Pool): Select {
   }
 }
 
+/** Reads only the header of a snapshot (`common/compression.ts`). */
+const PLAIN_LENGTH = `CASE substring(bytes FOR 8) WHEN decode('${Buffer.from(MARKER).toString('hex')}', 'hex')
+  THEN ('x' || encode(substring(bytes FROM 9 FOR 4), 'hex'))::bit(32)::bigint ELSE octet_length(bytes) END`
+
 const USAGE = `SELECT (SELECT count(*) FROM documents WHERE tenant = named.tenant AND NOT deleted) AS documents,
-    (SELECT coalesce(sum(octet_length(bytes)), 0) FROM snapshots WHERE tenant = named.tenant)
+    (SELECT coalesce(sum(${PLAIN_LENGTH}), 0) FROM snapshots WHERE tenant = named.tenant)
     + (SELECT coalesce(sum(octet_length(change)), 0) FROM log WHERE tenant = named.tenant AND ends IS NULL) AS bytes
   FROM tenants AS named WHERE name = $1`
 

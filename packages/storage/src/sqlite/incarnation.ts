@@ -7,6 +7,7 @@ import type { DocumentKey } from '@joinery/sync'
 import { entryChecksum, headChecksum, snapshotChecksum } from '../common/checksums.ts'
 import { type EntryRow, entryOf, type HeadRow, headOf, type SnapshotRow } from '../common/sql-reads.ts'
 import { toBytes, toText } from '../common/text.ts'
+import { plainBytesSync } from '../common/zlib-codec.ts'
 
 interface Found {
   readonly name: 'log' | 'snapshot'
@@ -31,7 +32,8 @@ function ofEntry(key: DocumentKey, row: EntryRow): string | undefined {
 }
 
 function ofSnapshot(key: DocumentKey, { version, bytes, attributes, checksum }: SnapshotRow): string | undefined {
-  const incarnation = namedIn(bytes)
+  const plain = plainBytesSync(bytes)
+  const incarnation = plain && namedIn(plain)
   if (incarnation === undefined) return undefined
   const snapshot = { version: Number(version), incarnation, bytes, attributes: toText(attributes) }
   return Number(checksum) === snapshotChecksum(key, snapshot) ? incarnation : undefined

@@ -108,6 +108,12 @@ ALTER TABLE receipts ADD COLUMN checksum INTEGER;
 ALTER TABLE host_values ADD COLUMN checksum INTEGER;
 CREATE INDEX host_values_names ON host_values (name);
 `,
+  // 5. Snapshots may be compressed (`common/compression.ts`). Their plain length counts for quotas. It is read from
+  // the index, because in the row it lies behind all the bytes.
+  `
+ALTER TABLE snapshots ADD COLUMN plain_length INTEGER;
+CREATE INDEX snapshots_plain ON snapshots (document, plain_length) WHERE plain_length IS NOT NULL;
+`,
 ]
 
 /** "JNRY" in the header of the file tells a store from any other SQLite database. */

@@ -44,7 +44,9 @@ const queries: Readonly<Record<QueryName | UnindexedQuery | UsageQuery, string>>
   value: 'SELECT value, checksum FROM host_values WHERE name = ?',
   values: 'SELECT name, value, checksum FROM host_values WHERE name >= ? AND name < ? ORDER BY name',
 
-  sizes: `SELECT id, coalesce((SELECT length(bytes) FROM snapshots WHERE snapshots.document = documents.document), 0)
+  sizes: `SELECT id, coalesce((SELECT plain_length FROM snapshots INDEXED BY snapshots_plain
+        WHERE snapshots.document = documents.document AND plain_length IS NOT NULL),
+      (SELECT length(bytes) FROM snapshots WHERE snapshots.document = documents.document), 0)
     + coalesce((SELECT sum(length(change)) FROM log
       WHERE log.document = documents.document AND ends IS NULL AND young IS NULL AND entry <= ?), 0) AS bytes
     FROM documents WHERE ${ofTenant} AND deleted = 0 AND id >= ? ORDER BY id LIMIT ?`,
@@ -85,7 +87,7 @@ const others = {
     WHERE tenant = (SELECT tenant FROM tenants WHERE name = ?) AND coalesce(position, entry) = ? AND young IS NULL`,
 
   putSnapshot:
-    'INSERT OR REPLACE INTO snapshots (document, version, bytes, attributes, checksum) VALUES (?, ?, ?, ?, ?)',
+    'INSERT OR REPLACE INTO snapshots (document, version, bytes, attributes, checksum, plain_length) VALUES (?, ?, ?, ?, ?, ?)',
   dropSnapshot: 'DELETE FROM snapshots WHERE document = ?',
 
   putReceipt: `INSERT INTO receipts (tenant, scope, key, request_hash, answer, expires_at_ms, checksum)

@@ -8,6 +8,7 @@ import {
   type Unchecked,
   valueChecksum,
 } from '../common/checksums.ts'
+import { plainLength } from '../common/compression.ts'
 import { positionTaken } from '../common/rules.ts'
 import { type HeadRow, headOf } from '../common/sql-reads.ts'
 import { toBytes } from '../common/text.ts'
@@ -99,7 +100,14 @@ export class SqliteTransaction implements Transaction {
   putSnapshot(key: DocumentKey, snapshot: StoredSnapshot): void {
     const { version, bytes, attributes } = snapshot
     const checksum = snapshotChecksum(key, snapshot)
-    this.#context.statements.putSnapshot.run(this.#numbers!.document, version, bytes, toBytes(attributes), checksum)
+    this.#context.statements.putSnapshot.run(
+      this.#numbers!.document,
+      version,
+      bytes,
+      toBytes(attributes),
+      checksum,
+      plainLength(bytes) ?? null,
+    )
   }
 
   cutLog(_: DocumentHead, upTo: number): void {

@@ -46,3 +46,21 @@ export async function writeGolden(store) {
   await store.importDocument({ head, log: [entry(1, 3), entry(2, 9)] }, { arrival: 'kept' })
   await store.setValue('name\0', 'value \u{1f600}')
 }
+
+export const compressible = {
+  key: { tenant: 'compressed', id: 'doc' },
+  snapshot: {
+    version: 1,
+    incarnation: 'life-1',
+    bytes: new TextEncoder().encode('again and '.repeat(500)),
+    attributes: '',
+  },
+}
+
+/** What the golden files of formats with compression hold besides. */
+export async function writeCompressible(store, bytes = compressible.snapshot.bytes) {
+  const { key, snapshot } = compressible
+  const entries = [{ change: Uint8Array.of(1), attributes: '' }]
+  await store.commit({ key, kind: 'begin', expectedVersion: 0, incarnation: 'life-1', attributes: '', entries })
+  await store.compact(key, { ...snapshot, bytes }, 1)
+}

@@ -7,7 +7,7 @@ import { openDatabase } from '../../src/indexeddb/database.ts'
 import { type IndexedDbStore, type IndexedDbStoreOptions, openIndexedDbStore } from '../../src/indexeddb.ts'
 import { writeForever } from '../crash/steps.mjs'
 
-export type OpenOptions = Pick<IndexedDbStoreOptions, 'name' | 'whenLocked' | 'persist' | 'limits'> & {
+export type OpenOptions = Pick<IndexedDbStoreOptions, 'name' | 'whenLocked' | 'persist' | 'limits' | 'compress'> & {
   /** Gives up waiting after this. */
   readonly giveUpMs?: number
 }
@@ -47,7 +47,7 @@ const storePage = {
   lost: (handle: number) => stores[handle]!.lost.then(({ code }) => code),
   /** Opens the database as a later version of the package will. */
   openNewer: (name: string) =>
-    answer(async () => (await openDatabase({ indexedDB, name, version: 3, answerMsMax: 1_000 })).close()),
+    answer(async () => (await openDatabase({ indexedDB, name, version: 5, answerMsMax: 1_000 })).close()),
   /** Writes without end; the page reports by the function `report`, which the tests provide. */
   async write(name: string, seed: number): Promise<void> {
     const store = await openIndexedDbStore({ name })

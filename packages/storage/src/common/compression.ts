@@ -1,0 +1,62 @@
+/**
+ * Compressed snapshots. Adapters store them, and compute their checksums, like any other bytes:
+ * `MARKER`, the plain length (32 bits, big-endian), and a zlib stream (RFC 1950). This layout never changes.
+ */
+import type { DocumentKey, StoredSnapshot } from '@joinery/sync'
+import { damaged } from './checked-records.ts'
+
+/** No encoding of a document begins like this. */
+export const MARKER: readonly number[] = [0xff, 0x4a, 0x4e, 0x52, 0x59, 0x7a, 0x00, 0x01]
+export const HEADER_BYTES = 12
+
+/** Smaller snapshots gain too little. */
+const PLAIN_BYTES_MIN = 512
+/** Larger ones are stored as they are, so no record inflates to more. */
+export const PLAIN_BYTES_MAX = 268_435_456
+
+export interface Codec {
+  deflate(bytes: Uint8Array): Promise<Uint8Array>
+  /** Rejects if the stream is damaged, and as soon as it yields more than `bytesMax`. */
+  inflate(bytes: Uint8Array, bytesMax: number): Promise<Uint8Array>
+}
+
+export interface Compression {
+  readonly codec: Codec
+  /** False while earlier releases may open the store. Compressed snapshots are read in any case. */
+  readonly isEnabled: boolean
+}
+
+/** Returns undefined for bytes that are not compressed. */
+export function plainLength(bytes: Uint8Array): number | undefined {
+  if (bytes.length < HEADER_BYTES || MARKER.some((byte, i) => byte !== bytes[i])) return undefined
+  return new DataView(bytes.buffer, bytes.byteOffset).getUint32(MARKER.length)
+}
+
+/** Plain bytes that look compressed are always compressed, so that they are read back as they were. */
+export function isToCompress({ isEnabled }: Compression, { bytes }: StoredSnapshot): boolean {
+  const isWorthIt = isEnabled && bytes.length >= PLAIN_BYTES_MIN && bytes.length <= PLAIN_BYTES_MAX
+  return isWorthIt || plainLength(bytes) !== undefined
+}
+
+export async function compressed(codec: Codec, snapshot: StoredSnapshot): Promise<StoredSnapshot> {
+  const plain = snapshot.bytes
+  const stream = await codec.deflate(plain)
+  if (HEADER_BYTES + stream.length >= plain.length && plainLength(plain) === undefined) return snapshot
+  const bytes = new Uint8Array(HEADER_BYTES + stream.length)
+  bytes.set(MARKER)
+  new DataView(bytes.buffer).setUint32(MARKER.length, plain.length)
+  bytes.set(stream, HEADER_BYTES)
+  return { ...snapshot, bytes }
+}
+
+/** Rejects with `DamagedRecordError`. */
+export async function decompressed(codec: Codec, key: DocumentKey, snapshot: StoredSnapshot): Promise<StoredSnapshot> {
+  const length = plainLength(snapshot.bytes)
+  if (length === undefined) return snapshot
+  if (length > PLAIN_BYTES_MAX) throw damaged('snapshot', key)
+  const bytes = await codec.inflate(snapshot.bytes.subarray(HEADER_BYTES), length).catch((cause: unknown) => {
+    throw Object.assign(damaged('snapshot', key), { cause })
+  })
+  if (bytes.length !== length) throw damaged('snapshot', key)
+  return { ...snapshot, bytes }
+}

@@ -1,0 +1,32 @@
+/** Compression in browsers. */
+import type { Codec } from '../common/compression.ts'
+
+/** Browsers transform each piece whole before any output can be read, and a byte can inflate to a thousand. */
+const PIECE_BYTES = 16_384
+
+function piped(bytes: Uint8Array, through: GenericTransformStream): ReadableStream<Uint8Array> {
+  let at = 0
+  return new ReadableStream({
+    pull(source) {
+      source.enqueue(bytes.subarray(at, at + PIECE_BYTES))
+      at += PIECE_BYTES
+      if (at >= bytes.length) source.close()
+    },
+  }).pipeThrough(through)
+}
+
+export const streamCodec: Codec = {
+  deflate: async (bytes) =>
+    new Uint8Array(await new Response(piped(bytes, new CompressionStream('deflate'))).arrayBuffer()),
+  async inflate(bytes, bytesMax) {
+    const plain = new Uint8Array(bytesMax)
+    let length = 0
+    const write = (piece: Uint8Array): void => {
+      // Throws beyond the end, which cancels the stream.
+      plain.set(piece, length)
+      length += piece.length
+    }
+    await piped(bytes, new DecompressionStream('deflate')).pipeTo(new WritableStream({ write }))
+    return plain.subarray(0, length)
+  },
+}
