@@ -32,6 +32,7 @@ const suites = {
   records: './records/suite.mjs',
   server: './server/suite.mjs',
   'several-servers': './several-servers/suite.mjs',
+  storage: './storage/suite.mjs',
   replication: './replication/suite.mjs',
 }
 

@@ -23,8 +23,8 @@ async function bundled(entry, options) {
 }
 
 /** Isolated, so that the clock of the page is exact. */
-async function servePage() {
-  const code = await bundled('page.mjs', { platform: 'browser', target: 'es2022', minify: true })
+async function servePage({ script = 'page.mjs', plugins = [] } = {}) {
+  const code = await bundled(script, { platform: 'browser', target: 'es2022', minify: true, plugins })
   const page = '<!doctype html><meta charset="utf-8"><title>bench</title><script type="module" src="/page.js"></script>'
   const server = createServer((request, response) => {
     const isScript = request.url === '/page.js'
@@ -59,9 +59,9 @@ async function startServer(directory, origin) {
 }
 
 /** Runs with a stage that is gone afterwards. */
-export async function onStage(run) {
+export async function onStage(run, pageOptions) {
   const directory = mkdtempSync(join(tmpdir(), 'joinery-bench-client-'))
-  const pages = await servePage()
+  const pages = await servePage(pageOptions)
   const server = await startServer(directory, pages.url)
   const { startBrowser } = await loadHarness()
   const browsers = []
@@ -75,6 +75,7 @@ export async function onStage(run) {
     const browser = await newBrowser()
     return await run({
       url: server.url,
+      directory,
       browser,
       newBrowser,
       version: browser.browser.version(),
