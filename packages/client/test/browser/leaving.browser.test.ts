@@ -100,6 +100,8 @@ test('a tab that is loaded anew goes on beside the one that has the storage', as
 async function startBurst(name: string) {
   const options = { nodeId: name, database: name, id: name, markDelayMs: 600_000 }
   const tab = await started(options)
+  // Steps are recorded from the first use of undo.
+  await tab.undo()
   const made: string[] = []
   const uncommitted = (of: string) => Object.keys(localStorage).filter((key) => key.includes(of)).length
   while ((await tab.page.evaluate(uncommitted, name)) < 2) {
