@@ -12,9 +12,10 @@ import { MARKER, MARKER_BEFORE } from './blocks.ts'
 import type { Format } from './formats.ts'
 import { isSource } from './merge/inherited.ts'
 import { historyOf, unchangedAttributes, type Value } from './merge/values.ts'
-import { isMark } from './names.ts'
+import { INSIDE, isMark } from './names.ts'
 import type { RichIndex } from './rich-index.ts'
 import { coveredBy } from './runs.ts'
+import { tableHistory } from './tables/in-table.ts'
 import { isReproducible } from './units.ts'
 
 /** A value that a range shall have. */
@@ -90,9 +91,14 @@ export class FormatWriter {
     }
     if (!isNeeded) return
     const key = this.#newId()
-    const times = isPlain ? undefined : historyOf(wanted, overwritten, site, authorOf(key))
+    const times = isPlain ? undefined : this.#historyOf(wanted, overwritten, key)
     const history = inherited.length > 0 ? { ...times, inherited } : times
     this.add({ ...wanted, history }, key, timeMicros > 0 ? { timeMicros } : undefined)
+  }
+
+  #historyOf(wanted: Wanted, overwritten: readonly Format[], key: string): Format['history'] {
+    if (wanted.name !== INSIDE) return historyOf(wanted, overwritten, this.#formats[$.place].site, authorOf(key))
+    return tableHistory(this.#index.containers.around(wanted.value?.toString()), overwritten)
   }
 
   /** Gives a format an earlier end. It keeps its age. */

@@ -5,6 +5,7 @@ import { type Attributes, PARAGRAPH, type Run } from './blocks.ts'
 import type { Format } from './formats.ts'
 import { BLOCK, INSIDE, MARKS, PLACE, REMOVED, TYPE } from './names.ts'
 import { runsOf } from './runs.ts'
+import { yieldsTo } from './tables/in-table.ts'
 import { hiddenAt } from './units.ts'
 
 /** A block as it is stored: between two units of the text. */
@@ -71,8 +72,14 @@ function headAt(
   home?: JsonValue,
 ): Pick<StoredBlock, 'type' | 'attrs' | 'inside' | 'place'> {
   const found: Record<string, JsonValue> = {}
-  for (const { name, value, from, to } of formats) {
+  let container: Format | undefined
+  for (const format of formats) {
+    const { name, value, from, to } = format
     if (from > marker || to <= marker) continue
+    if (name === INSIDE) {
+      if (yieldsTo(format, container)) continue
+      container = format
+    }
     if (name !== PLACE && name !== MARKS && !name.startsWith(BLOCK)) continue
     if (value === null) delete found[name]
     else found[name] = value

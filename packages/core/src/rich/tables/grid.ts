@@ -45,7 +45,7 @@ export interface Grid {
   readonly isWhole: boolean
 }
 
-const isTable = ({ type }: Wrapper): boolean => type === 'table'
+export const isTable = ({ type }: Wrapper): boolean => type === 'table'
 const isRow = ({ type }: NodeHead): boolean => /row$/i.test(type)
 
 /** The cells around a block, the outermost first. */
