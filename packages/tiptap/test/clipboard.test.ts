@@ -119,7 +119,11 @@ test('copied cells keep the suggestions in their text', async () => {
   expect(await outcome()).toEqual(['Pay\nPay\n100 now.\n100 now.\nz', 'ada: 100,275', 'ada: 100,275'])
 })
 
-test('a paste that a plugin rewrites is refused, since its old words cannot be marked', async () => {
+test.each([
+  ['Pay', 'Transfer', 'Transfer 100 now.', 'Transfer 275 now.'],
+  ['now.', '', 'Pay 100 ', 'Pay 275 '],
+  ['10', '48', 'Pay 480 now.', 'Pay 275 now.'],
+])('a paste keeps its suggestion if a plugin replaces "%s" with "%s"', async (word, by, rejected, accepted) => {
   const onError = vi.fn()
   const editor = open('ada', { onError })
   await settled()
@@ -128,12 +132,16 @@ test('a paste that a plugin rewrites is refused, since its old words cannot be m
   selectSentence(editor)
   editor.registerPlugin(
     new Plugin({
-      appendTransaction: ([first], _, { tr, selection }) =>
-        first?.getMeta('paste') ? tr.delete(selection.to - 1, selection.to) : undefined,
+      appendTransaction: ([first], _, { tr, selection: { $to } }) => {
+        const from = $to.start() + $to.parent.textContent.indexOf(word)
+        return first?.getMeta('paste') ? tr.insertText(by, from, from + word.length) : undefined
+      },
     }),
   )
   paste(editor, copy(editor))
   await settled()
-  expect(`${onError.mock.calls}`).toMatch('paste it as plain text')
-  expect(editor.getText()).toBe('Pay 100275 now.\n\nEnd:')
+  expect(onError).not.toHaveBeenCalled()
+  expect(`${editor.doc.root.body}`).toBe(`Pay 100 now.\nEnd:${rejected}`)
+  editor.commands.acceptAllSuggestions()
+  expect(`${editor.doc.root.body}`).toBe(`Pay 275 now.\nEnd:${accepted}`)
 })

@@ -10,6 +10,7 @@ import type { EditorState } from 'prosemirror-state'
 import type { Transform } from 'prosemirror-transform'
 import type { EditorView } from 'prosemirror-view'
 import type { Binding } from '../binding.ts'
+import { diff } from '../diff.ts'
 import { afterNextEdit, attached } from '../editor/attachment.ts'
 import { type EditorRange, type ExcerptUnit, excerptOf, storedUnits, stringOf } from './excerpt.ts'
 
@@ -70,10 +71,24 @@ export function pasteWithSuggestions(pasted: Slice, view: EditorView): Slice {
 
 function suggestAgain(copy: Copy, transforms: readonly Transform[], binding: Binding, text: RichText): void {
   const excerpt = excerptOf(binding.doc.content, pastedRanges(transforms))
-  const start = stringOf(excerpt).indexOf(copy.string)
-  if (start >= 0) pasteSuggestions(text, copy.parts, storedUnits(excerpt.slice(start), binding, text))
-  else if (copy.settled !== copy.shown)
-    throw new Error('text with suggestions was not pasted, because the editor changed it; paste it as plain text')
+  const stored = storedUnits(excerpt, binding, text)
+  const units = offsetsIn(stringOf(excerpt), copy.string).map((offset) => stored[offset])
+  pasteSuggestions(text, copy.parts, units)
+}
+
+/** Where each copied unit is in the pasted text, which plugins may have changed; -1 if it is missing. */
+function offsetsIn(pasted: string, copied: string): number[] {
+  const start = pasted.indexOf(copied)
+  const offsets: number[] = []
+  let next = Math.max(0, start)
+  for (const { from, to, nextFrom, nextTo } of start < 0 ? diff(copied, pasted) : []) {
+    while (offsets.length < from) offsets.push(next++)
+    // A replacement of the same length, such as a typographic quote, stands for the original.
+    while (offsets.length < to) offsets.push(to - from === nextTo - nextFrom ? next++ : -1)
+    next = nextTo
+  }
+  while (offsets.length < copied.length) offsets.push(next++)
+  return offsets
 }
 
 /** What the first transform has inserted, in the document after the last. */
