@@ -95,6 +95,9 @@ export class BlockWriter {
     else {
       this.#storeOrder()
       this.#index.whileTorn(write)
+      // A deleted first block stays behind when the rest of its container moves, which then counts as torn.
+      if (this.#hasMoves && this.#index.rare.some(deletesFirst))
+        this.#restore(this.#index.whileTorn(() => this.#index.order))
     }
   }
 

@@ -6,7 +6,7 @@ import * as tables from '@tiptap/pm/tables'
 import fc from 'fast-check'
 import { splitBlock } from 'prosemirror-commands'
 import type { Node } from 'prosemirror-model'
-import type { Command } from 'prosemirror-state'
+import { type Command, EditorState } from 'prosemirror-state'
 import { expect, test } from 'vitest'
 import { toggleSuggesting } from '../../src/suggestions.ts'
 import { type Editor, setContent } from '../editor.ts'
@@ -53,8 +53,16 @@ function edit(editor: Editor, [, does, at, other]: Step, letter: string): void {
   if (does === 'mergeCells' && tables.inSameTable(doc.resolve(cell), doc.resolve(corner)))
     editor.view.dispatch(editor.state.tr.setSelection(tables.CellSelection.create(doc, cell, corner)))
   if (does === 'type') editor.type(letter)
-  else editor.run(commandFor(editor, does, other))
+  else editor.run(unlessItBreaks(commandFor(editor, does, other)))
 }
+
+/** `addRow` of prosemirror-tables can omit cells beside a merged one. */
+const unlessItBreaks =
+  (command: Command): Command =>
+  (state, dispatch) =>
+    command(state, (tr) => {
+      if (!tables.fixTables(EditorState.create({ doc: tr.doc }))) dispatch?.(tr)
+    })
 
 /** Two letters that were once seen in one row or column, or in different ones, must stay so. */
 function expectSameLines(doc: Node, known: Map<string, string>): void {
@@ -109,6 +117,19 @@ test.each<[string, readonly Action[]]>([
   )
   await fc.assert(property, { seed: historySeed, numRuns: historyRuns })
 })
+
+test('a first row without its first cell moves behind two concurrent rows', () =>
+  play(
+    [
+      [1, 'addRowAfter', 0, 0],
+      [0, 'addRowAfter', 0, 0],
+      [0, 'deleteColumn', 0, 0],
+      [1, 'receive', 1, 0],
+      [1, 'moveRow', 0, 2],
+    ],
+    true,
+    true,
+  ))
 
 test('set() restores any earlier table, and accepted merges equal their preview', async () => {
   const does = fc.constantFrom<Action>(...LINES, ...OTHERS, 'type', 'moveRow', 'moveColumn', 'mergeCells')
