@@ -2,7 +2,7 @@
 import { EditorState, type Extension } from '@codemirror/state'
 import { EditorView } from '@codemirror/view'
 import { actorId, Doc, defineSchema, HybridClock, replicaId, text } from '@joinery/core'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { sharedText } from '../src/index.ts'
 
 function open(stored: string, initial: string, extension: Extension = []) {
@@ -43,4 +43,39 @@ test('the caret stays out of a CRLF, and can pass it in both directions', async 
   expect([moveTo(2), moveTo(2), step(true), step(false)]).toEqual([1, 1, 3, 1])
   view.dispatch(view.state.replaceSelection('X'))
   expect(`${doc.root.notes}`).toBe('aX\r\nb')
+})
+
+test('an edit that cannot be stored is reported, and later ones are stored', async () => {
+  const onError = vi.fn()
+  const { view, both } = open('a', 'a', EditorView.exceptionSink.of(onError))
+  view.dispatch({ changes: { from: 1, insert: '\ud83d' } })
+  await expect.poll(both).toEqual(['a', 'a'])
+  view.dispatch({ changes: { from: 1, insert: 'b' } })
+  expect(both()).toEqual(['ab', 'ab'])
+  expect(onError).toHaveBeenCalledOnce()
+})
+
+test('a drop moves what others have typed in the dragged text', () => {
+  const { view, both } = open('oXne two', 'oXne two')
+  view.dispatch({
+    changes: [
+      { from: 0, to: 4 },
+      { from: 8, insert: 'one' },
+    ],
+    userEvent: 'move.drop',
+  })
+  expect(both()).toEqual([' twooXne', ' twooXne'])
+})
+
+test('changes in the line of a composition show when it ends', async () => {
+  const { doc, view, both } = open('abに\nc', '')
+  await expect.poll(() => view.state.doc.length).toBe(5)
+  view.dispatch({ selection: { anchor: 3 } })
+  view.contentDOM.dispatchEvent(new Event('compositionstart'))
+  doc.change(({ notes }) => notes.insert(5, 'd'))
+  doc.change(({ notes }) => notes.insert(1, 'X'))
+  view.dispatch({ changes: { from: 2, to: 3, insert: '日本' } })
+  expect(both()).toEqual(['aXb日本\ncd', 'ab日本\ncd'])
+  view.contentDOM.dispatchEvent(new Event('compositionend'))
+  await expect.poll(both).toEqual(['aXb日本\ncd', 'aXb日本\ncd'])
 })
