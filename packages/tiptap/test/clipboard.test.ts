@@ -2,18 +2,10 @@
 // @vitest-environment jsdom
 import { suggestions } from '@joinery/core/suggestions'
 import type { Editor } from '@tiptap/core'
-import { TableKit } from '@tiptap/extension-table'
-import StarterKit from '@tiptap/starter-kit'
 import { Plugin } from 'prosemirror-state'
 import { expect, test, vi } from 'vitest'
 import { behind, settled, type } from '../../prosemirror/test/tiptap/editors.ts'
-import { open, pair, rangeOf } from './editors.ts'
-
-const kit = StarterKit.extend({
-  addExtensions() {
-    return [...(this.parent?.() ?? []), TableKit]
-  },
-})
+import { kitWithTables, open, pair, rangeOf } from './editors.ts'
 
 async function suggestPrice(editor: Editor, html = '<p>Pay 100 now.</p><p>End:</p>') {
   editor.commands.setContent(html)
@@ -25,7 +17,7 @@ async function suggestPrice(editor: Editor, html = '<p>Pay 100 now.</p><p>End:</
 
 /** Ada suggests 275 instead of 100, and Ben has selected the text around it. */
 async function prepared(html?: string) {
-  const { ada, ben, sync } = await pair(kit)
+  const { ada, ben, sync } = await pair(kitWithTables)
   await suggestPrice(ada, html)
   await sync()
   selectSentence(ben)

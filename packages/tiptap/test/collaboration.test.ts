@@ -5,7 +5,7 @@ import StarterKit from '@tiptap/starter-kit'
 import { describe, expect, test } from 'vitest'
 import { settled, type } from '../../prosemirror/test/tiptap/editors.ts'
 import { Collaboration, isRemoteTransaction, isSuggesting, shownComments, shownSuggestions } from '../src/index.ts'
-import { open, openDocument, pair, rangeOf } from './editors.ts'
+import { kitWithTables, open, openDocument, pair, rangeOf } from './editors.ts'
 
 const comment = (editor: Editor, word: string, text: string) =>
   editor.chain().setTextSelection(rangeOf(editor, word)).addComment(text).run()
@@ -157,6 +157,17 @@ describe('a comment', () => {
     expect(shownComments(ada.state)).toMatchObject([{ quote: 'nooon', range: rangeOf(ada, 'nooon') }])
     ada.commands.deleteRange(rangeOf(ada, 'nooon'))
     expect(shownComments(ada.state)).toMatchObject([{ quote: '', range: undefined }])
+  })
+
+  test('on a column quotes only its cells', async () => {
+    const { ada, ben, sync } = await pair(kitWithTables)
+    ada.commands.setContent('<table><tr><td>a1<td>b1<tr><td>a2<td>b2</table><p>z</p>')
+    await sync()
+    const cellOf = (word: string) => ada.state.doc.resolve(rangeOf(ada, word).to).before(-1)
+    ada.commands.setCellSelection({ anchorCell: cellOf('a1'), headCell: cellOf('a2') })
+    ada.commands.addComment('Sum?')
+    await sync()
+    expect(shownComments(ben.state)).toMatchObject([{ quote: 'a1 a2' }])
   })
 
   test('overlaps a concurrent one', async () => {

@@ -1,5 +1,6 @@
 import { Doc, defineSchema, type JsonValue, richText } from '@joinery/core'
 import { Editor } from '@tiptap/core'
+import { TableKit } from '@tiptap/extension-table'
 import StarterKit from '@tiptap/starter-kit'
 import { onTestFinished } from 'vitest'
 import { makeDoc } from '../../prosemirror/test/editor.ts'
@@ -54,4 +55,10 @@ export async function pair(kit = StarterKit) {
 export const rangeOf = (editor: Editor, word: string) => ({
   from: behind(editor, word) - word.length,
   to: behind(editor, word),
+})
+
+export const kitWithTables = StarterKit.extend({
+  addExtensions() {
+    return [...(this.parent?.() ?? []), TableKit]
+  },
 })

@@ -41,7 +41,12 @@ export function locate(view: EditorView, text: RichText, stored: readonly Stored
   const marked = markedRanges(doc)
   const threads = stored.map((thread): ShownThread => {
     const range = marked.get(thread.id) ?? cursorRange(view, text, thread)
-    return { ...commentOf(thread), replies: thread.children.map(commentOf), range, quote: quoteOf(doc, range) }
+    return {
+      ...commentOf(thread),
+      replies: thread.children.map(commentOf),
+      range,
+      quote: quoteOf(doc, range, thread.id),
+    }
   })
   const startOf = ({ range }: ShownThread): number => range?.from ?? doc.content.size
   return { threads: threads.sort((a, b) => startOf(a) - startOf(b)), marked: [...marked.keys()] }
@@ -54,13 +59,25 @@ export function mapThreads(located: Located, { doc, docChanged, mapping }: Trans
     if (!thread.range) return thread
     const [from, to] = [mapping.map(thread.range.from), mapping.map(thread.range.to, -1)]
     const range = from < to ? { from, to } : undefined
-    return { ...thread, range, quote: quoteOf(doc, range) }
+    return { ...thread, range, quote: quoteOf(doc, range, thread.id) }
   })
   return { ...located, threads }
 }
 
-const quoteOf = (doc: Node, range: Range | undefined): string =>
-  range ? doc.textBetween(range.from, range.to, ' ') : ''
+/** Omits blocks without the thread's mark, such as the cells between those of a column. */
+function quoteOf(doc: Node, range: Range | undefined, id: string): string {
+  if (!range) return ''
+  const { from, to } = range
+  const isMarked = ({ marks }: Node): boolean =>
+    marks.some(({ type, attrs }) => type.name === 'comment' && attrs.id === id)
+  const parts: string[] = []
+  doc.nodesBetween(from, to, ({ isTextblock, children, nodeSize }, at) => {
+    if (isTextblock && children.some(isMarked))
+      parts.push(doc.textBetween(Math.max(from, at), Math.min(to, at + nodeSize), ' '))
+    return !isTextblock
+  })
+  return parts.length > 0 ? parts.join(' ') : doc.textBetween(from, to, ' ')
+}
 
 const commentOf = ({ id, text = '', author = '', atMs = 0 }: Stored): ShownComment => ({ id, text, author, atMs })
 
