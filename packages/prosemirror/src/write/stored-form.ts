@@ -39,7 +39,8 @@ export function headOf(node: Node): NodeHead {
 export function runOf(node: Node, text: Pick<RichText, 'isOverlapping'>): Run {
   const entries = node.marks.map((mark): [string, JsonValue] => {
     const { type, attrs } = typeAndAttributes(mark)
-    return [text.isOverlapping(type) ? `${type}/${mark.attrs.id ?? JSON.stringify(mark.attrs)}` : type, attrs ?? true]
+    const overlaps = text.isOverlapping(type) || node.marks.some((other) => other !== mark && other.type === mark.type)
+    return [overlaps ? `${type}/${mark.attrs.id ?? JSON.stringify(mark.attrs)}` : type, attrs ?? true]
   })
   const marks = Object.fromEntries(entries)
   return node.text === undefined ? { text: EMBED, marks, embed: embedOf(node) } : { text: node.text, marks }

@@ -352,3 +352,20 @@ test('text typed inside a mark that another one excludes gets it, and text behin
     p({ type: 'text', text: 'coXYde', marks }, { type: 'text', text: '!', marks: [{ type: 'code' }] }),
   ])
 })
+
+test('marks that only the editor’s schema lets overlap are all stored', async () => {
+  const note = Mark.create({
+    name: 'note',
+    excludes: '',
+    addAttributes: () => ({ id: {} }),
+    renderHTML: () => ['q', 0],
+  })
+  const [a, b] = await pair([p('abc')], { extensions: [note] })
+  const ids = () => b.state.doc.firstChild?.children.map(({ marks }) => marks.map(({ attrs }) => attrs.id).join(''))
+  for (const id of [1, 2]) a.view.dispatch(a.state.tr.addMark(id, id + 2, a.schema.mark('note', { id })))
+  await exchange(a, b)
+  expect(ids()).toEqual(['1', '12', '2'])
+  a.view.dispatch(a.state.tr.removeMark(1, 4, a.schema.mark('note', { id: 1 })))
+  await exchange(a, b)
+  expect(ids()).toEqual(['', '2'])
+})
