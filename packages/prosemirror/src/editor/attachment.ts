@@ -12,6 +12,7 @@ import { isFormatting, reactionTo } from '../write/reaction.ts'
 import { Rebase } from '../write/rebase.ts'
 import { RetypedWords } from '../write/retyped.ts'
 import { Caret, moveCaret, placeCaretAtStart, textEnds } from './caret.ts'
+import { keepDragCurrent } from './drag.ts'
 import { readCaret } from './read-caret.ts'
 import { bindingAfter, dispatchRemote, isUndoable, markHandled, nextBatch, unhandled } from './transactions.ts'
 
@@ -116,7 +117,7 @@ export class Attachment {
         this.#caret?.restore(state, tr, binding, text)
       if (isOwn && view.hasFocus?.()) moveCaret(tr)
       else if (state.storedMarks) tr.setStoredMarks(state.storedMarks)
-      dispatchRemote(view, tr, binding)
+      keepDragCurrent(view, tr, () => dispatchRemote(view, tr, binding))
     }
   }
 
@@ -186,11 +187,23 @@ export class Attachment {
       const rendering = this.#binding.render(this.text)
       if (isComposing && rendering.tr.docChanged) return false
       if (first?.before === this.#binding.doc) {
+        const present = rendering.tr.docChanged ? this.#withCaretBlock(rendering) : rendering
         markHandled(batch)
-        this.#write(batch, rendering, batch.some(isUndoable))
+        this.#write(batch, present, batch.some(isUndoable))
       } else this.#writeState(rendering, first?.before ?? view.state.doc)
     }
     return true
+  }
+
+  /** Text that was composed in a block that others have deleted meanwhile needs the block back. */
+  #withCaretBlock(rendering: Rendering): Rendering {
+    const caret = this.#caret
+    if (!unhandled(this.#view.state).some(inserts) || !caret?.isOrphaned(this.#binding, rendering.binding, this.text))
+      return rendering
+    this.#changeAutomatically((text) => {
+      this.#caret = caret.revived(text)
+    })
+    return this.#binding.render(this.text)
   }
 
   /** Writes a document that the application has put into the view without a transaction. */
@@ -308,6 +321,9 @@ export class Attachment {
 
 /** Such a text may only be waiting for the server. An id for its paragraph would overwrite that of the stored one. */
 const isBlank = (text: RichText): boolean => text.length === 0 && text.slice(0, 1)[0]?.type === 'paragraph'
+
+const inserts = ({ steps }: Transform): boolean =>
+  steps.some((step) => step instanceof ReplaceStep && step.slice.size > 0)
 
 /** Browsers end a composition when its block is changed or drawn again. */
 function touchesCaretBlock({ state }: EditorView, tr: Transform): boolean {

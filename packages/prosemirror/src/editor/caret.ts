@@ -1,5 +1,6 @@
 /** The user's selection as cursors of the text, which stay at their characters whatever happens to the blocks. */
 import type { RichText } from '@joinery/core'
+import { isInDeletedBlock, reviveBlock } from '@joinery/core/internal'
 import { type EditorState, Selection, TextSelection, type Transaction } from 'prosemirror-state'
 import { ReplaceStep } from 'prosemirror-transform'
 import type { Binding } from '../binding.ts'
@@ -33,6 +34,17 @@ export class Caret {
   pin(outdated: Binding, present: Binding, text: RichText): Pin | undefined {
     const [, head] = this.#state.doc === outdated.doc ? this.#positions(present, text) : []
     return head === undefined ? undefined : [this.#state.selection.head, head]
+  }
+
+  /** Whether others have deleted the block that the caret is in. */
+  isOrphaned(outdated: Binding, present: Binding, text: RichText): boolean {
+    return this.pin(outdated, present, text) !== undefined && isInDeletedBlock(text, this.#cursors[1] as string)
+  }
+
+  /** Restores that block, and returns the caret in it. */
+  revived(text: RichText): Caret {
+    const position = reviveBlock(text, this.#cursors[1] as string)
+    return new Caret(this.#state, text, [position, position])
   }
 
   /** Sets the selection of a transaction that begins at `state`, unless the user has selected something else. */

@@ -1,0 +1,29 @@
+/** A drop deletes the dragged range as it is then, but inserts the slice that was taken when the drag began. */
+import type { Selection } from 'prosemirror-state'
+import type { Transform } from 'prosemirror-transform'
+import type { EditorView } from 'prosemirror-view'
+
+/** ProseMirror sets `node` for a draggable node that is not selected. */
+type Drag = NonNullable<EditorView['dragging']> & { readonly node?: Selection | undefined }
+
+/** Runs the dispatch of a transaction, and gives a drag in progress the resulting content. */
+export function keepDragCurrent(view: EditorView, tr: Transform, dispatch: () => void): void {
+  const drag: Drag | null = view.dragging
+  const former = drag?.node ?? view.state.selection
+  dispatch()
+  if (!drag?.move) return
+  const { doc, selection } = view.state
+  const node = drag.node?.map(doc, tr.mapping)
+  const present = node ?? selection
+  const rangeBefore = tr.before.slice(former.from, former.to)
+  const range = doc.slice(present.from, present.to)
+  const isSame = present.content().eq(former.content())
+  // Drag handles take the range without its parents.
+  const slice = isSame
+    ? drag.slice
+    : drag.slice.eq(rangeBefore)
+      ? range
+      : view.serializeForClipboard(present.content()).slice
+  const next: Drag = { ...drag, slice, node }
+  view.dragging = next
+}
