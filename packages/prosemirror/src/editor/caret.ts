@@ -38,7 +38,8 @@ export class Caret {
 
   /** Whether others have deleted the block that the caret is in. */
   isOrphaned(outdated: Binding, present: Binding, text: RichText): boolean {
-    return this.pin(outdated, present, text) !== undefined && isInDeletedBlock(text, this.#cursors[1] as string)
+    const isValid = this.#state.doc === outdated.doc && this.#positions(present, text).length > 0
+    return isValid && isInDeletedBlock(text, this.#cursors[1] as string)
   }
 
   /** Restores that block, and returns the caret in it. */

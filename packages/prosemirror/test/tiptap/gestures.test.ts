@@ -15,6 +15,7 @@ test.each<[string, typeof grid, (editor: Editor) => unknown, string]>([
   ['paragraph', [p('<'), p('here too'), p('>')], deleteParagraph, '<,日本,>'],
   ['first paragraph', [p('here'), p('>')], deleteParagraph, '日本,>'],
   ['last paragraph', [p('<'), p('here')], deleteParagraph, '<,日本'],
+  ['paragraph behind a rule', [p('<'), node('horizontalRule'), p('here'), p('>')], deleteParagraph, '<,,日本,>'],
   ['column', grid, ({ commands }) => commands.deleteColumn(), '<,a| / c|日本,>'],
   ['row', grid, ({ commands }) => commands.deleteRow(), '<,a|b / |日本,>'],
   ['table', grid, ({ commands }) => commands.deleteTable(), '<,日本,>'],
