@@ -1,6 +1,7 @@
 /** What this device may do in a document, as the server said last. */
 import type { Path } from '@joinery/core'
-import { type AccessState, everythingAllowed, includesRole, type Role } from '@joinery/sync'
+import type { AccessState, Role } from '@joinery/sync'
+import { everythingAllowed, includesRole } from '@joinery/sync/internal/device'
 import type { DocAccess } from './document-types.ts'
 import { Watched } from './listeners.ts'
 

@@ -1,6 +1,7 @@
 /** Reads what the storage has of a document, and decides under which actor it is continued. */
 import { type ActorId, openChange } from '@joinery/core'
-import { blocksOf, type DocumentKey, type LogEntry, type Position, readConsistently, readLog } from '@joinery/sync'
+import type { DocumentKey, LogEntry, Position } from '@joinery/sync'
+import { blocksOf, readConsistently, readLog } from '@joinery/sync/internal/device'
 import type { ClientContext } from '../context.ts'
 import type { OpenStorage } from '../storage-provider.ts'
 import type { LogWriter } from './log-writer.ts'

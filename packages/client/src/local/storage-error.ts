@@ -1,7 +1,7 @@
 /** Failures of the storage, as the application sees them. */
 import { CoreError } from '@joinery/core'
 import { ClientError, type ClientErrorCode } from '@joinery/http-client/common'
-import { StoreError } from '@joinery/sync'
+import { StoreError } from '@joinery/sync/internal/device'
 
 const codes: Readonly<Record<string, ClientErrorCode>> = {
   STORE_FULL: 'CLIENT_STORAGE_FULL',

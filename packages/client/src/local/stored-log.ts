@@ -1,16 +1,6 @@
 /** Reads the stored log of a document, and begins or ends its generations. The tab that led before may still be folding it. */
-import {
-  blocksOf,
-  type DocumentHead,
-  type DocumentKey,
-  type NewEntry,
-  type Position,
-  readConsistently,
-  readContent,
-  readLog,
-  type Store,
-  type StoredContent,
-} from '@joinery/sync'
+import type { DocumentHead, DocumentKey, NewEntry, Position, Store, StoredContent } from '@joinery/sync'
+import { blocksOf, readConsistently, readContent, readLog } from '@joinery/sync/internal/device'
 
 /** Marks an entry as made here. */
 export const OWN = 'own'

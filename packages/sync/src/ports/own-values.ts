@@ -27,7 +27,7 @@ type Values = Pick<Store, 'identity' | 'value' | 'setValue'>
  * A value that is valid only in the store that it was written to, such as the actor of a host: undefined in one that was restored or copied
  * since. The value holds the store id, because only the first opener after a copy sees `continuous` as false, and that may be a tool.
  */
-export async function boundValue(store: Values, name: string): Promise<string | undefined> {
+export async function boundValue(store: Omit<Values, 'setValue'>, name: string): Promise<string | undefined> {
   const { continuous, storeId } = store.identity
   const kept = continuous ? await store.value(name) : undefined
   const end = `\n${storeId}`

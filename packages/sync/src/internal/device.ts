@@ -1,0 +1,9 @@
+/**
+ * What a page needs to show a stored document. It may load the session later, so it must not import the whole index
+ * (see "Code that loads on demand" in docs/architecture.md). It is not published.
+ */
+export { StoreError } from '../errors.ts'
+export { boundValue } from '../ports/own-values.ts'
+export { blocksOf, readConsistently, readContent, readLog } from '../ports/read-document.ts'
+export { textBytesMax } from '../session/limits.ts'
+export { everythingAllowed, includesRole } from '../session/roles.ts'
