@@ -11,7 +11,7 @@ import type { ServerClock } from './connection/server-clock.ts'
 import type { LiveDocEvent } from './document-types.ts'
 import type { LiveLimits } from './limits.ts'
 import type { LocalChange } from './local/pending-changes.ts'
-import type { OpenStorage, Shelf, Tabs, WriteAhead } from './storage-provider.ts'
+import type { DocReplica, OpenStorage, Shelf, Tabs, WriteAhead } from './storage-provider.ts'
 
 /** Sees what becomes of changes at the server. */
 export interface EditObserver {
@@ -20,6 +20,12 @@ export interface EditObserver {
   /** What the server sent is part of the document now. */
   received(document: string, payload: Uint8Array): void
 }
+
+/** What documents and features use of a connection. */
+export type Session = Pick<
+  SyncSession,
+  'online' | 'welcome' | 'storeId' | 'shortens' | 'add' | 'unfollow' | 'retry' | 'send'
+>
 
 export interface ClientContext {
   edits?: EditObserver
@@ -32,9 +38,10 @@ export interface ClientContext {
   readonly storageName: string | undefined
   readonly nodeId: string
   /** Over the first connection. */
-  readonly session: SyncSession
+  readonly session: Session
   /** The next connection, for a document that a full one has no room for; undefined after the last. */
-  readonly sessionAfter: (full: SyncSession) => SyncSession | undefined
+  readonly sessionAfter: (full: Session) => Session | undefined
+  readonly replica: <S extends FieldSpecs>(options: ReplicaOptions<S>) => DocReplica<S>
   readonly host: Host
   readonly limits: LiveLimits
   readonly clock: Pick<ServerClock, 'isKnown' | 'firstOffsetMs' | 'nowMs' | 'observe'>

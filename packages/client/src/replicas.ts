@@ -5,7 +5,6 @@
  */
 import type { FieldSpecs, Seed } from '@joinery/core'
 import { type ClientContext, ofPresentPerson, type ReplicaOptions } from './context.ts'
-import { Replica } from './replica.ts'
 import type { DocReplica } from './storage-provider.ts'
 
 export class Replicas<S extends FieldSpecs> {
@@ -79,7 +78,7 @@ export class Replicas<S extends FieldSpecs> {
       onPeers: ifShown(onPeers),
       onEvent: ifShown(onEvent),
     }
-    const replica = context.tabs?.replica<S>(options) ?? new Replica(options)
+    const replica = context.replica(options)
     this.all.add(replica)
     return replica
   }

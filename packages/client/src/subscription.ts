@@ -1,7 +1,7 @@
 /** Subscribes a document at the server: chooses the connection, and the state that it goes on from. */
 import type { FieldSpecs, SchemaDoc } from '@joinery/core'
-import { type AccessState, RemoteDocument, type SessionRefusal, type SyncSession } from '@joinery/sync'
-import type { ReplicaOptions } from './context.ts'
+import { type AccessState, RemoteDocument, type SessionRefusal } from '@joinery/sync'
+import type { ReplicaOptions, Session } from './context.ts'
 import type { LocalCopy } from './local/local-copy.ts'
 import { beginsWithSeed, nameOf } from './local/pending-changes.ts'
 import type { RebuiltState, ReplicaState } from './local/replica-state.ts'
@@ -24,9 +24,9 @@ export class Subscription<S extends FieldSpecs> {
   readonly #copy: LocalCopy<S>
   readonly #events: SubscriptionEvents
   readonly #recovery: ServerRecovery<S>
-  #session: SyncSession
+  #session: Session
   /** The connection to use from the next time on. */
-  #next: SyncSession
+  #next: Session
   #hasEnded = false
   /** The store that last had this incarnation. */
   #storeId: string | undefined

@@ -3,6 +3,7 @@ import type { Host } from '@joinery/http-client/common'
 import { type Listed, type Scheduler, SyncSession } from '@joinery/sync'
 import type { WebSocketLike } from '@joinery/transport/websocket'
 import type { ClientOptions } from '../client-types.ts'
+import type { Session } from '../context.ts'
 import type { LiveLimits } from '../limits.ts'
 import type { Tabs } from '../storage-provider.ts'
 import { Connection } from './connection.ts'
@@ -71,7 +72,7 @@ export class Connections {
   }
 
   /** The session to use where this one is full; undefined when there are as many connections as allowed. */
-  after(full: SyncSession): SyncSession | undefined {
+  after(full: Session): SyncSession | undefined {
     const next = this.#lines.findIndex(({ session }) => session === full) + 1
     if (next === this.#options.limits.connectionsMax) return undefined
     return (this.#lines[next] ?? this.#open()).session

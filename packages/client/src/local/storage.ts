@@ -13,8 +13,7 @@ import { CLOCK_NAME, EPOCH_NAME, NO_CONTACT, NODES_PREFIX, nodeName } from './re
 import { storageWaitMs } from './retry.ts'
 import { storageError, storeCode } from './storage-error.ts'
 
-export interface StorageManagerOptions extends Pick<ClientOptions, 'tenant' | 'nodeId' | 'randomBytes'> {
-  readonly storage: ClientOptions['storage']
+export interface StorageManagerOptions extends Pick<ClientOptions, 'tenant' | 'nodeId' | 'randomBytes' | 'storage'> {
   readonly host: Host
   readonly limits: LiveLimits
   /** The store is open; nothing was read from it yet. */

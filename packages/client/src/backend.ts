@@ -1,0 +1,25 @@
+/** The part of a client that stores documents and talks to the server. Pages can load it later (`lazy/`). */
+import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
+import type { ClientStatus, ForgetOptions } from './client-types.ts'
+import type * as Requests from './connection/requests.ts'
+import type { ClientContext } from './context.ts'
+import type { ClientConnection } from './document-status.ts'
+import type { StorageManager } from './local/storage.ts'
+
+export type SendRequest<A> = (requests: typeof Requests, options: DocumentRequestOptions) => Promise<A>
+
+export interface Backend extends Pick<ClientContext, 'session' | 'sessionAfter' | 'replica'> {
+  readonly storage: Pick<StorageManager, keyof StorageManager>
+  readonly connection: ClientConnection
+  /** Why there is no connection. */
+  readonly error: ClientStatus['lastError']
+  /** The key or token that was used last. */
+  readonly key: string
+  /** Sends a request beside the sessions. Every HTTP request of the client and its features goes through here. */
+  request<A>(send: SendRequest<A>): Promise<A>
+  forget(context: ClientContext, id: string, options?: ForgetOptions): Promise<void>
+  unsent(): Promise<readonly string[]>
+  connectNow(): void
+  /** Ends the connections. The storage stays open. */
+  close(): void
+}
