@@ -1,7 +1,13 @@
 /** Documents as they were at earlier versions, and the versions that the server keeps beyond its history. */
 import { type FieldSpecs, HybridClock, type JsonValue, SchemaDoc } from '@joinery/core'
 import { ClientError, refuse } from '@joinery/http-client/common'
-import type { DocumentRequestOptions } from '@joinery/http-client/document-requests'
+import {
+  fetchVersion,
+  type JsonObject,
+  type VersionsRequest,
+  versionsRequest,
+  type WireRequest,
+} from '@joinery/http-client/internal'
 import type { OpenDoc } from './document-types.ts'
 import { loadLater } from './load-later.ts'
 import { partsOfDocument } from './parts.ts'
@@ -17,7 +23,7 @@ export async function readVersion<S extends FieldSpecs, J extends JsonValue>(
 ): Promise<J> {
   checkVersion(version)
   const { context, schema, types } = partsOfDocument(doc)
-  const bytes = await request(doc, (requests, options) => requests.readVersion(doc.id, version, options))
+  const bytes = await fetchVersion(doc.id, version, (wire) => request(doc, wire))
   // It is only read.
   const actor = { id: context.drawActorId(), clock: new HybridClock(() => 0) }
   return SchemaDoc.load(bytes, { schema, actor, ...(types && { types }) }).toJSON() as J
@@ -45,7 +51,6 @@ export interface KeptVersion {
 }
 
 type WireVersion = Omit<KeptVersion, 'storedAtMs' | 'namedAtMs'> & { readonly time: string; readonly namedAt?: string }
-type DocumentRequests = typeof import('@joinery/http-client/document-requests')
 type Document = Pick<OpenDoc<FieldSpecs>, 'id' | 'status' | 'onStatus' | 'saved'>
 
 /** Returns the named versions and checkpoints of a document, the newest first. Rejects as `doc.history()` does. */
@@ -98,17 +103,16 @@ export async function deleteVersion(doc: Document, version: number): Promise<voi
   await send(doc, { method: 'DELETE', query: `?version=${version}` })
 }
 
-function send<Answer>(doc: Document, wire: Parameters<DocumentRequests['requestVersions']>[1]): Promise<Answer> {
-  return request(doc, (requests, options) => requests.requestVersions(doc.id, wire, options) as Promise<Answer>)
+function send<Answer>(doc: Document, wire: VersionsRequest): Promise<Answer> {
+  return request(doc, versionsRequest(doc.id, wire)) as Promise<Answer>
 }
 
-/** Loads the requests here, so that only pages which use versions have them. */
-function request<A>(
-  doc: Document,
-  run: (requests: DocumentRequests, options: DocumentRequestOptions) => Promise<A>,
-): Promise<A> {
-  const load = (): Promise<DocumentRequests> => loadLater(() => import('@joinery/http-client/document-requests'))
-  return partsOfDocument(doc).context.request(async (options) => run(await load(), options))
+/** Uses the chunk of all other requests: esbuild splits pages at an `import()` even if they do not use it. */
+function request(doc: Document, wire: WireRequest): Promise<JsonObject> {
+  return partsOfDocument(doc).context.request(async (options) => {
+    const { sendRequest } = await loadLater(() => import('./connection/requests.ts'))
+    return sendRequest(wire, options)
+  })
 }
 
 function fromWire({ version, time, authors, name, namedAt, namedBy }: WireVersion): KeptVersion {

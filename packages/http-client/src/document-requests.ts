@@ -1,35 +1,12 @@
 /** Single requests about a document, without a queue. Pages load this when they need it. */
 import type { JsonValue, Patch } from '@joinery/core'
-import { fromBase64, toBase64 } from '@joinery/core/base64'
+import { toBase64 } from '@joinery/core/base64'
 import { ClientError } from './errors.ts'
-import {
-  accept,
-  exchange,
-  type JsonObject,
-  type TransportOptions,
-  type WireRequest,
-  withDeadline,
-} from './http/exchange.ts'
-import { refusedError } from './http/failure.ts'
+import type { JsonObject } from './http/exchange.ts'
+import { type DocumentRequestOptions, send } from './http/send.ts'
+import { fetchVersion, type VersionsRequest, versionsRequest } from './http/versions.ts'
 
-/** A page of history may have what one change added, which is as much as a change can be. */
-const answerBytesMax = 33_554_432
-
-export interface DocumentRequestOptions extends Omit<TransportOptions, 'limits'> {
-  readonly requestTimeoutMs: number
-}
-
-/** Throws `CLIENT_OFFLINE`, `CLIENT_BAD_ANSWER`, `CLIENT_REFUSED`. */
-async function send(request: WireRequest, options: DocumentRequestOptions): Promise<JsonObject> {
-  try {
-    const { answer, text } = await withDeadline(options, (signal) => exchange(options, request, signal))
-    return accept(answer, text, answerBytesMax)
-  } catch (error) {
-    // A queue waits for other credentials, but nothing repeats a single request.
-    const problem = error instanceof ClientError ? error.problem : undefined
-    throw problem?.code === 'FORBIDDEN' ? refusedError(problem) : error
-  }
-}
+export type { DocumentRequestOptions }
 
 /** Resolves when the server has deleted it. Throws as `send`. */
 export async function deleteDocument(id: string, options: DocumentRequestOptions): Promise<void> {
@@ -37,19 +14,17 @@ export async function deleteDocument(id: string, options: DocumentRequestOptions
 }
 
 /** A document at an earlier version, as `Doc.load` reads it. Throws as `send`. */
-export async function readVersion(id: string, version: number, options: DocumentRequestOptions): Promise<Uint8Array> {
-  const path = `/docs/${encodeURIComponent(id)}?version=${version}&bytes=true`
-  const { bytes } = await send({ method: 'GET', path }, options)
-  return fromBase64(bytes as string)
+export function readVersion(id: string, version: number, options: DocumentRequestOptions): Promise<Uint8Array> {
+  return fetchVersion(id, version, (request) => send(request, options))
 }
 
 /** A request about the named versions and checkpoints of a document. Throws as `send`. */
 export function requestVersions(
   id: string,
-  { query = '', ...request }: Pick<WireRequest, 'method' | 'body'> & { readonly query?: string },
+  request: VersionsRequest,
   options: DocumentRequestOptions,
 ): Promise<JsonObject> {
-  return send({ ...request, path: `/docs/${encodeURIComponent(id)}/versions${query}` }, options)
+  return send(versionsRequest(id, request), options)
 }
 
 /** Resolves when the server has taken a migration, now or earlier. Throws as `send`. */

@@ -6,12 +6,13 @@ import {
   migrateDocument,
   readHistory,
 } from '@joinery/http-client/document-requests'
+import { send as sendRequest } from '@joinery/http-client/internal/send'
 import type { ClientOptions } from '../client-types.ts'
 import type { ClientContext } from '../context.ts'
 import type { Connections } from './connections.ts'
 import { onlyAs } from './only-as.ts'
 
-export { deleteDocument, migrateDocument, readHistory }
+export { deleteDocument, migrateDocument, readHistory, sendRequest }
 
 interface Sender {
   readonly options: ClientOptions
