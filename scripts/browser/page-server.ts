@@ -23,10 +23,12 @@ const page = '<!doctype html><meta charset="utf-8"><title>test</title><script ty
 export interface PageOptions {
   /** Serves each module behind an `import()` as `/chunks/NAME-HASH.js`, and shared code as `/chunks/chunk-HASH.js`. */
   readonly splitting?: boolean
+  /** Whether to respond with 404 for this script, as after a deployment. */
+  readonly isRemoved?: (path: string) => boolean
 }
 
 /** Bundles the script and serves it on a free port of the loopback. */
-export async function servePage(script: URL, { splitting = false }: PageOptions = {}): Promise<PageServer> {
+export async function servePage(script: URL, { splitting = false, isRemoved }: PageOptions = {}): Promise<PageServer> {
   const { outputFiles } = await build({
     entryPoints: { page: fileURLToPath(script) },
     chunkNames: 'chunks/[name]-[hash]',
@@ -45,7 +47,7 @@ export async function servePage(script: URL, { splitting = false }: PageOptions 
   })
   const textOf = (url: string | undefined) => outputFiles.find(({ path }) => path === url)?.text
   const server = createServer((request, response) => {
-    const code = textOf(request.url)
+    const code = isRemoved?.(request.url ?? '') ? undefined : textOf(request.url)
     const isScript = code !== undefined
     // A page that is not there stays that: Chromium asks for an icon.
     response.statusCode = isScript || request.url === '/' ? 200 : 404

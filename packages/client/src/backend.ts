@@ -8,8 +8,10 @@ import type { StorageManager } from './local/storage.ts'
 
 export type SendRequest<A> = (requests: typeof Requests, options: DocumentRequestOptions) => Promise<A>
 
+export type BackendStorage = Pick<StorageManager, keyof StorageManager>
+
 export interface Backend extends Pick<ClientContext, 'session' | 'sessionAfter' | 'replica'> {
-  readonly storage: Pick<StorageManager, keyof StorageManager>
+  readonly storage: BackendStorage
   readonly connection: ClientConnection
   /** Why there is no connection. */
   readonly error: ClientStatus['lastError']

@@ -10,11 +10,13 @@
 
 import type { Client, ClientOptions } from './client-types.ts'
 import { LiveClient } from './live-client.ts'
+import type { StorageProvider } from './storage-provider.ts'
 import { SyncBackend } from './sync-backend.ts'
 
 /**
  * Makes a client, which connects by itself. Throws `CLIENT_ARGUMENT`. Later failures, also of opening the storage, are in `status`.
  */
 export function createClient(options: ClientOptions): Client {
-  return new LiveClient(options, (client) => new SyncBackend(options, client)).facade
+  const name = (options.storage as StorageProvider | undefined)?.name
+  return new LiveClient(options, name, (client) => new SyncBackend(options, client)).facade
 }

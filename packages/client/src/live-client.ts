@@ -16,7 +16,6 @@ import { defaultLiveLimits } from './limits.ts'
 import { Listeners, Watched } from './listeners.ts'
 import { retryUntil } from './local/retry.ts'
 import { exposeParts } from './parts.ts'
-import type { StorageProvider } from './storage-provider.ts'
 
 function requireHere(name: string, option: 'openSocket' | 'randomBytes', options: ClientOptions): void {
   if (options[option] === undefined && !(name in globalThis)) {
@@ -40,11 +39,11 @@ export class LiveClient implements Client {
   backend: Backend
   closed: Promise<void> | undefined
 
-  constructor(options: ClientOptions, createBackend: (client: LiveClient) => Backend) {
+  constructor(options: ClientOptions, storageName: string | undefined, createBackend: (client: LiveClient) => Backend) {
     checkNames(options)
     requireHere('WebSocket', 'openSocket', options)
     requireHere('crypto', 'randomBytes', options)
-    const { tenant, nodeId, storage, randomBytes } = options
+    const { tenant, nodeId, randomBytes } = options
     const host = options.host ?? systemHost
     const limits = { ...defaultLiveLimits, ...options.limits }
     const clock = new ServerClock(host, limits)
@@ -70,7 +69,7 @@ export class LiveClient implements Client {
       get person() {
         return this.turn.person
       },
-      storageName: (storage as StorageProvider | undefined)?.name,
+      storageName,
       nodeId,
       get session() {
         return backend().session

@@ -10,6 +10,7 @@ import type { ReplicaOptions } from './context.ts'
 import { loadLater } from './load-later.ts'
 import { type LoadedReplica, loadReplica } from './local/load.ts'
 import { LocalCopy } from './local/local-copy.ts'
+import { LogWriter } from './local/log-writer.ts'
 import { countEdits, countForPeople, editIdOf } from './local/pending-changes.ts'
 import type { ParkedEdit } from './local/records.ts'
 import type { ReplicaState } from './local/replica-state.ts'
@@ -60,6 +61,7 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   ) {
     this.#options = options
     this.#copy = handover.copy
+    this.#copy.LogWriter = LogWriter
     this.#parked = new ParkedEdits(handover.copy)
     this.#subscription = new Subscription(options, handover.copy, {
       onStatus: () => this.#checkRefusal(),
@@ -285,10 +287,11 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     const leftBehind = isLate ? [...again.leftBehind, ...pending.map(({ bytes }) => bytes)] : again.leftBehind
     copy.resume({ ...again, leftBehind })
     const { doc } = copy.state
-    const lost = new Set(pending.filter(({ actor, last }) => doc.known(actor) < last).map(editIdOf))
-    const parked = unwritten.filter((edit) => lost.has(edit.id))
+    const lost = pending.filter(({ actor, last }) => doc.known(actor) < last)
+    const ids = new Set(lost.map(editIdOf))
+    const parked = unwritten.filter((edit) => ids.has(edit.id))
     if (parked[0] !== undefined) copy.waiters.rejectParked(refusedError(parked[0]))
-    void this.park(parked)
+    void this.park(parked).then(() => copy.dropWrittenAhead(lost))
   }
 
   /** Parks edits that belong to a state that is gone. Resolves when they are written. */

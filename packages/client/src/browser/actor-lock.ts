@@ -1,15 +1,15 @@
 /** Locks the actor that this tab writes under: no other tab may use it at the same time. */
 import type { ActorId } from '@joinery/core'
-import type { Bus } from './bus.ts'
+import type { TabLocks } from './tab-locks.ts'
 
 export class ActorLock {
-  readonly #bus: Bus
+  readonly #locks: TabLocks
   #held: { readonly actor: ActorId; readonly release: () => void } | undefined
   /** Requests run one after the other: each ends with the actor that is this tab's from then on. */
   #last: Promise<unknown> = Promise.resolve()
 
-  constructor(bus: Bus) {
-    this.#bus = bus
+  constructor(locks: TabLocks) {
+    this.#locks = locks
   }
 
   get actor(): ActorId | undefined {
@@ -26,7 +26,7 @@ export class ActorLock {
 
   async #take(actors: readonly ActorId[], drawn: ActorId): Promise<ActorId> {
     for (const actor of this.#held === undefined ? actors : []) {
-      const release = await this.#bus.hold(`actor/${actor}`, { ifAvailable: true })
+      const release = await this.#locks.hold(`actor/${actor}`, { ifAvailable: true })
       if (release === undefined) continue
       this.#held = { actor, release }
       return actor
@@ -46,7 +46,7 @@ export class ActorLock {
 
   async #use(drawn: ActorId): Promise<ActorId> {
     this.release()
-    this.#held = { actor: drawn, release: await this.#bus.hold(`actor/${drawn}`) }
+    this.#held = { actor: drawn, release: await this.#locks.hold(`actor/${drawn}`) }
     return drawn
   }
 

@@ -1,17 +1,18 @@
 /** The storage of browsers, which all tabs of an application share. */
-import type { ActorId } from '@joinery/core'
 import type { IndexedDbStoreOptions } from '@joinery/storage/indexeddb'
 import { defaultIndexedDbLimits } from '@joinery/storage/indexeddb/limits'
 import { afterRunning } from '@joinery/storage/indexeddb/timeout'
 import { openBasicStore } from '@joinery/storage/internal/basic-indexeddb'
 import { type Store, StoreError } from '@joinery/sync'
-import type { Shelf, StorageProvider } from '../storage-provider.ts'
+import type { StorageProvider } from '../storage-provider.ts'
 import { Bus, type TabsPlatform } from './bus.ts'
 import { earlierTabs, formatOf } from './earlier-tabs.ts'
 import { localWriteAhead } from './local-write-ahead.ts'
 import { pageLocks, whenPutAside } from './page-locks.ts'
 import { orNothing, sharedStorage } from './shared-storage.ts'
+import { tabShelf } from './tab-shelf.ts'
 import type { SharedStore } from './tab-store.ts'
+import { tabsPlatform } from './tabs-platform.ts'
 
 export type { TabsPlatform }
 
@@ -31,17 +32,12 @@ export interface BrowserStorageOptions extends Pick<IndexedDbStoreOptions, 'limi
  */
 export function browserStorage(options: BrowserStorageOptions): StorageProvider {
   const { name, platform } = options
-  const { locks, BroadcastChannel: Channel } = {
-    locks: navigator.locks as LockManager | undefined,
-    BroadcastChannel: globalThis.BroadcastChannel as typeof BroadcastChannel | undefined,
-    ...platform,
-  }
-  // A page without access to storage has no access to these either: using them throws.
-  if (locks === undefined || Channel === undefined || globalThis.origin === 'null') {
+  const shared = tabsPlatform(platform)
+  if (shared === undefined) {
     return { name, open: () => orNothing(openIndexedDb(options)), writeAhead: localWriteAhead(name, async () => true) }
   }
-  const own = pageLocks(locks)
-  const bus = new Bus(name, { locks: own.locks, BroadcastChannel: Channel })
+  const own = pageLocks(shared.locks)
+  const bus = new Bus(name, { ...shared, locks: own.locks })
   whenPutAside(() => {
     bus.close()
     own.letGo()
@@ -66,17 +62,12 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
       stop()
     }
   }
-  const isGone = async (actor: ActorId): Promise<boolean> => {
-    const release = await bus.hold(`actor/${actor}`, { ifAvailable: true })
-    release?.()
-    return release !== undefined
-  }
   const earlier = earlierTabs(bus, () => formatOf(platform?.indexedDB ?? indexedDB, name), answerMsMax)
   return {
     ...sharedStorage(bus, openStore, answerMsMax, earlier),
     name,
     shelf: tabShelf(name),
-    writeAhead: localWriteAhead(name, isGone),
+    writeAhead: localWriteAhead(name, (actor) => bus.isFree(`actor/${actor}`)),
   }
 }
 
@@ -84,16 +75,4 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
 async function openIndexedDb(options: IndexedDbStoreOptions): Promise<Store> {
   const store: SharedStore = await openBasicStore(options)
   return store as Store
-}
-
-/** Texts of one tab, which survive a reload. */
-function tabShelf(name: string): Shelf {
-  const key = (of: string): string => `${name}/${of}`
-  return {
-    read: (of) => sessionStorage.getItem(key(of)) ?? undefined,
-    write(of, text) {
-      if (text === undefined) sessionStorage.removeItem(key(of))
-      else sessionStorage.setItem(key(of), text)
-    },
-  }
 }

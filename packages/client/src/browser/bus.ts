@@ -1,5 +1,6 @@
 /** Connects the tabs of an origin: messages to one tab or to all, locks, and notice when a tab has gone. */
 import { randomName } from '../host.ts'
+import { TabLocks } from './tab-locks.ts'
 
 export interface TabsPlatform {
   readonly locks: LockManager
@@ -19,24 +20,21 @@ type Listener = (body: never, from: string) => void
 /** The newest format of the database that this release opens. Each tab declares it with a lock. */
 export const STORAGE_FORMAT = 2
 
-export class Bus {
+export class Bus extends TabLocks {
   /** Names this tab among the others. */
   readonly id: string = randomName()
   /** Tabs that cannot open the database: their claims to lead are ignored. */
   readonly displaced: Set<string> = new Set()
   /** The locks of the roles that this tab waits for, each with a function that takes it from its holder. */
   readonly candidacies: Map<string, () => Promise<void>> = new Map()
-  readonly #name: string
-  readonly #locks: LockManager
   readonly #channel: BroadcastChannel
   readonly #listeners = new Map<string, Listener>()
   readonly #alive: Promise<void>
   readonly #end = new AbortController()
 
   constructor(name: string, { locks, BroadcastChannel: Channel }: TabsPlatform) {
-    this.#name = `joinery-tabs:${name}`
-    this.#locks = locks
-    this.#channel = new Channel(this.#name)
+    super(name, locks)
+    this.#channel = new Channel(this.name)
     this.#channel.onmessage = ({ data }) => this.#take(data as Message)
     const tab = `tab/${this.id}`
     this.#alive = Promise.all([this.hold(`format/${STORAGE_FORMAT}/${tab}`), this.hold(tab)]).then((releases) => {
@@ -64,21 +62,6 @@ export class Bus {
     this.#channel.postMessage(message)
   }
 
-  /** Waits for a lock, or answers undefined where it is taken. Answers a function that releases it. */
-  hold(name: string): Promise<() => void>
-  hold(name: string, options: { readonly ifAvailable: true }): Promise<(() => void) | undefined>
-  hold(name: string, options: { readonly signal: AbortSignal } | { readonly steal: true }): Promise<() => void>
-  hold(name: string, options: LockOptions = {}): Promise<(() => void) | undefined> {
-    return new Promise((resolve, reject) => {
-      this.#locks
-        .request(`${this.#name}/${name}`, options, (lock) => {
-          if (lock === null) return resolve(undefined)
-          return new Promise<void>((release) => resolve(release))
-        })
-        .catch(reject)
-    })
-  }
-
   /** Waits for a lock that closing releases too: the holder's calls to other tabs are never answered then. */
   async holdWhileOpen(name: string): Promise<() => void> {
     const { signal } = this.#end
@@ -90,9 +73,9 @@ export class Bus {
 
   /** The exclusive locks that tabs hold, each with the id of its page. */
   async held(): Promise<Map<string, string | undefined>> {
-    const prefix = `${this.#name}/`
+    const prefix = `${this.name}/`
     const pages = new Map<string, string | undefined>()
-    for (const { name, mode, clientId } of (await this.#locks.query()).held ?? []) {
+    for (const { name, mode, clientId } of (await this.locks.query()).held ?? []) {
       if (mode === 'exclusive' && name?.startsWith(prefix)) pages.set(name.slice(prefix.length), clientId)
     }
     return pages
@@ -100,8 +83,12 @@ export class Bus {
 
   /** Calls back when another tab has gone, however it ended. */
   whenGone(tab: string, run: () => void): void {
+    this.whenFree(`tab/${tab}`, run)
+  }
+
+  whenFree(lock: string, run: () => void): void {
     const options = { mode: 'shared', signal: this.#end.signal } as const
-    this.#locks.request(`${this.#name}/tab/${tab}`, options, run).catch(() => {
+    this.locks.request(`${this.name}/${lock}`, options, run).catch(() => {
       // Closing this tab aborts the wait.
     })
   }
@@ -114,9 +101,4 @@ export class Bus {
   #take({ to, topic, body, from }: Message): void {
     if (to === undefined || to === this.id) this.#listeners.get(topic)?.(body as never, from)
   }
-}
-
-/** The topic under which tabs talk about one person's copy of a document. */
-export function topicOf(scope: string, id: string): string {
-  return `doc/${JSON.stringify([scope, id])}`
 }

@@ -3,6 +3,7 @@
  * upgraded only when they are gone. If it was upgraded already, they lose the roles that they cannot fill.
  */
 import { withTimeout } from '@joinery/storage/indexeddb/timeout'
+import { openExisting } from '@joinery/storage/internal/indexeddb-reader'
 import { type Bus, STORAGE_FORMAT } from './bus.ts'
 
 /** A displaced tab still waits for roles, and says nothing when it gets one. */
@@ -55,17 +56,8 @@ async function takeRoles(bus: Bus, tab: string): Promise<boolean> {
 }
 
 /** The format of a database, without changing it; 0 if it does not exist. */
-export function formatOf(indexedDB: IDBFactory, name: string): Promise<number> {
-  return new Promise((resolve, reject) => {
-    const request = indexedDB.open(name)
-    request.onupgradeneeded = () => {
-      resolve(0)
-      request.transaction?.abort()
-    }
-    request.onerror = () => reject(request.error)
-    request.onsuccess = () => {
-      resolve(request.result.version)
-      request.result.close()
-    }
-  })
+export async function formatOf(indexedDB: IDBFactory, name: string): Promise<number> {
+  const database = await openExisting(indexedDB, name)
+  database?.close()
+  return database?.version ?? 0
 }

@@ -7,11 +7,19 @@ import type { WriteAhead } from '../storage-provider.ts'
 /** Larger changes go to the storage only: writing one as text takes milliseconds, and there is room for a few. */
 const CHANGE_BYTES_MAX = 1_000_000
 
+export interface LocalWriteAhead extends WriteAhead {
+  /** Returns whether the change fits. */
+  put(...args: Parameters<WriteAhead['put']>): boolean
+}
+
 /**
  * @param name of the storage.
  * @param isGone whether no open page writes under the actor.
  */
-export function localWriteAhead(name: string, isGone: (actor: ActorId) => Promise<boolean>): WriteAhead | undefined {
+export function localWriteAhead(
+  name: string,
+  isGone: (actor: ActorId) => Promise<boolean>,
+): LocalWriteAhead | undefined {
   const texts = localTexts()
   if (texts === undefined) return undefined
   const all = `joinery-edits:${name}/`
@@ -19,11 +27,13 @@ export function localWriteAhead(name: string, isGone: (actor: ActorId) => Promis
   const keys = (prefix: string): string[] => Object.keys(texts).filter((key) => key.startsWith(prefix))
   return {
     put(tenant, id, own) {
-      if (own.bytes.length > CHANGE_BYTES_MAX) return
+      if (own.bytes.length > CHANGE_BYTES_MAX) return false
       try {
         texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
+        return true
       } catch {
         // There is no room. The storage takes it a moment later.
+        return false
       }
     },
     drop: (tenant, id, own) => texts.removeItem(of(tenant, id) + nameOf(own)),

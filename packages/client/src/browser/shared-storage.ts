@@ -1,11 +1,11 @@
 /** A storage that all tabs of an origin share: one of them has it open, with the connection, and when that tab ends another one takes over. */
 import type { FieldSpecs } from '@joinery/core'
 import { type Store, StoreError } from '@joinery/sync'
-import type { ReplicaOptions } from '../context.ts'
 import type { StorageProvider } from '../storage-provider.ts'
-import { type Bus, topicOf } from './bus.ts'
+import type { Bus } from './bus.ts'
 import type { EarlierTabs } from './earlier-tabs.ts'
-import { TabReplica } from './tab-replica.ts'
+import { topicOf } from './tab-locks.ts'
+import { TabReplica, type TabReplicaOptions } from './tab-replica.ts'
 import { TabSockets } from './tab-socket.ts'
 import { TabStore } from './tab-store.ts'
 
@@ -30,9 +30,13 @@ export function sharedStorage(
         bus.on('online', listener)
         return () => bus.post('online', {})
       },
-      alone: async (tenant, id) => (await bus.hold(`seat/${topicOf(tenant, id)}`, { ifAvailable: true })) ?? 'taken',
+      async alone(tenant, id) {
+        const topic = topicOf(tenant, id)
+        const isFree = await bus.isFree(`early/${topic}`)
+        return (isFree && (await bus.hold(`seat/${topic}`, { ifAvailable: true }))) || 'taken'
+      },
       lock: (name) => bus.holdWhileOpen(name),
-      replica: <S extends FieldSpecs>(options: unknown) => new TabReplica(bus, options as ReplicaOptions<S>),
+      replica: <S extends FieldSpecs>(options: unknown) => new TabReplica(bus, options as TabReplicaOptions<S>),
     },
   }
 }

@@ -6,9 +6,10 @@ import type { ReplicaOptions } from '../context.ts'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { refusedError } from '../recovery/refused-error.ts'
 import type { ActorLock } from './actor-lock.ts'
-import { type Bus, topicOf } from './bus.ts'
+import type { Bus } from './bus.ts'
 import { LeaderWriter } from './leader-writer.ts'
 import { replaceState } from './replace-state.ts'
+import { topicOf } from './tab-locks.ts'
 import type { FromLeader, LeaderStatus, StateMessage, ToLeader } from './tab-messages.ts'
 
 export class TabFollower<S extends FieldSpecs> {

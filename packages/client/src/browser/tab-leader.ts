@@ -61,6 +61,7 @@ export class TabLeader<S extends FieldSpecs> {
     this.#options = options
     const { bus, topic, copy } = options
     this.#unlisten = bus.on<ToLeader>(topic, (said, from) => this.#take(said, from))
+    bus.whenFree(`early/${topic}`, () => this.#takeLeftBehind())
     copy.observer = {
       written: (changes) => {
         this.#written.push(...changes)
@@ -229,8 +230,12 @@ export class TabLeader<S extends FieldSpecs> {
 
   #left(tab: string): void {
     this.#followers.delete(tab)
-    void this.#options.leftBehind().then((changes) => this.#options.copy.takeLeftBehind(changes))
+    this.#takeLeftBehind()
     if (this.#presence.has(tab)) this.present(tab, new Uint8Array(0))
+  }
+
+  #takeLeftBehind(): void {
+    void this.#options.leftBehind().then((changes) => this.#options.copy.takeLeftBehind(changes))
   }
 
   #changes(changes: readonly Uint8Array[], from: string): void {

@@ -23,9 +23,14 @@ import { TabFollower } from './tab-follower.ts'
 import { TabLeader } from './tab-leader.ts'
 import type { FromLeader } from './tab-messages.ts'
 
+export interface TabReplicaOptions<S extends FieldSpecs> extends ReplicaOptions<S> {
+  /** What the page shows already (`lazy/`). The tab goes on with it like one whose document leader has gone. */
+  readonly early?: { readonly lock: ActorLock; adopt(options: ReplicaOptions<S>): LocalCopy<S> } | undefined
+}
+
 export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   readonly loaded: Promise<void>
-  readonly #options: ReplicaOptions<S>
+  readonly #options: TabReplicaOptions<S>
   readonly #bus: Bus
   readonly #copy: LocalCopy<S>
   #election: LeaderElection | undefined
@@ -39,9 +44,9 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   readonly touch = (): void => this.#replica?.touch()
   #tellLoaded!: (outcome?: Promise<void>) => void
 
-  constructor(bus: Bus, options: ReplicaOptions<S>) {
+  constructor(bus: Bus, options: TabReplicaOptions<S>) {
     this.#bus = bus
-    const { onStatus, onPeers } = options
+    const { onStatus, onPeers, early } = options
     this.#options = {
       ...options,
       onStatus: () => {
@@ -57,13 +62,17 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
         options.onEvent?.(frame)
       },
     }
-    this.#copy = new LocalCopy(this.#options)
-    this.#lock = new ActorLock(bus)
+    this.#copy = early?.adopt(this.#options) ?? new LocalCopy(this.#options)
+    this.#lock = early?.lock ?? new ActorLock(bus)
     this.#follower = new TabFollower(bus, this.#options, this.#copy, this.#lock, () => this.#tellLoaded())
     this.#copy.delegate = this.#follower.writer
     this.loaded = new Promise<void>((resolve) => {
       this.#tellLoaded = (outcome) => resolve(outcome)
     })
+    if (early) {
+      this.#follower.isReady = true
+      this.#tellLoaded()
+    }
     void this.#begin()
   }
 
@@ -278,8 +287,18 @@ export class TabReplica<S extends FieldSpecs> implements DocReplica<S> {
   /** The tab that led is gone, or there was none. */
   #lead(): void {
     if (this.#isDone) return
-    const claim = (actor: ActorId): Promise<boolean> => this.#lock.claim(actor, this.state.actor.id)
-    const replica = new Replica<S>(this.#options, { copy: this.#copy, isTakingOver: this.#follower.isReady, claim })
+    const isAlone = this.#election && this.#bus.isFree(`early/${this.#topic}`)
+    const claim = async (actor: ActorId): Promise<boolean> => {
+      // A tab that is still loading may end, and leave edits of this actor behind, after those were looked for.
+      const actors = (await isAlone) ? [actor] : []
+      return (await this.#lock.take(actors, this.state.actor.id)) === actor
+    }
+    const replica = new Replica<S>(this.#options, {
+      copy: this.#copy,
+      isTakingOver: this.#follower.isReady,
+      isLate: !!this.#options.early,
+      claim,
+    })
     this.#replica = replica
     this.#follower.end()
     replica.loaded.then(

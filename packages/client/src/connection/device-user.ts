@@ -52,7 +52,7 @@ export class DeviceUser {
   /** Reads who used the device first and, unless the person is known already, who used it last. */
   async resume(store: Store): Promise<void> {
     this.#store = store
-    const stored = await this.#read()
+    const stored = await this.read(store)
     this.turn.person ??= stored?.last
     this.#isUnclaimed = this.turn.person === undefined
     if (this.turn.person === stored?.last) return
@@ -100,8 +100,9 @@ export class DeviceUser {
       })
   }
 
-  async #read(): Promise<Users | undefined> {
-    const text = await this.#store?.value(userName(this.#options.tenant))
+  /** Reads the record, which says whose the first scope is. */
+  async read(store: Pick<Store, 'value'>): Promise<Users | undefined> {
+    const text = await store.value(userName(this.#options.tenant))
     if (text === undefined) return undefined
     const stored = JSON.parse(text) as Users
     this.#first = stored.first
@@ -113,7 +114,7 @@ export class DeviceUser {
     if (store === undefined) return
     const unlock = await this.#options.lock()
     try {
-      await this.#read()
+      await this.read(store)
       const last = person ?? this.turn.person
       this.#first ??= last
       await store.setValue(userName(this.#options.tenant), JSON.stringify({ first: this.#first, last }))

@@ -35,9 +35,14 @@ export class ServerClock {
     return this.#firstOffsetMs
   }
 
-  /** Reads the stored correction, unless the server was faster. */
-  async resume(store: Store): Promise<void> {
+  /** Reads the correction from this store, and keeps it there from now on. */
+  resume(store: Store): Promise<void> {
     this.#store = store
+    return this.read(store)
+  }
+
+  /** Reads the stored correction, unless the server was faster. */
+  async read(store: Pick<Store, 'value'>): Promise<void> {
     const kept = await store.value(CLOCK_NAME)
     this.#hadContact = kept !== NO_CONTACT
     if (this.#hadContact) this.#firstOffsetMs = Number((await store.value(FIRST_OFFSET_NAME)) ?? 0)

@@ -24,7 +24,7 @@ import { refusedError } from '../recovery/refused-error.ts'
 import type { OpenStorage } from '../storage-provider.ts'
 import { lackingIn, withLeft } from './left-behind.ts'
 import { isSynced, type LoadedReplica, noteOpening } from './load.ts'
-import { LogWriter } from './log-writer.ts'
+import type { LogWriter } from './log-writer.ts'
 import { type LocalChange, localChange, nameOf, unwritten } from './pending-changes.ts'
 import { type ParkedEdit, withStored } from './records.ts'
 import { baseOf, type RebuiltState, type ReplicaState, showsOnlySeed } from './replica-state.ts'
@@ -71,6 +71,8 @@ export class LocalCopy<S extends FieldSpecs> {
   #made = 0
   delegate: PersistenceDelegate | undefined
   observer: CopyObserver<S> | undefined
+  /** Set by the replica that writes the copy to the storage. A page can show the copy before it has that code. */
+  LogWriter: typeof LogWriter | undefined
   storedAtMs: number | undefined
   /** Whether what the server has was ever here, or it had nothing. */
   hasSeenServer = false
@@ -180,17 +182,18 @@ export class LocalCopy<S extends FieldSpecs> {
   /**
    * Goes on with what the storage has and what is here: the tab that wrote to the storage is gone, or there was none. Answers false where the
    * storage has another state, which is to replace this one.
+   * @param version what the storage has, if all of that is known to be here.
    */
-  takeOver(loaded: LoadedReplica): boolean {
+  takeOver(loaded: LoadedReplica, version?: VersionVector): boolean {
     const { parts, pending, leftBehind } = loaded
     const state = this.#state
     try {
-      for (const part of parts) state.doc.apply(part)
+      if (!version) for (const part of parts) state.doc.apply(part)
     } catch (error) {
       if (error instanceof CoreError) return false
       throw error
     }
-    const known = parts.length === 0 ? new VersionVector() : this.load(parts, this.drawActor()).version()
+    const known = version ?? (parts.length === 0 ? new VersionVector() : this.load(parts, this.drawActor()).version())
     const updates = state.seed === undefined ? unstoredUpdates(state, known) : undefined
     if (updates !== undefined || isSynced(loaded)) state.synced = true
     this.hasSeenServer ||= state.synced
@@ -209,10 +212,11 @@ export class LocalCopy<S extends FieldSpecs> {
 
   #open({ log, found, scope }: LoadedReplica): void {
     this.#found = scope
+    if (this.LogWriter === undefined) return
     const { id, context } = this.#options
     const { host, limits, onStorageError: onError } = context
     this.delegate = undefined
-    this.#log = new LogWriter({ tenant: scope, id, host, limits, onError, source: () => this.#source }, log)
+    this.#log = new this.LogWriter({ tenant: scope, id, host, limits, onError, source: () => this.#source }, log)
     noteOpening(this.#log, found)
   }
 
@@ -308,7 +312,7 @@ export class LocalCopy<S extends FieldSpecs> {
   }
 
   #written(state: ReplicaState<S>, changes: readonly LocalChange[]): void {
-    this.#dropWrittenAhead(changes)
+    this.dropWrittenAhead(changes)
     for (const change of changes) if (change.state === 'made') change.state = 'written'
     if (state === this.#state) {
       if (this.isEntering) this.#tellReplaced()
@@ -318,7 +322,7 @@ export class LocalCopy<S extends FieldSpecs> {
     this.#options.onStatus()
   }
 
-  #dropWrittenAhead(changes: readonly LocalChange[]): void {
+  dropWrittenAhead(changes: readonly LocalChange[]): void {
     const { id, context } = this.#options
     for (const change of changes) context.writeAhead?.drop(this.#scope, id, change)
   }
@@ -415,7 +419,7 @@ export class LocalCopy<S extends FieldSpecs> {
     const record = { actor: actor.id, stored: 0, former: [], timed: true }
     if (log === undefined) this.#written(state, state.pending)
     else await log.replace({ base, pending: [...state.pending], position, record, parked })
-    this.#dropWrittenAhead(before)
+    this.dropWrittenAhead(before)
   }
 
   /** Goes on in another storage, because the one before was taken away. @param parked all parked edits. */

@@ -12,6 +12,7 @@ import type { OpenStorage, Shelf, StorageProvider, Tabs, WriteAhead } from '../s
 import { CLOCK_NAME, EPOCH_NAME, NO_CONTACT, NODES_PREFIX, nodeName } from './records.ts'
 import { storageWaitMs } from './retry.ts'
 import { storageError, storeCode } from './storage-error.ts'
+import { statusOf } from './storage-status.ts'
 
 export interface StorageManagerOptions extends Pick<ClientOptions, 'tenant' | 'nodeId' | 'randomBytes' | 'storage'> {
   readonly host: Host
@@ -22,11 +23,6 @@ export interface StorageManagerOptions extends Pick<ClientOptions, 'tenant' | 'n
   readonly onMoved: (storage: OpenStorage) => Promise<void>
   readonly onStatus: () => void
 }
-
-const WITHOUT_STORAGE =
-  'Edits are kept in memory only: those that were not sent are lost when this page or process ends.'
-
-const statusOf = (durable: boolean): StorageStatus => ({ durable, warning: durable ? undefined : WITHOUT_STORAGE })
 
 export class StorageManager {
   readonly #options: StorageManagerOptions

@@ -16,7 +16,7 @@ export function headIn(transaction: IDBTransaction, key: DocumentKey): Promise<r
   return answered(transaction.objectStore('heads').get(keys.documentKey(key)))
 }
 
-export const basicReads: BasicReads<Connection> = {
+export const basicReads: BasicReads<Pick<Connection, 'read'>> = {
   async head(connection, key) {
     const record = await headIn(connection.read('heads'), key)
     return record && records.headOf(record)

@@ -7,12 +7,10 @@
  */
 import { StoreError } from '@joinery/sync/internal/store'
 import { storeFailure } from './failure.ts'
-import { layOut, storeNames } from './layout.ts'
+import { format, layOut, storeNames } from './layout.ts'
 import { migrateFrom1 } from './migrate-from-1.ts'
 import { abort } from './request.ts'
 import { afterRunning, timeoutError } from './timeout.ts'
-
-export const format = 2
 
 export interface DatabaseOptions {
   readonly indexedDB: IDBFactory

@@ -1,6 +1,9 @@
 /** The object stores of the present format. */
 import type { MarkRecord } from './records.ts'
 
+/** The version of the database. `database.ts` lists the formats. */
+export const format = 2
+
 /** Object stores, their keys and their indexes. `mark` and `values` have keys that are not in the values. */
 const layout: Readonly<Record<StoreName, Layout>> = {
   mark: {},

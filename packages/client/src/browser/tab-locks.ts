@@ -1,0 +1,37 @@
+/** The locks that the tabs of one storage share. */
+export class TabLocks {
+  protected readonly name: string
+  protected readonly locks: LockManager
+
+  /** @param name of the storage. */
+  constructor(name: string, locks: LockManager) {
+    this.name = `joinery-tabs:${name}`
+    this.locks = locks
+  }
+
+  /** Waits for a lock, or answers undefined where it is taken. Answers a function that releases it. */
+  hold(name: string): Promise<() => void>
+  hold(name: string, options: { readonly ifAvailable: true }): Promise<(() => void) | undefined>
+  hold(name: string, options: { readonly signal: AbortSignal } | { readonly steal: true }): Promise<() => void>
+  hold(name: string, options: LockOptions = {}): Promise<(() => void) | undefined> {
+    return new Promise((resolve, reject) => {
+      this.locks
+        .request(`${this.name}/${name}`, options, (lock) => {
+          if (lock === null) return resolve(undefined)
+          return new Promise<void>((release) => resolve(release))
+        })
+        .catch(reject)
+    })
+  }
+
+  async isFree(name: string): Promise<boolean> {
+    const release = await this.hold(name, { ifAvailable: true })
+    release?.()
+    return release !== undefined
+  }
+}
+
+/** The topic under which tabs talk about one person's copy of a document. */
+export function topicOf(scope: string, id: string): string {
+  return `doc/${JSON.stringify([scope, id])}`
+}

@@ -1,0 +1,89 @@
+/** The copy of a document that a page shows and edits before it can write to IndexedDB. */
+import type { ActorId, FieldSpecs, VersionVector } from '@joinery/core'
+import { ActorLock } from '../browser/actor-lock.ts'
+import { type TabLocks, topicOf } from '../browser/tab-locks.ts'
+import type { TabReplicaOptions } from '../browser/tab-replica.ts'
+import type { ReplicaOptions } from '../context.ts'
+import { isSynced, type LoadedReplica, loadReplica } from '../local/load.ts'
+import { LocalCopy, type PersistenceDelegate } from '../local/local-copy.ts'
+import { unwritten } from '../local/pending-changes.ts'
+import { type ReplicaState, storedVersion } from '../local/replica-state.ts'
+import type { LogStart } from '../local/stored-document.ts'
+import type { OpenStorage } from '../storage-provider.ts'
+
+const WRITE_LATER: PersistenceDelegate = {
+  parkedCount: 0,
+  write() {
+    // The change stays pending, and in the write-ahead, until a replica has adopted the copy.
+  },
+}
+
+export class EarlyCopy<S extends FieldSpecs> extends LocalCopy<S> {
+  readonly #options: ReplicaOptions<S>
+  /** What the storage had when the copy was shown. */
+  #read: { readonly state: ReplicaState<S>; readonly log: LogStart; readonly version: VersionVector } | undefined
+  /** For the replica that adopts the copy. Undefined unless it shows a stored document. */
+  shown: TabReplicaOptions<S>['early']
+  /** Releases the lock that tells other tabs of this copy. */
+  release: (() => void) | undefined
+
+  constructor(given: ReplicaOptions<S>) {
+    // The adopting replica replaces the callbacks.
+    const options = { ...given }
+    super(options)
+    this.#options = options
+    this.delegate = WRITE_LATER
+  }
+
+  /** Does nothing if another tab has the document open: that tab may know more than the storage. */
+  async show(storage: OpenStorage, locks: TabLocks): Promise<void> {
+    const topic = topicOf(this.#options.context.scope, this.#options.id)
+    const lock = new ActorLock(locks)
+    const leaveSeat = await locks.hold(`seat/${topic}`, { ifAvailable: true })
+    try {
+      this.release = leaveSeat && (await locks.hold(`early/${topic}`, { ifAvailable: true }))
+      if (this.release !== undefined) await this.#load(storage, lock)
+    } finally {
+      if (this.shown === undefined) {
+        lock.release()
+        this.release?.()
+      }
+      // A page whose backend never loads must not hold up other tabs.
+      leaveSeat?.()
+    }
+  }
+
+  async #load(storage: OpenStorage, lock: ActorLock): Promise<void> {
+    const { id, context } = this.#options
+    const drawn = this.state.actor.id
+    const claim = (actor: ActorId): Promise<boolean> => lock.claim(actor, drawn)
+    const loaded = await loadReplica(storage, { id, context, drawn, claim, isTakingOver: false })
+    if (needsBackend(loaded) || loaded.log.record.actor !== lock.actor) return
+    this.resume(loaded)
+    const { state } = this
+    const version = storedVersion({ doc: state.doc, pending: [...unwritten(state.pending)] })
+    this.#read = { state, log: loaded.log, version }
+    const adopt = (options: ReplicaOptions<S>): this => {
+      Object.assign(this.#options, options)
+      return this
+    }
+    this.shown = { lock, adopt }
+  }
+
+  /** Usually nobody has written since the copy was read, and the document need not be decoded again. */
+  override takeOver(loaded: LoadedReplica): boolean {
+    const { found, log } = loaded
+    const read = this.#read
+    if (found === undefined || read?.state !== this.state) return super.takeOver(loaded)
+    // Another tab has discarded or rewritten edits that this copy may still have.
+    if (log.record.generation !== read.log.record.generation) return false
+    if (found.access !== undefined) this.permit(found.access)
+    const isUnchanged = log.version === read.log.version && log.record.epoch === read.log.record.epoch
+    return super.takeOver(loaded, isUnchanged ? read.version : undefined)
+  }
+}
+
+/** Whether the server may yet replace the document, or the application has refused edits to show with it. */
+function needsBackend(loaded: LoadedReplica): boolean {
+  return loaded.parts.length === 0 || !isSynced(loaded) || loaded.parked.length > 0
+}

@@ -1,0 +1,221 @@
+/**
+ * A document that was opened before the backend had loaded. It shows the stored copy, if it can, and passes all calls
+ * to the backend's replica as soon as there is one. That replica adopts the copy, so the application notices nothing.
+ */
+import type { ChangeNote, FieldSpecs, SchemaDoc, Seed } from '@joinery/core'
+import { refuse } from '@joinery/http-client/common'
+import type { AccessState, SessionRefusal } from '@joinery/sync'
+import type { TabReplicaOptions } from '../browser/tab-replica.ts'
+import type { ReplicaOptions } from '../context.ts'
+import { countEdits, countForPeople } from '../local/pending-changes.ts'
+import type { ParkedEdit } from '../local/records.ts'
+import type { ReplicaState } from '../local/replica-state.ts'
+import { usableStorage } from '../local/usable-storage.ts'
+import { closedError } from '../recovery/refused-error.ts'
+import type { DocReplica, OpenStorage, ServerContact } from '../storage-provider.ts'
+import { EarlyCopy } from './early-copy.ts'
+import type { EarlyStorage } from './early-storage.ts'
+
+export interface Loading {
+  /** The latest attempt to load the backend. Rejects with `CLIENT_OFFLINE`. */
+  readonly attempt: Promise<unknown>
+  readonly storage: EarlyStorage
+}
+
+const NONE: readonly ParkedEdit[] = []
+
+export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
+  readonly loaded: Promise<void>
+  readonly #options: ReplicaOptions<S>
+  readonly #loading: Loading
+  readonly #copy: EarlyCopy<S>
+  readonly #read: Promise<void>
+  #next: DocReplica<S> | undefined
+  #isClosing = false
+  #isClosed = false
+
+  constructor(options: ReplicaOptions<S>, loading: Loading) {
+    this.#options = options
+    this.#loading = loading
+    this.#copy = new EarlyCopy(options)
+    this.#read = Promise.resolve(options.after).then(() => loading.storage.show(this.#copy))
+    this.loaded = this.#load()
+  }
+
+  async #load(): Promise<void> {
+    await this.#read
+    if (this.#copy.shown === undefined) {
+      await this.#loading.attempt
+      return this.#handOver()?.loaded
+    }
+    void usableStorage(this.#options.context).then((storage) => storage && this.#handOver())
+    this.#options.onStatus()
+  }
+
+  /**
+   * A shown copy is handed over only when the storage is open. Without one, its edits would be sent unwritten, and the
+   * next page would use their dots again.
+   */
+  #handOver(): DocReplica<S> | undefined {
+    if (this.#next !== undefined || this.#isClosed) return this.#next
+    const { shown, seed, release } = this.#copy
+    const options: TabReplicaOptions<S> = { ...this.#options, seed, early: shown }
+    this.#next = options.context.replica(options)
+    if (shown === undefined) options.onChange({ origin: 'reset', patches: [] })
+    else this.#next.durable().then(release, release)
+    return this.#next
+  }
+
+  /** Rejects if the backend cannot be loaded, or cannot open the storage. */
+  async #whenHandedOver(): Promise<DocReplica<S>> {
+    await this.loaded
+    await this.#loading.attempt
+    if (!(this.#next ?? (await this.#options.context.storage()))) refuse('CLIENT_STORAGE', 'IndexedDB does not respond')
+    return this.#handOver() ?? Promise.reject(closedError())
+  }
+
+  get isReady(): boolean {
+    return this.#next?.isReady ?? this.#copy.shown !== undefined
+  }
+
+  get isLive(): boolean {
+    return this.#next?.isLive ?? false
+  }
+
+  get contact(): ServerContact {
+    return this.#copy.hasSeenServer ? 'seen' : (this.#next?.contact ?? 'none')
+  }
+
+  get incarnation(): string | undefined {
+    return this.#next?.incarnation
+  }
+
+  get state(): Pick<ReplicaState<S>, 'doc' | 'pending'> {
+    return this.#next?.state ?? this.#copy.state
+  }
+
+  get doc(): SchemaDoc<S> {
+    return this.state.doc
+  }
+
+  get pending(): number {
+    return this.#next?.pending ?? countEdits(this.state.pending)
+  }
+
+  get unsaved(): number {
+    return this.#next?.unsaved ?? countForPeople(this.state.pending)
+  }
+
+  get undurable(): number {
+    return (this.#next ?? this.#copy).undurable
+  }
+
+  get storedAtMs(): number | undefined {
+    return (this.#next ?? this.#copy).storedAtMs
+  }
+
+  get access(): AccessState | undefined {
+    return (this.#next ?? this.#copy).access
+  }
+
+  get refusal(): SessionRefusal | undefined {
+    return this.#next?.refusal
+  }
+
+  get held(): string | undefined {
+    return this.#next?.held
+  }
+
+  get refused(): readonly ParkedEdit[] {
+    return this.#next?.refused ?? NONE
+  }
+
+  get refusedCount(): number {
+    return this.#next?.refusedCount ?? 0
+  }
+
+  change(mutate: (root: SchemaDoc<S>['root']) => void, note?: ChangeNote): boolean {
+    this.requireWritable()
+    return this.doc.change(mutate, note) !== undefined
+  }
+
+  requireWritable(): void {
+    if (this.#isClosing) throw closedError()
+    if (this.#next !== undefined) this.#next.requireWritable()
+    else if (this.isReady) this.#copy.requireRoom(this.pending)
+    else refuse('CLIENT_NOT_READY', 'the document is not loaded yet')
+  }
+
+  async saved(): Promise<void> {
+    if (this.#isClosing) throw closedError()
+    return (this.#next ?? this.#copy).saved()
+  }
+
+  async durable(): Promise<void> {
+    await this.loaded
+    if (this.#next !== undefined || this.undurable > 0) await (await this.#whenHandedOver()).durable()
+  }
+
+  async retry(id?: string): Promise<void> {
+    return (this.#next ?? (await this.#whenHandedOver())).retry(id)
+  }
+
+  async discard(id?: string): Promise<void> {
+    return (this.#next ?? (await this.#whenHandedOver())).discard(id)
+  }
+
+  async move(storage: OpenStorage): Promise<void> {
+    if (this.#next !== undefined) await this.#next.move(storage)
+    else if (this.isReady) await this.#handOver()?.durable()
+  }
+
+  async close(): Promise<void> {
+    this.#isClosing = true
+    await this.#read
+    const copy = this.#copy
+    if (copy.undurable > 0) {
+      await this.durable().catch(() => {
+        // `client.status` has reported it. The edits stay in `localStorage` for the next page.
+      })
+    }
+    this.#isClosed = true
+    if (this.#next !== undefined) return this.#next.close()
+    copy.state.unsubscribe()
+    copy.waiters.reject(closedError())
+    copy.shown?.lock.release()
+    copy.release?.()
+  }
+
+  sow(seed: Seed): void {
+    const shown = this.#next ?? this.#copy
+    shown.sow?.(seed)
+  }
+
+  unkept(): readonly ParkedEdit[] {
+    return this.#next?.unkept?.() ?? NONE
+  }
+
+  present(state: Uint8Array): void {
+    this.#next?.present(state)
+  }
+
+  broadcast(id: string, payload: Uint8Array): void {
+    this.#next?.broadcast?.(id, payload)
+  }
+
+  askForRole(): void {
+    this.#next?.askForRole?.()
+  }
+
+  abandon(): void {
+    this.#next?.abandon()
+  }
+
+  changeUser(): void {
+    this.#next?.changeUser?.()
+  }
+
+  touch(): void {
+    this.#next?.touch?.()
+  }
+}

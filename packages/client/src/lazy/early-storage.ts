@@ -1,0 +1,124 @@
+/** The storage of a page until the backend is loaded: IndexedDB is only read, and edits wait in `localStorage`. */
+import type { FieldSpecs } from '@joinery/core'
+import type { ClientError } from '@joinery/http-client/common'
+import { defaultIndexedDbLimits } from '@joinery/storage/indexeddb/limits'
+import { readIndexedDb, type StoreReader } from '@joinery/storage/internal/indexeddb-reader'
+import type { Store } from '@joinery/sync'
+import { boundValue } from '@joinery/sync/internal/device'
+import type { BackendStorage } from '../backend.ts'
+import type { BrowserStorageOptions } from '../browser/browser-storage.ts'
+import { type LocalWriteAhead, localWriteAhead } from '../browser/local-write-ahead.ts'
+import { pageLocks, whenPutAside } from '../browser/page-locks.ts'
+import { TabLocks } from '../browser/tab-locks.ts'
+import { tabShelf } from '../browser/tab-shelf.ts'
+import { tabsPlatform } from '../browser/tabs-platform.ts'
+import type { StorageStatus } from '../client-types.ts'
+import type { LiveClient } from '../live-client.ts'
+import { EPOCH_NAME, nodeName } from '../local/records.ts'
+import { storageError } from '../local/storage-error.ts'
+import { statusOf } from '../local/storage-status.ts'
+import type { OpenStorage, Shelf, WriteAhead } from '../storage-provider.ts'
+import type { EarlyCopy } from './early-copy.ts'
+
+export class EarlyStorage implements BackendStorage {
+  readonly tabs: undefined
+  readonly writeAhead: WriteAhead | undefined
+  readonly #place: BrowserStorageOptions
+  readonly #client: LiveClient
+  readonly #reads: Promise<void>[] = []
+  /** Undefined if no document may be shown early, or none any more. */
+  #locks: TabLocks | undefined
+  /** Gives those who wait for the storage the real one, or none. */
+  continueIn!: (next?: BackendStorage) => void
+  readonly #next = new Promise<BackendStorage | undefined>((resolve) => {
+    this.continueIn = resolve
+  })
+  status: StorageStatus = statusOf(true)
+  error: ClientError | undefined
+  /** Whether the storage has said who uses the device. */
+  hasRead = false
+  isClosed = false
+
+  constructor(place: BrowserStorageOptions, client: LiveClient) {
+    this.#place = place
+    this.#client = client
+    const platform = tabsPlatform(place.platform)
+    if (platform === undefined) return
+    const own = pageLocks(platform.locks)
+    whenPutAside(own.letGo)
+    const locks = new TabLocks(place.name, own.locks)
+    const writeAhead = localWriteAhead(place.name, (actor) => locks.isFree(`actor/${actor}`))
+    this.writeAhead = writeAhead && this.#warnWhenFull(writeAhead)
+    this.#locks = writeAhead && locks
+  }
+
+  get storage(): Promise<OpenStorage | undefined> {
+    return this.#next.then((next) => next?.storage)
+  }
+
+  async shelf(): Promise<Shelf> {
+    return tabShelf(this.#place.name)
+  }
+
+  failed(error: unknown): void {
+    this.error = error === undefined ? undefined : storageError(error)
+    this.#client.touch(false)
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true
+    this.continueIn()
+  }
+
+  /** Fills the copy with what is stored, if that is safe. */
+  async show<S extends FieldSpecs>(copy: EarlyCopy<S>): Promise<void> {
+    if (this.#locks === undefined) return
+    const read = this.#read(copy, this.#locks).catch(() => {
+      // The backend reads the document again, and reports what is wrong with it.
+    })
+    this.#reads.push(read)
+    await read
+  }
+
+  /** Resolves when no read can change the client's user or clock any more. */
+  async stopReading(): Promise<void> {
+    this.#locks = undefined
+    await Promise.all(this.#reads)
+  }
+
+  async #read<S extends FieldSpecs>(copy: EarlyCopy<S>, locks: TabLocks): Promise<void> {
+    const { name, platform, limits } = this.#place
+    const { indexedDB } = { indexedDB: globalThis.indexedDB, ...platform }
+    const { answerMsMax = defaultIndexedDbLimits.answerMsMax } = limits ?? {}
+    if (indexedDB === undefined) return
+    await readIndexedDb({ indexedDB, name, answerMsMax }, async (store) => {
+      const epoch = await this.#resume(store)
+      // A copy without a log writer only reads.
+      if (epoch !== undefined) await copy.show({ store: store as Store, epoch }, locks)
+    })
+  }
+
+  /** Returns the epoch of the storage, or undefined if the backend would write to the storage before it used it. */
+  async #resume(store: StoreReader): Promise<string | undefined> {
+    const { context, user, clock } = this.#client
+    const [node, epoch] = await Promise.all([store.value(nodeName(context.tenant)), boundValue(store, EPOCH_NAME)])
+    if (node !== context.nodeId) return undefined
+    const [users] = await Promise.all([user.read(store), clock.read(store)])
+    if (!this.hasRead) user.turn.person ??= users?.last
+    this.hasRead = true
+    return user.turn.person === users?.last ? epoch : undefined
+  }
+
+  #warnWhenFull(writeAhead: LocalWriteAhead): WriteAhead {
+    // The next page could not apply edits that follow a missing one.
+    const incomplete = new Set<string>()
+    return {
+      ...writeAhead,
+      put: (scope, id, change) => {
+        if (incomplete.has(id) || writeAhead.put(scope, id, change)) return
+        incomplete.add(id)
+        this.status = statusOf(false)
+      },
+    }
+  }
+}

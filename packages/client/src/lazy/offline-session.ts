@@ -1,0 +1,28 @@
+import type { Session } from '../context.ts'
+
+type Followed = Parameters<Session['add']>[0]
+
+/** The session until the real one is loaded: it is offline, and remembers the lists that are to be followed. */
+export class OfflineSession implements Session {
+  readonly online = false
+  readonly welcome: undefined
+  readonly storeId = ''
+  readonly shortens = false
+  readonly followed: Set<Followed> = new Set()
+
+  add(followed: Followed): void {
+    this.followed.add(followed)
+  }
+
+  unfollow(followed: Followed): void {
+    this.followed.delete(followed)
+  }
+
+  retry(): void {
+    // Nothing has been refused yet.
+  }
+
+  send(): void {
+    // Every session drops frames while it is offline.
+  }
+}

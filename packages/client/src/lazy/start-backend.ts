@@ -1,0 +1,42 @@
+/** The root of the code that loads later. */
+import type { Backend } from '../backend.ts'
+import { type BrowserStorageOptions, browserStorage } from '../browser/browser-storage.ts'
+import type { ClientOptions } from '../client-types.ts'
+import type { DeviceUser } from '../connection/device-user.ts'
+import type { LiveClient } from '../live-client.ts'
+import { usableStorage } from '../local/usable-storage.ts'
+import { SyncBackend } from '../sync-backend.ts'
+
+/** @param hasRead whether the page has read from the storage who uses the device. */
+export function startBackend(
+  options: ClientOptions,
+  place: BrowserStorageOptions,
+  client: LiveClient,
+  hasRead: boolean,
+): Backend {
+  const user = hasRead && client.subject === undefined ? recheckedUser(client) : client.user
+  return new SyncBackend({ ...options, storage: browserStorage(place) }, client, user)
+}
+
+/**
+ * Somebody else may have signed in in another tab since the page read its documents. That person gets a new turn, so
+ * the edits that were made here stay with the person whose copy was shown.
+ */
+function recheckedUser({ user, context }: LiveClient): Pick<DeviceUser, 'resume' | 'is'> {
+  let isChecked = false
+  const checked = (): void => {
+    isChecked = true
+  }
+  return {
+    async resume(store) {
+      const stored = isChecked ? undefined : await user.read(store)
+      if (stored !== undefined) {
+        user.turn.person ??= stored.first
+        await user.is(stored.last)
+      }
+      await user.resume(store)
+      checked()
+    },
+    is: (subject) => (isChecked ? user.is(subject) : usableStorage(context).then(checked)),
+  }
+}

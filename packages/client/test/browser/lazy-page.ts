@@ -1,0 +1,75 @@
+/** An application on `@joinery/client/lazy`, for tests to call. */
+import type { Client, ClientError, OpenDoc } from '../../src/index.ts'
+import { browserStorage, createClient } from '../../src/lazy.ts'
+import { collection } from '../../src/lists/collection.ts'
+import { partsOfDocument } from '../../src/parts.ts'
+import { addTitle, nextSchema, schema } from './lazy-schema.ts'
+
+export interface AppOptions {
+  readonly url: string
+  readonly database: string
+  /** The credential. */
+  readonly who?: string
+  readonly user?: string
+  readonly nodeId?: string
+  readonly migrates?: boolean
+  readonly lacksLocks?: boolean
+  readonly answerMsMax?: number
+}
+
+export class App {
+  readonly client: Client
+  readonly #options: AppOptions
+  doc: OpenDoc<typeof schema.fields>
+
+  constructor(options: AppOptions) {
+    const { url, database: name, who = 'ann', user, nodeId = 'device', lacksLocks, answerMsMax = 10_000 } = options
+    const platform = lacksLocks ? { locks: undefined as never } : {}
+    const storage = browserStorage({ name, platform, limits: { answerMsMax } })
+    const limits = { connectRetryMsMin: 20, connectRetryMsMax: 200, markDelayMs: 20, journalEntriesMax: 4 }
+    this.client = createClient({ url, tenant: 'acme', nodeId, auth: who, user, storage, limits })
+    this.#options = options
+    this.doc = this.open()
+  }
+
+  open(): App['doc'] {
+    const { client } = this
+    this.doc = this.#options.migrates
+      ? (client.open('notes/1', nextSchema, { migrations: [addTitle] }) as unknown as App['doc'])
+      : client.open('notes/1', schema)
+    return this.doc
+  }
+
+  add(item: string): void {
+    this.doc.change(({ items }) => items.push(item))
+  }
+
+  list() {
+    return collection(this.client, 'notes/', { schema, fields: [] }).find({})
+  }
+
+  /** The code of the error that `run` throws or rejects with. */
+  async failure(run: () => unknown): Promise<string | undefined> {
+    try {
+      await run()
+      return undefined
+    } catch (error) {
+      return (error as ClientError).code
+    }
+  }
+
+  state() {
+    const { doc, client } = this
+    return {
+      ...doc.toJSON(),
+      ...doc.status,
+      role: doc.access.role,
+      lastError: client.status.lastError?.code,
+      isKept: client.status.storage.durable,
+      actors: partsOfDocument(doc).replica.state?.doc.version().size,
+      writtenAhead: Object.keys(localStorage).filter((key) => key.includes(`edits:${this.#options.database}`)).length,
+    }
+  }
+}
+
+Object.assign(globalThis, { App })

@@ -1,0 +1,287 @@
+// Release test: opens many pages in a browser.
+import { describe, expect, it } from 'vitest'
+import { newDevice, type Tab, usedDevice } from './lazy-device.ts'
+import { schema } from './lazy-schema.ts'
+
+const synced = { connection: 'live', pending: 0, durable: 0, refused: 0, writtenAhead: 0 }
+
+/** A device with a tab that has added `early` and is still waiting for its backend. */
+async function editedEarly() {
+  const device = await usedDevice()
+  const tab = await device.open('held')
+  await tab.add('early')
+  return { ...device, tab }
+}
+
+describe('before the backend has loaded', () => {
+  it('a document keeps its fields, listeners, undo steps and actor across the handover', async () => {
+    const { open, atServer } = await usedDevice()
+    const tab = await open('held')
+    const kept = await tab.app.evaluateHandle(async (app) => {
+      const { doc } = app
+      await doc.loaded
+      const [origins, { undo }] = [[] as string[], doc]
+      doc.subscribe(({ origin }) => origins.push(origin))
+      for (const item of ['early', 'undone']) app.add(item)
+      return { doc, undo, origins, items: doc.root.items, saved: doc.saved(), durable: doc.durable() }
+    })
+    expect(await tab.state()).toMatchObject({
+      items: ['stored', 'early', 'undone'],
+      connection: 'connecting',
+      durable: 2,
+    })
+    tab.serve()
+    const origins = await kept.evaluate(async (its) => {
+      await Promise.all([its.saved, its.durable])
+      its.undo.undo()
+      its.doc.change(() => its.items.push('late'))
+      return its.origins
+    })
+    expect(origins).toEqual(['local', 'local', 'local', 'local'])
+    await tab.shows({ ...synced, actors: 1 })
+    expect(await atServer()).toEqual(['stored', 'early', 'late'])
+  })
+
+  it('edits in every task of the handover arrive once, and the next visit reads them from a snapshot', async () => {
+    const { tab, open, atServer } = await editedEarly()
+    const typing = tab.app.evaluate(async (app) => {
+      for (let i = 0; i < 50 || app.doc.status.connection !== 'live'; i += 1) {
+        app.add(`item ${i} `.repeat(20))
+        await new Promise((resolve) => setTimeout(resolve))
+      }
+      return app.doc.root.items.toJSON()
+    })
+    tab.serve()
+    const items = await typing
+    await tab.shows(synced)
+    expect(await atServer()).toEqual(items)
+    await tab.close()
+    await (await open('missing')).shows({ items, pending: 0 })
+  })
+
+  it('a list waits for the connection', async () => {
+    const { tab } = await editedEarly()
+    const list = await tab.app.evaluateHandle((app) => app.list())
+    tab.serve()
+    await expect.poll(() => list.evaluate(({ isLive, items }) => isLive && items.length)).toBe(1)
+  })
+
+  it('a closed document is sent in the background', async () => {
+    const { tab, atServer } = await editedEarly()
+    await tab.app.evaluate(({ doc }) => void doc.close())
+    tab.serve()
+    await expect.poll(atServer).toEqual(['stored', 'early'])
+  })
+
+  it('an edit that does not fit into localStorage is reported, and closing the client stores it', async () => {
+    const { tab, open } = await editedEarly()
+    await tab.app.evaluate(({ doc }) => doc.change(({ items }) => items.push(...Array(110).fill('x'.repeat(10_000)))))
+    await tab.add('after')
+    expect(await tab.state()).toMatchObject({ isKept: false, writtenAhead: 1 })
+    await tab.app.evaluate(({ client }) => void client.close())
+    tab.serve()
+    await tab.close()
+    await (await open('missing')).shows({ pending: 3, durable: 0 })
+  })
+
+  it('a migration follows the edits', async () => {
+    const { open } = await usedDevice()
+    const tab = await open('held', { migrates: true })
+    await tab.add('early')
+    expect(await tab.state()).toMatchObject({ needsMigration: true })
+    const title = tab.app.evaluate(({ doc }) => doc.loaded.then(() => doc.toJSON()))
+    tab.serve()
+    expect(await title).toEqual({ title: 'Untitled', items: ['stored', 'early'] })
+    await tab.shows({ ...synced, needsMigration: false })
+  })
+
+  it('edits are not sent while the storage cannot be opened', async () => {
+    const { open, database, atServer } = await usedDevice()
+    const tab = await open('held', { answerMsMax: 1000 })
+    await tab.add('early')
+    const hold = (_: unknown, name: string) =>
+      new Promise<(value?: unknown) => void>((held) => navigator.locks.request(name, () => new Promise(held)))
+    const release = await tab.app.evaluateHandle(hold, `joinery-tabs:${database}/seat/store`)
+    tab.serve()
+    await tab.shows({ isKept: false })
+    await tab.add('meanwhile')
+    expect(await tab.state()).toMatchObject({ durable: 2, writtenAhead: 2 })
+    await release.evaluate((run) => run())
+    await tab.shows({ ...synced, isKept: true })
+    expect(await atServer()).toEqual(['stored', 'early', 'meanwhile'])
+  })
+
+  it('a deleted database is written again', async () => {
+    const { tab, open, database, atServer } = await editedEarly()
+    await tab.app.evaluate((_, name) => void indexedDB.deleteDatabase(name), database)
+    tab.serve()
+    await tab.shows(synced)
+    await tab.close()
+    await (await open('missing')).shows({ items: ['stored', 'early'] })
+    expect(await atServer()).toEqual(['stored', 'early'])
+  })
+})
+
+describe('if the backend cannot be loaded', () => {
+  it('edits outlast several visits', async () => {
+    const { tab, open, atServer } = await editedEarly()
+    await tab.leave()
+    const second = await open('missing')
+    await second.add('second')
+    await second.shows({ items: ['stored', 'early', 'second'], connection: 'offline', lastError: 'CLIENT_OFFLINE' })
+    expect(await second.app.evaluate((app) => app.failure(() => app.doc.durable()))).toBe('CLIENT_OFFLINE')
+    await second.app.evaluate((app) => void [app.doc.close(), app.open()])
+    await second.add('reopened')
+    await second.close()
+    await (await open('served')).shows(synced)
+    expect(await atServer()).toEqual(['stored', 'early', 'second', 'reopened'])
+  })
+
+  it('it is tried again', async () => {
+    const tab = await (await usedDevice()).open('missing')
+    await tab.add('early')
+    await tab.shows({ lastError: 'CLIENT_OFFLINE' })
+    tab.serve()
+    await tab.shows({ ...synced, lastError: undefined })
+  })
+
+  it('a first visit fails, and creates no database', async () => {
+    const { open, database } = await newDevice()
+    const tab = await open('missing')
+    expect(await tab.ready()).toBe('CLIENT_OFFLINE')
+    const databases = await tab.app.evaluate(() => indexedDB.databases())
+    expect(databases.map(({ name }) => name)).not.toContain(database)
+  })
+
+  it.each([{ who: 'ben', user: 'ben' }, { nodeId: 'other' }, { lacksLocks: true }])(
+    '%o sees nothing',
+    async (options) => {
+      const tab = await (await usedDevice()).open('missing', options)
+      expect(await tab.ready()).toBe('CLIENT_OFFLINE')
+      expect(await tab.state()).toMatchObject({ known: false })
+    },
+  )
+})
+
+it('works without Web Locks', async () => {
+  expect(await (await usedDevice({ lacksLocks: true })).atServer()).toEqual(['stored'])
+})
+
+describe('beside another tab', () => {
+  const both = expect.arrayContaining(['stored', 'early', 'other'])
+
+  it.each([
+    ['follows it', (tab: Tab) => tab.serve(), 0],
+    ['takes over from it', (tab: Tab, other: Tab) => other.leave().then(tab.serve), 0],
+    ['leaves its edits to it', (tab: Tab) => tab.leave(), 1],
+  ])('a loading tab %s', async (_, proceed, remaining) => {
+    const { tab, open, atServer } = await editedEarly()
+    const other = await open('served')
+    await other.add('other')
+    await other.saved()
+    await proceed(tab, other)
+    await [tab, other][remaining]!.shows({ ...synced, items: both })
+    expect((await atServer()).toSorted()).toEqual(['early', 'other', 'stored'])
+  })
+
+  it('stored edits that it has sent meanwhile are not doubled', async () => {
+    const { open, line, atServer } = await usedDevice()
+    line.cut()
+    const before = await open('served')
+    await before.add('offline')
+    await before.close()
+    const tab = await open('held')
+    await tab.add('early')
+    line.restore()
+    const other = await open('served')
+    await other.saved()
+    line.cut()
+    await other.add('other')
+    await other.close()
+    line.restore()
+    tab.serve()
+    await tab.shows(synced)
+    await tab.close()
+    const items = await atServer()
+    expect(items.toSorted()).toEqual(['early', 'offline', 'other', 'stored'])
+    await (await open('missing')).shows({ items, pending: 0 })
+  })
+
+  it('a document that is open there waits for the backend', async () => {
+    const { open } = await usedDevice()
+    await (await open('served')).shows(synced)
+    expect(await (await open('missing')).ready()).toBe('CLIENT_OFFLINE')
+  })
+
+  it('a document cannot be forgotten there', async () => {
+    const other = await (await editedEarly()).open('served')
+    await other.app.evaluate(({ doc }) => doc.close())
+    expect(await other.app.evaluate((app) => app.failure(() => app.client.forget('notes/1')))).toBe(
+      'CLIENT_DOCUMENT_OPEN',
+    )
+  })
+
+  it.each(['none', 'open', 'closed'])('edits of a deleted document are refused (other tab: %s)', async (kind) => {
+    const { tab, open, server } = await editedEarly()
+    const elsewhere = server.client('ann')
+    await elsewhere.delete('notes/1')
+    await server.call('ann', 'PUT', 'docs/notes%2F1', { type: 'doc', value: {} })
+    const doc = elsewhere.open('notes/1', schema)
+    await doc.loaded
+    doc.change(({ items }) => items.push('anew'))
+    await doc.saved()
+    const other = kind === 'none' ? undefined : await open('served')
+    await other?.shows({ items: ['anew'] })
+    if (kind === 'closed') await other?.close()
+    tab.serve()
+    await tab.shows({ ...synced, items: ['anew'], refused: 1 })
+    expect(await tab.app.evaluate((app) => JSON.stringify(app.doc.refused.list))).toContain('early')
+  })
+})
+
+describe('people', () => {
+  it('a lost role refuses early edits, and the next visit takes none', async () => {
+    const { tab, open, grant } = await editedEarly()
+    await grant('ben', 'owner')
+    await grant('ann', 'reader')
+    tab.serve()
+    await tab.shows({ role: 'reader', refused: 1 })
+    await tab.close()
+    const next = await open('missing')
+    await next.shows({ role: 'reader' })
+    expect(await next.app.evaluate((app) => app.failure(() => app.add('refused')))).toBe('CLIENT_READ_ONLY')
+  })
+
+  it.each(['this', 'another'])('edits stay with their author when somebody signs in in %s tab', async (where) => {
+    const { open, grant, line, atServer } = await usedDevice()
+    await grant('ann', 'owner')
+    await grant('ben', 'writer')
+    const tab = await open('held', { who: 'ben' })
+    await tab.add('by ann')
+    if (where === 'another') {
+      const other = await open('served', { who: 'ben' })
+      await other.shows({ role: 'writer', connection: 'live' })
+      await other.close()
+      line.cut()
+    }
+    tab.serve()
+    await tab.shows({ role: 'writer', items: ['stored'] })
+    await tab.close()
+    const bens = await open('missing')
+    await bens.shows({ role: 'writer', items: ['stored'] })
+    await bens.close()
+    expect(await atServer()).toEqual(['stored'])
+    line.restore()
+    await (await open('served')).shows({ ...synced, items: ['stored', 'by ann'] })
+  })
+
+  it('edits wait while nobody is signed in', async () => {
+    const { open } = await usedDevice()
+    const tab = await open('held', { who: '' })
+    await tab.add('early')
+    tab.serve()
+    await tab.shows({ lastError: 'CLIENT_UNAUTHENTICATED', pending: 1, durable: 0 })
+    await tab.leave()
+    await (await open('served')).shows({ ...synced, items: ['stored', 'early'] })
+  })
+})
