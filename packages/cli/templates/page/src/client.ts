@@ -1,5 +1,4 @@
-import { createClient } from 'joinery/client'
-import { browserStorage, deviceId } from 'joinery/client/browser'
+import { browserStorage, createClient, deviceId } from 'joinery/client/lazy'
 
 /** Keeps documents in this browser, even offline, and synchronizes them with the server of this page. */
 export const client = createClient({
