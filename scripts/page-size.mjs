@@ -1,25 +1,20 @@
-/**
- * What pages load first, minified and gzipped, with everything that it imports. Code that loads later, when it is first used, does not count.
- * They import the published package. The last page is the README's: one file, including that code. Fails above the limits.
- */
-import { join } from 'node:path'
+/** Checks what pages weigh, minified and gzipped, when they are built from the packed package. */
 import { weigh } from '../bench/lib/weigh.mjs'
-import { firstLoad } from './first-load.mjs'
+import { weighPage } from './size/bundlers.mjs'
+import { withPackedProject } from './size/packed.mjs'
+import { pages } from './size/pages.mjs'
 
-const sdk = `
-  import { createClient } from 'joinery/client'
-  import { defineSchema, text } from 'joinery'
-  console.log(createClient, defineSchema, text)
-`
-const pages = [
-  { name: 'client SDK and a document of one text', limitBytes: 76_050, contents: sdk },
-  {
-    name: 'client SDK in a page with IndexedDB and tabs, and a document of one text',
-    limitBytes: 94_400,
-    contents: `${sdk} import { browserStorage } from 'joinery/client/browser'; console.log(browserStorage)`,
-  },
+const budgets = [
+  { page: 'text, no storage', bundler: 'esbuild', first: 0, all: 0 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 0, all: 0 },
+  { page: 'text, storage, tabs', bundler: 'Vite', first: 0, all: 0 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 0, all: 0 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 0, all: 0 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 0, all: 0 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 0, all: 0 },
 ]
 
+/** The README's page: one file, including the code that could load later. */
 const TYPICAL_LIMIT_BYTES = 133_850
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
@@ -29,14 +24,15 @@ const typical = `
 
 /** @param {string} name @param {number} limitBytes @param {number} bytes */
 function report(name, limitBytes, bytes) {
-  console.log(`  ${name}\n  Size limit: ${limitBytes} B\n  Size:       ${bytes} B\n`)
+  console.log(`  ${name}: ${bytes} B, ${bytes > limitBytes ? 'ABOVE the limit of' : 'limit'} ${limitBytes} B`)
   if (bytes > limitBytes) process.exitCode = 1
 }
 
-for (const { name, limitBytes, contents } of pages)
-  report(`${name}, loaded first`, limitBytes, await firstLoad(contents))
-report(
-  'a typical page, without splitting',
-  TYPICAL_LIMIT_BYTES,
-  (await weigh(typical, { home: join(import.meta.dirname, '..') })).gzip,
-)
+await withPackedProject(async (home) => {
+  for (const { page, bundler, first, all } of budgets) {
+    const weight = await weighPage(pages[page], bundler, home)
+    report(`${page} (${bundler}), first load`, first, weight.first)
+    report(`${page} (${bundler}), all files`, all, weight.all)
+  }
+  report('a typical page, without splitting', TYPICAL_LIMIT_BYTES, (await weigh(typical, { home })).gzip)
+})

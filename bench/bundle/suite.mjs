@@ -8,9 +8,10 @@ import { pack } from '../../scripts/package/pack.mjs'
 import { figure, markdown, plain } from '../lib/format.mjs'
 import { weigh } from '../lib/weigh.mjs'
 import { measureInstalls } from './installs.mjs'
+import { measurePages } from './pages.mjs'
 
 const REPORT = new URL('../results/bundle.md', import.meta.url)
-const OURS = fileURLToPath(new URL('../../packages', import.meta.url))
+const OURS = fileURLToPath(new URL('../../lib', import.meta.url))
 const versionOf = (name) =>
   JSON.parse(readFileSync(new URL(`../node_modules/${name}/package.json`, import.meta.url), 'utf8')).version
 
@@ -83,7 +84,7 @@ const installed = () => {
 
 const kB = (bytes) => `${figure(bytes / 1000)} kB`
 
-function reportOf(table, installs) {
+function reportOf(table, pages, installs) {
   return `# Size of a page's JavaScript
 
 Written by \`npm run bench -- bundle\`; do not edit. Bundled and minified by esbuild, compressed with gzip (level 9), including
@@ -91,12 +92,26 @@ WebAssembly. The column "with" lists the functions, which differ.
 
 ${markdown(table)}
 
+## Small pages, split into chunks
+
+First load / all files, from the packed package, each file compressed by itself. A page shows stored content and takes edits after
+its first load. "lazy" pages import \`joinery/client/lazy\`.
+
+${markdown(pages)}
+
 ## Size of an installation
 
 \`npm install\` into an empty folder with a warm cache, median of three.
 
 ${markdown(installs)}
 `
+}
+
+async function pagesTable() {
+  const rows = await measurePages()
+  const cell = ({ first, all }) => `${kB(first)} / ${kB(all)}`
+  const lines = rows.map(({ subject, has, weights }) => [subject, has, ...Object.values(weights).map(cell)])
+  return { head: ['subject', 'with', ...Object.keys(rows[0].weights)], lines }
 }
 
 function installsTable() {
@@ -124,7 +139,9 @@ export async function run({ flags, fail }) {
   const table = { head: ['subject', 'with', 'gzip', 'minified'], lines }
   const out = flags.json ? process.stderr : process.stdout
   out.write(`${plain(table)}\n`)
+  const pages = await pagesTable()
+  out.write(`${plain(pages)}\n`)
   const installs = installsTable()
   out.write(`${plain(installs)}\n`)
-  writeFileSync(REPORT, reportOf(table, installs))
+  writeFileSync(REPORT, reportOf(table, pages, installs))
 }

@@ -15,14 +15,17 @@ export function pack(wanted = () => true) {
   const into = join(release, 'packages')
   const others = writeAliases(into).filter((folder) => wanted(basename(folder)))
   if (wanted('web')) others.push(writeWebPackage(join(into, 'web')))
-  return [root, ...others].map((folder) => {
-    const answer = execFileSync('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', release], {
-      cwd: folder,
-      encoding: 'utf8',
-    })
-    const [{ filename }] = Object.values(JSON.parse(answer))
-    return join(release, filename)
+  return [root, ...others].map((folder) => packFolder(folder, release))
+}
+
+/** @param {string} folder @param {string} destination @returns {string} the tarball */
+export function packFolder(folder, destination) {
+  const answer = execFileSync('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', destination], {
+    cwd: folder,
+    encoding: 'utf8',
   })
+  const [{ filename }] = Object.values(JSON.parse(answer))
+  return join(destination, filename)
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {

@@ -1,0 +1,33 @@
+/** Small applications whose weight is checked and reported. */
+const OPTIONS = "nodeId: await deviceId(), storage: browserStorage({ name: 'app' })"
+
+const clients = {
+  memory: { imports: "import { createClient } from 'joinery/client'", options: "nodeId: 'page'" },
+  stored: {
+    imports: `
+      import { createClient } from 'joinery/client'
+      import { browserStorage, deviceId } from 'joinery/client/browser'`,
+    options: OPTIONS,
+  },
+  lazy: { imports: "import { browserStorage, createClient, deviceId } from 'joinery/client/lazy'", options: OPTIONS },
+}
+
+const text = { types: 'text', field: 'text()', edit: 'insert(0, key)' }
+const records = { types: 'list, lww, struct', field: 'list(struct({ key: lww() }))', edit: 'create({ key })' }
+
+const page = ({ types, field, edit }, { imports, options }) => `
+  import { defineSchema, ${types} } from 'joinery'
+  ${imports}
+  const client = createClient({ url: location.origin, tenant: 'app', ${options} })
+  const doc = client.open('notes', defineSchema({ notes: ${field} }))
+  doc.subscribe(() => document.body.replaceChildren(JSON.stringify(doc)))
+  await doc.ready
+  onkeydown = ({ key }) => doc.change(({ notes }) => notes.${edit})`
+
+export const pages = {
+  'text, no storage': page(text, clients.memory),
+  'text, storage, tabs': page(text, clients.stored),
+  'text, storage, tabs, lazy': page(text, clients.lazy),
+  'records, storage, tabs': page(records, clients.stored),
+  'records, storage, tabs, lazy': page(records, clients.lazy),
+}
