@@ -36,7 +36,9 @@ test('the main entry imports nothing of Node', () => {
     '@joinery/core/internal',
     '@joinery/core/internal/narrow-reads',
     '@joinery/http-client/internal',
+    '@joinery/http-client/internal/send',
     '@joinery/sync/internal',
+    '@joinery/sync/internal/device',
     '@joinery/transport/websocket',
   ]
   expect([...new Set(foreign)].filter((name) => !allowed.includes(name as string))).toEqual([])
