@@ -7,7 +7,7 @@ import { bundleRelease } from './bundle.ts'
 const SDK = `
   export { createClient } from '@joinery/client'
   export { Bus } from '@joinery/client/browser/bus'
-  export { localWriteAhead } from '@joinery/client/browser/local-write-ahead'
+  export { localWriteAhead as pageWriteAhead } from '@joinery/client/browser/local-write-ahead'
   export { sharedStorage } from '@joinery/client/browser/shared-storage'
   export { defineSchema, list } from '@joinery/core'`
 

@@ -2,18 +2,10 @@
 // @vitest-environment jsdom
 import { suggestions } from '@joinery/core/suggestions'
 import type { Editor } from '@tiptap/core'
-import { TableKit } from '@tiptap/extension-table'
-import StarterKit from '@tiptap/starter-kit'
 import { Plugin } from 'prosemirror-state'
 import { expect, test, vi } from 'vitest'
 import { behind, settled, type } from '../../prosemirror/test/tiptap/editors.ts'
-import { open, pair, rangeOf } from './editors.ts'
-
-const kit = StarterKit.extend({
-  addExtensions() {
-    return [...(this.parent?.() ?? []), TableKit]
-  },
-})
+import { kitWithTables, open, pair, rangeOf } from './editors.ts'
 
 async function suggestPrice(editor: Editor, html = '<p>Pay 100 now.</p><p>End:</p>') {
   editor.commands.setContent(html)
@@ -25,7 +17,7 @@ async function suggestPrice(editor: Editor, html = '<p>Pay 100 now.</p><p>End:</
 
 /** Ada suggests 275 instead of 100, and Ben has selected the text around it. */
 async function prepared(html?: string) {
-  const { ada, ben, sync } = await pair(kit)
+  const { ada, ben, sync } = await pair(kitWithTables)
   await suggestPrice(ada, html)
   await sync()
   selectSentence(ben)
@@ -119,7 +111,11 @@ test('copied cells keep the suggestions in their text', async () => {
   expect(await outcome()).toEqual(['Pay\nPay\n100 now.\n100 now.\nz', 'ada: 100,275', 'ada: 100,275'])
 })
 
-test('a paste that a plugin rewrites is refused, since its old words cannot be marked', async () => {
+test.each([
+  ['Pay', 'Transfer', 'Transfer 100 now.', 'Transfer 275 now.'],
+  ['now.', '', 'Pay 100 ', 'Pay 275 '],
+  ['10', '48', 'Pay 480 now.', 'Pay 275 now.'],
+])('a paste keeps its suggestion if a plugin replaces "%s" with "%s"', async (word, by, rejected, accepted) => {
   const onError = vi.fn()
   const editor = open('ada', { onError })
   await settled()
@@ -128,12 +124,16 @@ test('a paste that a plugin rewrites is refused, since its old words cannot be m
   selectSentence(editor)
   editor.registerPlugin(
     new Plugin({
-      appendTransaction: ([first], _, { tr, selection }) =>
-        first?.getMeta('paste') ? tr.delete(selection.to - 1, selection.to) : undefined,
+      appendTransaction: ([first], _, { tr, selection: { $to } }) => {
+        const from = $to.start() + $to.parent.textContent.indexOf(word)
+        return first?.getMeta('paste') ? tr.insertText(by, from, from + word.length) : undefined
+      },
     }),
   )
   paste(editor, copy(editor))
   await settled()
-  expect(`${onError.mock.calls}`).toMatch('paste it as plain text')
-  expect(editor.getText()).toBe('Pay 100275 now.\n\nEnd:')
+  expect(onError).not.toHaveBeenCalled()
+  expect(`${editor.doc.root.body}`).toBe(`Pay 100 now.\nEnd:${rejected}`)
+  editor.commands.acceptAllSuggestions()
+  expect(`${editor.doc.root.body}`).toBe(`Pay 275 now.\nEnd:${accepted}`)
 })

@@ -1,13 +1,20 @@
 /** Holds edits in `localStorage` on their way into the storage: they survive even if the page ends in the same moment. */
 import { type ActorId, openChange } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
-import type { Outgoing } from '@joinery/sync'
 import { nameOf } from '../local/pending-changes.ts'
-import { UnwrittenUpdates } from '../local/unwritten-updates.ts'
-import { type PageWriteAhead, WriteBehind } from '../local/write-behind.ts'
+import type { WriteAhead } from '../storage-provider.ts'
 
 /** Larger changes go to the storage only: writing one as text takes milliseconds, and there is room for a few. */
 const CHANGE_BYTES_MAX = 1_000_000
+
+/** The key of `UnwrittenUpdates`. It has its own prefix, because earlier releases take all keys of theirs for edits. */
+export const updatesKey = (name: string, tenant: string, id: string): string =>
+  `joinery-updates:${name}/${JSON.stringify([tenant, id])}`
+
+export interface LocalWriteAhead extends WriteAhead {
+  /** Returns whether the change fits. */
+  put(...args: Parameters<WriteAhead['put']>): boolean
+}
 
 /**
  * @param name of the storage.
@@ -16,28 +23,24 @@ const CHANGE_BYTES_MAX = 1_000_000
 export function localWriteAhead(
   name: string,
   isGone: (actor: ActorId) => Promise<boolean>,
-): PageWriteAhead | undefined {
+): LocalWriteAhead | undefined {
   const texts = localTexts()
   if (texts === undefined) return undefined
   const all = `joinery-edits:${name}/`
   const of = (tenant: string, id: string): string => `${all}${JSON.stringify([tenant, id])}/`
-  // Earlier releases take all keys that begin with `all` for edits.
-  const updatesOf = (tenant: string, id: string): string => `joinery-updates:${name}/${JSON.stringify([tenant, id])}`
   const keys = (prefix: string): string[] => Object.keys(texts).filter((key) => key.startsWith(prefix))
-  const put = (tenant: string, id: string, own: Outgoing): boolean => {
-    if (own.bytes.length > CHANGE_BYTES_MAX) return false
-    try {
-      texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
-      return true
-    } catch {
-      // There is no room. The storage takes it a moment later.
-      return false
-    }
-  }
-  const drop: PageWriteAhead['drop'] = (tenant, id, own) => texts.removeItem(of(tenant, id) + nameOf(own))
   return {
-    put,
-    drop,
+    put(tenant, id, own) {
+      if (own.bytes.length > CHANGE_BYTES_MAX) return false
+      try {
+        texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
+        return true
+      } catch {
+        // There is no room. The storage takes it a moment later.
+        return false
+      }
+    },
+    drop: (tenant, id, own) => texts.removeItem(of(tenant, id) + nameOf(own)),
     async leftBehind(tenant, id) {
       const found = keys(of(tenant, id)).flatMap((key) => changeOf(texts.getItem(key)))
       const gone = new Map<ActorId, boolean>()
@@ -53,14 +56,8 @@ export function localWriteAhead(
       return [...new Set(ids)]
     },
     forget(tenant, id) {
-      for (const key of [...keys(of(tenant, id)), updatesOf(tenant, id)]) texts.removeItem(key)
+      for (const key of [...keys(of(tenant, id)), updatesKey(name, tenant, id)]) texts.removeItem(key)
     },
-    writeBehind: (tenant, id, options) =>
-      new WriteBehind(options, {
-        updates: new UnwrittenUpdates(texts, updatesOf(tenant, id)),
-        put: (own) => put(tenant, id, own),
-        drop: (own) => drop(tenant, id, own),
-      }),
   }
 }
 

@@ -4,10 +4,9 @@ import { defineSchema, list } from '@joinery/core'
 import { memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
 import { vi } from 'vitest'
-import { isActorFree } from '../../src/browser/actor-lock.ts'
 import { Bus, type TabsPlatform } from '../../src/browser/bus.ts'
-import { localWriteAhead } from '../../src/browser/local-write-ahead.ts'
 import { pageLocks } from '../../src/browser/page-locks.ts'
+import { pageWriteAhead } from '../../src/browser/page-write-ahead.ts'
 import { sharedStorage } from '../../src/browser/shared-storage.ts'
 import { randomName } from '../../src/host.ts'
 import { type Client, type ClientOptions, createClient, type Host, type OpenDoc } from '../../src/index.ts'
@@ -16,7 +15,7 @@ import { openSocket } from '../../src/node.ts'
 import { LocalStorage } from '../support/local-storage.ts'
 import { webLocks } from '../support/locks.ts'
 
-export const today = { Bus, createClient, defineSchema, list, localWriteAhead, sharedStorage }
+export const today = { Bus, createClient, defineSchema, list, pageWriteAhead, sharedStorage }
 export type Sdk = typeof today
 export const schema = defineSchema({ items: list<string>() })
 export type ListDoc = OpenDoc<typeof schema.fields>
@@ -63,7 +62,8 @@ export class Computer {
     vi.stubGlobal('localStorage', this.#localStorageOf(life.signal))
     const storage = {
       ...sdk.sharedStorage(bus, async () => this.#storeOf(life.signal), 30_000),
-      writeAhead: sdk.localWriteAhead(this.#name, (actor) => isActorFree(bus, actor)),
+      // The bus of an earlier release has no `isFree`.
+      writeAhead: sdk.pageWriteAhead(this.#name, (actor) => Bus.prototype.isFree.call(bus, `actor/${actor}`)),
     }
     const limits = {
       markDelayMs,

@@ -2,9 +2,8 @@
 import { BroadcastChannel } from 'node:worker_threads'
 import { type MemoryMedium, memoryMedium, memoryStore } from '@joinery/storage/memory'
 import type { Store } from '@joinery/sync'
-import { isActorFree } from '../../src/browser/actor-lock.ts'
 import { Bus, type TabsPlatform } from '../../src/browser/bus.ts'
-import { localWriteAhead } from '../../src/browser/local-write-ahead.ts'
+import { pageWriteAhead } from '../../src/browser/page-write-ahead.ts'
 import { sharedStorage } from '../../src/browser/shared-storage.ts'
 import { randomName } from '../../src/host.ts'
 import type { Client, ClientOptions } from '../../src/index.ts'
@@ -48,7 +47,7 @@ export function newOrigin(url = 'http://127.0.0.1:9'): Origin {
       const bus = new Bus(name, { locks, BroadcastChannel: channelThat(misses) } as unknown as TabsPlatform)
       const storage = {
         ...sharedStorage(bus, openStore, 30_000),
-        writeAhead: writesAhead ? localWriteAhead(name, (actor) => isActorFree(bus, actor)) : undefined,
+        writeAhead: writesAhead ? pageWriteAhead(name, (actor) => bus.isFree(`actor/${actor}`)) : undefined,
       }
       const limits = { storageRetryMsMin: 10, storageRetryMsMax: 40, ...options.limits }
       const tab = open(url, 'anna', { storage, ...options, limits })
