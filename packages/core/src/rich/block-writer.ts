@@ -291,7 +291,7 @@ export class BlockWriter {
 
   /** Deletes whole blocks. What others write in them at the same time shows in blocks of its own. */
   #removeBlocks(blocks: readonly StoredBlock[], value: JsonValue = true): Edit[] {
-    return blocks.map(({ from: start, to }) => {
+    return blocks.map(({ from: start, to, inside = '' }) => {
       const from = Math.max(0, start - 1)
       const run = (): void => {
         const format = { name: REMOVED, value, from: start - 1, to }
@@ -299,6 +299,9 @@ export class BlockWriter {
         if (value === true) this.#formats.write(format)
         else this.#formats.add(format)
         this.#text.delete(from, to - from)
+        // The first block is only hidden, and returns in its own container.
+        if (start === 0 && value !== true && value !== inside)
+          this.#formats.write({ name: INSIDE, value: value || null, from: -1, to: 0 })
       }
       return { at: from, count: to - from, run }
     })

@@ -56,7 +56,9 @@ export function planAround(
     if (isApart && !needsLine.includes(undefined))
       return [
         { first: end, end, wanted: texts, isApart: true },
-        { first, end, wanted: [] },
+        ...present
+          .slice(first, end)
+          .map((block, k) => removalOf(displaced(block, wanted[nextFirst] as Block), first + k)),
       ]
     const joined = texts.findIndex((_, k) => ranks.get(pulled.get(nextFirst + k) ?? -1) === end - 1) + 1
     if (first < end && joined > 0 && joined < texts.length)
@@ -78,8 +80,15 @@ export function planAround(
   return { ...plan, reorder }
 }
 
+/** BlockNote's container holds one block and its id. Both go to the successor, so concurrent text shows outside. */
+function displaced(block: Block, successor: Block): Block {
+  const own = block.inside.at(-1)
+  const isTaken = own?.type === 'blockContainer' && successor.inside.some(({ ref }) => ref === own.ref)
+  return isTaken ? { ...block, inside: block.inside.slice(0, -1) } : block
+}
+
 function withHomes(gap: BlockGap, present: readonly Block[]): BlockGap[] {
-  return gap.wanted.length > 0
+  return gap.wanted.length > 0 || gap.home !== undefined
     ? [gap]
     : present.slice(gap.first, gap.end).map((block, i) => removalOf(block, gap.first + i))
 }

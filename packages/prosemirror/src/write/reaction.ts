@@ -26,6 +26,21 @@ export function keepsText(before: Node, edit: Edit): boolean {
 export const isFormatting = (before: Node, edit: Edit): boolean =>
   before.nodeSize === edit.doc.nodeSize && before.sameMarkup(edit.doc) && keepsText(before, edit)
 
+/** Updates the embeds that a leaf shows of a block from a unit on. */
+function withEmbeds(block: Block, start: number, leaf: Node, update: (head: NodeHead, node: Node) => NodeHead): Block {
+  const nodes = leaf.isTextblock ? leaf.children.filter(({ isText }) => !isText) : [leaf]
+  let end = 0
+  const runs = block.runs.map((run) => {
+    const { text, embed } = run
+    end += text.length
+    const node = embed && end > start ? nodes.shift() : undefined
+    if (!node || embed?.type !== node.type.name) return run
+    const head = update(embed, node.mark([]))
+    return isSameHead(embed, head) ? run : { ...run, embed: { ...embed, ...head } }
+  })
+  return { ...block, runs }
+}
+
 /** New leaves become fillers. `hasValues` is true if the blocks have new attribute values. */
 export function reactionTo(layout: Layout, edit: Edit, text: BlockView): Replacement & { readonly hasValues: boolean } {
   const comparison = new Comparison(layout, edit)
@@ -46,6 +61,7 @@ export function reactionTo(layout: Layout, edit: Edit, text: BlockView): Replace
     const { head } = origins.ofLeaf(leaf)
     const start = head === undefined ? FILLER : layout.startOf(head.index)
     if (start === 0) blocks.push(withValues(stored.get(head as Leaf) as Block, leaf))
+    if (start !== FILLER) blocks.push(withEmbeds(blocks.pop() as Block, start, leaf.node, filledIn))
     return start
   })
   return { ...comparison.replacement(blocks, starts), hasValues }

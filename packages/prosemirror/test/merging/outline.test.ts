@@ -8,8 +8,9 @@ const schema = new Schema({
   nodes: {
     doc: { content: 'blockGroup' },
     blockGroup: { content: 'blockContainer+' },
-    blockContainer: { content: 'paragraph blockGroup?', attrs: { id: { default: null } } },
+    blockContainer: { content: '(paragraph | video) blockGroup?', attrs: { id: { default: null } } },
     paragraph: { content: 'text*' },
+    video: {},
     text: {},
   },
 })
@@ -41,13 +42,7 @@ function moveToTop(editor: Editor, id: string): void {
   editor.view.dispatch(tr.delete(at, at + node.nodeSize).insert(1, node))
 }
 
-const flat = [block('a'), block('b'), block('c'), block('d')]
-
-test.each([
-  ['c', 'b', 'bB[cC] aA', flat],
-  ['b', 'b', 'aA[bB] cC', flat],
-  ['c', 'b', 'bB[cC] aA', [block('a', block('b'), block('c')), block('d')]],
-])('indenting %s while another person moves %s gives %s', async (indented, moved, expected, blocks) => {
+async function open(blocks: Node[]) {
   const [one, other] = [makeDoc('a'), makeDoc('b')]
   setContent(one, [group(blocks).toJSON()])
   meet(one, other)
@@ -56,9 +51,31 @@ test.each([
     meet(one, other)
     return [...new Set([a, b].map(({ state }) => outline(state.doc.child(0))))]
   }
+  return { a, b, merged }
+}
+
+const flat = [block('a'), block('b'), block('c'), block('d')]
+
+test.each([
+  ['c', 'b', 'bB[cC] aA', flat],
+  ['b', 'b', 'aA[bB] cC', flat],
+  ['c', 'b', 'bB[cC] aA', [block('a', block('b'), block('c')), block('d')]],
+])('indenting %s while another person moves %s gives %s', async (indented, moved, expected, blocks) => {
+  const { a, b, merged } = await open(blocks)
   a.select(find(a, indented) + 2).run(sinkListItem(schema.nodes.blockContainer))
   moveToTop(b, moved)
   expect(merged()).toEqual([`${expected} dD`])
   moveToTop(a, 'd')
   expect(merged()).toEqual([`dD ${expected}`])
+})
+
+test.each([
+  ['a', 'null! a bB cC dD'],
+  ['b', 'aA null! b cC dD'],
+])('a video that replaces the paragraph %s keeps its id while another person types there', async (id, expected) => {
+  const { a, b, merged } = await open(flat)
+  const at = find(a, id) + 1
+  a.view.dispatch(a.state.tr.replaceWith(at, at + 3, schema.node('video')))
+  b.select(at + 2).type('!')
+  expect(merged()).toEqual([expected])
 })

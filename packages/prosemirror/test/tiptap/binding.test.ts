@@ -69,6 +69,16 @@ describe('plugins', () => {
     expect(undo.canUndo).toBe(false)
   })
 
+  test.each([false, true])('ids of imported images are stored (inline: %s)', async (inline) => {
+    const extensions = [Image.configure({ inline }), UniqueID.configure({ types: ['image'] })]
+    const [a, b] = await pair([p('one')], { extensions })
+    const image = (src: string): RichNode => ({ type: 'image', attrs: { src } })
+    a.shared.change(({ body }) => body.set({ content: [p(image('1'), 'and', image('2')), p('one')] }))
+    await exchange(a, b)
+    expect(contentOf(a)[0]?.content?.map(({ attrs }) => typeof attrs?.id)).toEqual(['string', 'undefined', 'string'])
+    expect(b.getJSON()).toEqual(a.getJSON())
+  })
+
   test('what a plugin changes in reaction to others is not written with the next key', async () => {
     const plugin = new Plugin({
       appendTransaction: (_all, _old, { tr }) =>
