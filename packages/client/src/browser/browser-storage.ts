@@ -34,7 +34,7 @@ export function browserStorage(options: BrowserStorageOptions): StorageProvider 
   const { name, platform } = options
   const shared = tabsPlatform(platform)
   if (shared === undefined) {
-    return { name, open: () => orNothing(openIndexedDb(options)), writeAhead: localWriteAhead(name, async () => true) }
+    return { name, open: () => orNothing(openIndexedDb(options)), writeAhead: pageWriteAhead(name, async () => true) }
   }
   const own = pageLocks(shared.locks)
   const bus = new Bus(name, { ...shared, locks: own.locks })
