@@ -3,12 +3,22 @@
  * not attacks; signed documents use SHA-256.
  */
 export function checksum32(bytes: Uint8Array, seed = 0): number {
-  return checksumOf(viewOf(bytes), 0, bytes.length, { length: 0, hash: seed | 0 })
+  return checksumOf(borrowView(bytes), 0, bytes.length, { length: 0, hash: seed | 0 })
 }
 
 /** A view of bytes for `checksumOf`, which reads four at once. */
 export function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+}
+
+const scratch = /* @__PURE__ */ new Uint8Array(1024)
+const scratchView = /* @__PURE__ */ viewOf(scratch)
+
+/** The same, but valid only until the next call, and possibly longer: a small copy costs less than a new view. */
+export function borrowView(bytes: Uint8Array): DataView {
+  if (bytes.length > scratch.length) return viewOf(bytes)
+  scratch.set(bytes)
+  return scratchView
 }
 
 /** Bytes that many blocks begin with, hashed once for all of them. */
@@ -17,12 +27,10 @@ export interface HashedStart {
   readonly hash: number
 }
 
-export const NO_START: HashedStart = { length: 0, hash: 0 }
-
 /** Hashes whole words at the start of blocks. */
-export function hashStart(bytes: Uint8Array): HashedStart {
-  const length = bytes.length & ~3
-  return { length, hash: hashWords(viewOf(bytes), 0, length, 0) }
+export function hashStart(view: DataView, from: number, to: number): HashedStart {
+  const length = (to - from) & ~3
+  return { length, hash: hashWords(view, from, from + length, 0) }
 }
 
 function hashWords(view: DataView, from: number, to: number, seed: number): number {
@@ -35,7 +43,7 @@ function hashWords(view: DataView, from: number, to: number, seed: number): numb
 }
 
 /** The checksum of a part of a view, which can be kept for further checksums. @param start what the part begins with. */
-export function checksumOf(view: DataView, from: number, to: number, start: HashedStart = NO_START): number {
+export function checksumOf(view: DataView, from: number, to: number, start: HashedStart): number {
   const blocks = to - ((to - from) & 3)
   let hash = hashWords(view, from + start.length, blocks, start.hash)
   let tail = 0

@@ -80,13 +80,13 @@ export class Writer {
     this.length = putVarint(this.bytes, this.length, value)
   }
 
-  /** Appends bytes, or the first `count` of them. */
-  append(from: Uint8Array, count: number = from.length): void {
+  /** Appends bytes, or `count` of them from an offset on. */
+  append(from: Uint8Array, count: number = from.length, at = 0): void {
     this.reserve(count)
     const { bytes, length } = this
-    // For small blocks, as most changes are, a loop is faster than the platform call with its view.
-    if (count <= 128) for (let i = 0; i < count; i += 1) bytes[length + i] = from[i] as number
-    else bytes.set(from.subarray(0, count), length)
+    // For a few bytes a loop is faster than the platform call.
+    if (count < 40) for (let i = 0; i < count; i += 1) bytes[length + i] = from[at + i] as number
+    else bytes.set(count === from.length ? from : from.subarray(at, at + count), length)
     this.length = length + count
   }
 

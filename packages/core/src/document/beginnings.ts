@@ -1,57 +1,82 @@
 /**
- * The beginnings of changes: kind, flags, incarnation and actors are the same in nearly all changes of an author. Comparing their bytes is
- * cheaper than reading, checking and looking them up again.
+ * The beginning of a change is its kind, flags, incarnation and actors. It is most of a small change, and repeats in
+ * most changes of an author. So it is decoded, validated and hashed once, and then recognized by its bytes. All
+ * documents and connections share the cache, because an entry depends on nothing but those bytes.
  */
-import type { ActorId } from '../causality/actor.ts'
+import type { ActorId, ActorTable } from '../causality/actor.ts'
 import { type HashedStart, hashStart } from '../codec/checksum.ts'
-import type { Change } from './change.ts'
-
-/** How many are remembered: enough for the authors that write at the same time. */
-const KNOWN_MAX = 8
-/** Longer beginnings are rare, and comparing them saves nothing. */
-const BYTES_MAX = 512
+import type { Reader } from '../codec/reader.ts'
+import { FAST_PATHS } from '../fast-paths.ts'
+import { ACTOR_BYTES_MAX, KIND_CHANGE, readActors, readKind } from '../kernel/frame.ts'
+import * as limits from '../limits.ts'
+import { BEGINNING_BYTES_MAX, BEGINNINGS_MAX, REQUIRED_FEATURES } from './change-layout.ts'
 
 export interface Beginning {
   readonly bytes: Uint8Array
+  /** The bytes in groups of four, from the end. The last two groups may overlap. */
+  readonly words: readonly number[]
   readonly start: HashedStart
+  readonly flags: number
+  readonly incarnation: string
+  readonly author: ActorId
   /** Actors of the change, the author first. */
   readonly actors: readonly ActorId[]
-  /** Their indices in the document. */
-  readonly indices: readonly number[]
 }
 
-export class Beginnings {
-  /** The oldest first. Not ordered by use: two authors who write in turn would swap places with every change. */
-  readonly #known: Beginning[] = []
+const byHash = new Map<number, Beginning>()
+let latest: Beginning | undefined
 
-  /** The known beginning of the change in `from..to`; undefined where it has another one. */
-  find(bytes: Uint8Array, from: number, to: number): Beginning | undefined {
-    const known = this.#known
-    for (let i = 0; i < known.length; i += 1) {
-      const beginning = known[i] as Beginning
-      if (startsWith(bytes, from, to, beginning.bytes)) return beginning
-    }
-    return undefined
-  }
-
-  /** @param indices of the change's actors. */
-  learn({ bytes, actors, header, beginning }: Change, indices: readonly number[]): void {
-    // The first change of an author may be its only one.
-    if (
-      header.first === 1 ||
-      beginning === 0 ||
-      beginning > BYTES_MAX ||
-      this.find(bytes, 0, bytes.length) !== undefined
-    )
-      return
-    const own = bytes.slice(0, beginning)
-    this.#known.push({ bytes: own, start: hashStart(own), actors, indices })
-    if (this.#known.length > KNOWN_MAX) this.#known.shift()
-  }
+/**
+ * Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`.
+ * @param view of the reader's bytes.
+ * @param known actors whose ids were validated before.
+ */
+export function readBeginning(reader: Reader, view: DataView, known?: ActorTable): Beginning {
+  const from = reader.at
+  if (!matches(latest, view, from, reader.end)) latest = lookUp(reader, view, known)
+  reader.at = from + latest.bytes.length
+  return latest
 }
 
-export function startsWith(bytes: Uint8Array, from: number, to: number, start: Uint8Array): boolean {
-  if (to - from <= start.length) return false
-  for (let i = start.length - 1; i >= 0; i -= 1) if (bytes[from + i] !== start[i]) return false
-  return true
+function matches(beginning: Beginning | undefined, view: DataView, from: number, to: number): beginning is Beginning {
+  if (!FAST_PATHS || beginning === undefined) return false
+  const { words, bytes } = beginning
+  let at = from + bytes.length
+  if (at > to) return false
+  const last = words.length - 1
+  for (let i = 0; i < last; i += 1) {
+    at -= 4
+    if (view.getInt32(at, true) !== words[i]) return false
+  }
+  return view.getInt32(from, true) === words[last]
+}
+
+function lookUp(reader: Reader, view: DataView, known: ActorTable | undefined): Beginning {
+  const from = reader.at
+  if (readKind(reader) !== KIND_CHANGE) reader.invalid('another kind')
+  const flags = reader.varint()
+  if (flags >= REQUIRED_FEATURES) reader.invalid('unknown features')
+  const namesAt = reader.at
+  reader.skip(reader.varint(limits.incarnationBytesMax))
+  for (let left = reader.count(18); left > 0; left -= 1) reader.skip(reader.varint(ACTOR_BYTES_MAX))
+  const to = reader.at
+  const start = hashStart(view, from, to)
+  const cached = byHash.get(start.hash)
+  if (matches(cached, view, from, to)) return cached
+
+  reader.at = namesAt
+  const incarnation = reader.string(limits.incarnationBytesMax)
+  const actors = readActors(reader, known)
+  const author = actors[0] ?? reader.invalid('not canonical')
+  const words: number[] = []
+  for (let at = to; at > from; at -= 4) words.push(view.getInt32(Math.max(from, at - 4), true))
+  const beginning = { bytes: reader.bytes.slice(from, to), words, start, flags, incarnation, author, actors }
+  if (byHash.size === BEGINNINGS_MAX) byHash.clear()
+  if (to - from <= BEGINNING_BYTES_MAX) byHash.set(start.hash, beginning)
+  return beginning
+}
+
+/** Equal beginnings are different objects if the cache was emptied between them. */
+export function isSameBeginning(a: Beginning, b: Beginning): boolean {
+  return a === b || (a.start.hash === b.start.hash && a.bytes.every((byte, i) => byte === b.bytes[i]))
 }

@@ -3,8 +3,7 @@
  * buffer each would cost more than most changes. The log answers views of them.
  */
 
-import { checksumOf, type HashedStart, viewOf } from '../codec/checksum.ts'
-import { Writer } from '../codec/writer.ts'
+import { Slab } from '../codec/slab.ts'
 import { firstWhere } from '../search.ts'
 import {
   ACTOR,
@@ -20,14 +19,9 @@ import {
 } from './change-log-layout.ts'
 
 export class ChangeLog {
-  /** The next change is written here, between `begin` and `append` or `abandon`. */
-  readonly writer: Writer = new Writer(SLAB_BYTES_MIN)
-  /** Length of the appended changes in the writer. */
-  #taken = 0
+  /** The next change is written here, between `begin` and `adopt`. */
+  slab: Slab = new Slab(SLAB_BYTES_MIN)
   #slabs: Uint8Array[] = []
-  /** The slab of the last checksum, and a view of it. */
-  #viewed: Uint8Array | undefined
-  #view: DataView | undefined
   #count = 0
   #byteLength = 0
   /** All entries in one array, row by row, as each change appends a row. */
@@ -45,44 +39,25 @@ export class ChangeLog {
     return this.#byteLength + this.#count * ENTRY * Int32Array.BYTES_PER_ELEMENT
   }
 
-  /** Makes room for the next change. Answers where it begins in the writer. */
+  /** Makes room for the next change, and returns where it begins in the slab. */
   begin(): number {
-    const { writer } = this
-    const { length } = writer.bytes
-    // A new slab begins in the last quarter of the old one, so that most changes fit without growing it.
-    if (writer.length > length * 0.75) this.#leave(Math.min(SLAB_BYTES_MAX, 2 * length))
-    return writer.length
+    return this.slab.begin(SLAB_BYTES_MAX)
   }
 
-  #leave(bytes: number): void {
-    this.writer.bytes = new Uint8Array(bytes)
-    this.writer.length = 0
-    this.#taken = 0
-    // Otherwise the view would keep the slab of a received bundle, which may be large.
-    this.#viewed = undefined
-    this.#view = undefined
-  }
-
-  /** Appends the change that was written from an offset on. Answers its checksum. @param start what it begins with. */
-  append(from: number, actor: number, last: number, start: HashedStart): number {
-    const { bytes, length } = this.writer
-    this.#taken = length
-    return this.adopt(bytes, from, length, actor, last, start)
-  }
-
-  /** Appends a copy of the change in `from..to`. */
-  copy(bytes: Uint8Array, from: number, to: number, actor: number, last: number, start: HashedStart): number {
+  /** Appends a copy of the change that begins at an offset. Copying the few bytes before it saves a view. */
+  copy(bytes: Uint8Array, from: number, actor: number, last: number): void {
     const at = this.begin()
-    this.writer.append(from === 0 ? bytes : bytes.subarray(from), to - from)
-    return this.append(at, actor, last, start)
+    const { writer } = this.slab
+    writer.append(bytes)
+    this.adopt(writer.bytes, at + from, writer.length, actor, last)
   }
 
   /** Appends a part of a buffer that nothing writes to any more, without copying it. */
-  adopt(slab: Uint8Array, from: number, to: number, actor: number, last: number, start: HashedStart): number {
+  adopt(slab: Uint8Array, from: number, to: number, actor: number, last: number): void {
     const at = this.#count * ENTRY
     if (at === this.#entries.length) this.#grow()
     this.#count += 1
-    if (this.#slabs[this.#slabs.length - 1] !== slab) this.#slabs.push(slab)
+    if (at === 0 || this.#slabs[this.#slabs.length - 1] !== slab) this.#slabs.push(slab)
     const entries = this.#entries
     entries[at + SLAB] = this.#slabs.length - 1
     entries[at + START] = from
@@ -90,26 +65,12 @@ export class ChangeLog {
     entries[at + ACTOR] = actor
     entries[at + LAST] = last
     this.#byteLength += to - from
-    return this.#check(slab, from, to, start)
-  }
-
-  #check(slab: Uint8Array, from: number, to: number, start: HashedStart): number {
-    if (this.#view === undefined || slab !== this.#viewed) {
-      this.#viewed = slab
-      this.#view = viewOf(slab)
-    }
-    return checksumOf(this.#view, from, to, start)
   }
 
   /** Shortens the slab that was adopted last to the part that the log uses. */
   cutLast(slab: Uint8Array, length: number): void {
     const last = this.#slabs.length - 1
     if (this.#slabs[last] === slab) this.#slabs[last] = slab.slice(0, length)
-  }
-
-  /** Drops what was written after the last appended change. */
-  abandon(): void {
-    this.writer.length = this.#taken
   }
 
   /** The bytes of a change: a view of a buffer that it shares with others. */
@@ -164,7 +125,7 @@ export class ChangeLog {
   }
 
   clear(): void {
-    this.#leave(SLAB_BYTES_MIN)
+    this.slab = new Slab(SLAB_BYTES_MIN)
     this.#slabs = []
     this.#count = 0
     this.#byteLength = 0

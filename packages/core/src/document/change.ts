@@ -7,20 +7,16 @@
  */
 
 import type { ActorId, ActorTable } from '../causality/actor.ts'
-import type { CausalContext } from '../causality/causal-context.ts'
 import { readBlock, writeBlock } from '../codec/blocks.ts'
-import { checksum32, type HashedStart, hashStart, NO_START } from '../codec/checksum.ts'
-import { readUint32, writeUint32 } from '../codec/numbers.ts'
+import { borrowView, checksum32 } from '../codec/checksum.ts'
 import { Reader } from '../codec/reader.ts'
 import { isWellFormed, takesMore } from '../codec/utf8.ts'
-import { putVarint, Writer } from '../codec/writer.ts'
+import type { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
-import { FAST_PATHS } from '../fast-paths.ts'
-import { KIND_CHANGE, readActors, readKind, writeActors } from '../kernel/frame.ts'
-import { SELF, type Site } from '../kernel/site.ts'
 import { checkMicros } from '../kernel/writes.ts'
 import * as limits from '../limits.ts'
-import { AUTHOR, MESSAGE, REQUIRED_FEATURES, SCHEMA_VERSION, SIGNATURE } from './change-flags.ts'
+import { AUTHOR, MESSAGE, SCHEMA_VERSION, SIGNATURE } from './change-layout.ts'
+import { type ChangeRecord, readRecord } from './change-record.ts'
 
 /** A point in the history of one actor. */
 export interface Head {
@@ -91,108 +87,6 @@ function noteTooLong(): never {
   return refuse('CORE_LIMIT_EXCEEDED', 'above limits.noteBytesMax')
 }
 
-/** The header of a change after its actors. */
-export interface Extent {
-  readonly first: number
-  readonly length: number
-  /** Check over the author's previous change. */
-  readonly previous: number
-  readonly timeMicros: number
-  /** Indices of the other actors whose last dot it follows. */
-  readonly heads: readonly number[]
-}
-
-/** Room for three integers, a checksum and a count. */
-const EXTENT_BYTES_MAX = 40
-
-const NOTHING = new Uint8Array(0)
-
-/** Writes the headers of one document's changes, which nearly always begin with the same bytes. */
-export class ChangeEncoder {
-  readonly #site: Site
-  readonly #incarnation: string
-  /** The beginning of the last change without a note, for the actors in `#table`. */
-  #beginning: Uint8Array = NOTHING
-  /** The beginning of a change that refers only to its author. */
-  #own: Uint8Array = NOTHING
-  #table: readonly number[] = []
-  #startOfOwn = NO_START
-  #startOfAny = NO_START
-  /** What the change that was written last begins with. */
-  start: HashedStart = NO_START
-
-  /** Throws `CORE_ID_INVALID` for a document without an incarnation: its changes could not be loaded. */
-  constructor(site: Site, incarnation: string) {
-    if (incarnation === '') refuse('CORE_ID_INVALID', 'changed before it has an incarnation')
-    this.#site = site
-    this.#incarnation = incarnation
-  }
-
-  /** Writes a header. @param table actors that the payload and the heads refer to, the author first. */
-  write(writer: Writer, table: readonly number[], extent: Extent, note: ChangeNote): void {
-    const flags = flagsOf(note)
-    this.start = NO_START
-    if (!FAST_PATHS || flags !== 0) this.#begin(writer, flags, table)
-    else {
-      if (!sameNumbers(table, this.#table)) {
-        this.#beginning = this.#beginningFor(table)
-        this.#startOfAny = hashStart(this.#beginning)
-        this.#table = [...table]
-      }
-      this.start = this.#startOfAny
-      writer.append(this.#beginning)
-    }
-    writer.varint(extent.first)
-    writer.varint(extent.length)
-    writeUint32(writer, extent.previous)
-    writer.varint(extent.timeMicros)
-    writer.varint(extent.heads.length)
-    for (const actor of extent.heads) {
-      writer.varint(table.indexOf(actor))
-      writer.varint((this.#site.context as CausalContext).prefix(actor))
-    }
-    if (flags !== 0) writeNote(writer, note)
-  }
-
-  /** Writes the header of a change that follows only changes of its author and refers to no other actor, as most do. */
-  writeNext(writer: Writer, first: number, length: number, previous: number, timeMicros: number): void {
-    if (this.#own.length === 0) {
-      this.#own = this.#beginningFor([SELF])
-      this.#startOfOwn = hashStart(this.#own)
-    }
-    this.start = this.#startOfOwn
-    const beginning = this.#own
-    const size = beginning.length
-    writer.reserve(size + EXTENT_BYTES_MAX)
-    const { bytes } = writer
-    let at = writer.length
-    for (let i = 0; i < size; i += 1) bytes[at + i] = beginning[i] as number
-    at = putVarint(bytes, putVarint(bytes, at + size, first), length)
-    bytes[at] = previous
-    bytes[at + 1] = previous >>> 8
-    bytes[at + 2] = previous >>> 16
-    bytes[at + 3] = previous >>> 24
-    at = putVarint(bytes, at + 4, timeMicros)
-    bytes[at] = 0
-    writer.length = at + 1
-  }
-
-  #beginningFor(table: readonly number[]): Uint8Array {
-    const writer = Writer.take()
-    this.#begin(writer, 0, table)
-    const bytes = writer.finish()
-    writer.release()
-    return bytes
-  }
-
-  #begin(writer: Writer, flags: number, table: readonly number[]): void {
-    writer.byte(KIND_CHANGE)
-    writer.varint(flags)
-    writer.string(this.#incarnation)
-    writeActors(writer, this.#site, table)
-  }
-}
-
 export function flagsOf({ author, message, schemaVersion, signature }: ChangeNote): number {
   return (
     (author === undefined ? 0 : AUTHOR) |
@@ -207,12 +101,6 @@ export function writeNote(writer: Writer, { author, message, schemaVersion, sign
   if (message !== undefined) writer.string(message)
   if (schemaVersion !== undefined) writer.varint(schemaVersion)
   if (signature !== undefined) writeBlock(writer, signature)
-}
-
-function sameNumbers(a: readonly number[], b: readonly number[]): boolean {
-  if (a.length !== b.length) return false
-  for (let i = 0; i < a.length; i += 1) if (a[i] !== b[i]) return false
-  return true
 }
 
 /** A change with its checksum, which the next change of its actor contains. */
@@ -231,26 +119,20 @@ export function readChange(bytes: Uint8Array): CheckedChange {
  */
 export function openChange(bytes: Uint8Array, known?: ActorTable): Change {
   const reader = new Reader(bytes)
-  if (bytes.length > limits.changeBytesMax) reader.invalid('out of range')
-  if (readKind(reader) !== KIND_CHANGE) reader.invalid('another kind')
-  const flags = reader.varint()
-  if (flags >= REQUIRED_FEATURES) reader.invalid('unknown features')
-  const incarnation = reader.string(limits.incarnationBytesMax)
-  const actors = readActors(reader, known)
-  const actor = actors[0] ?? reader.invalid('not canonical')
-  const beginning = flags === 0 ? reader.at : 0
-  const header = readExtent(reader, incarnation, actor, actors)
-  if (flags !== 0) readNote(reader, flags, header)
-  return { bytes: reader.bytes, header, actors, payloadAt: reader.at, beginning }
+  const record = readRecord(reader, borrowView(bytes), known)
+  const header = readHeader(reader, record)
+  const { actors, flags, bytes: shared } = record.beginning
+  return { bytes: reader.bytes, header, actors, payloadAt: reader.at, beginning: flags === 0 ? shared.length : 0 }
 }
 
-/** Reads a change from the end of its beginning up to its note, and answers the header. */
-export function readExtent(reader: Reader, incarnation: string, actor: ActorId, actors: readonly ActorId[]): Noted {
-  const first = reader.varint(limits.dotCounterMax)
-  const length = reader.varint(limits.dotCounterMax)
+/** Reads the dependencies and the note that follow a record. */
+export function readHeader(reader: Reader, record: ChangeRecord): ChangeHeader {
+  const { beginning, first, length, previous, timeMicros } = record
+  const { incarnation, author: actor, actors, flags } = beginning
   if (first === 0 || length === 0 || first + length - 1 > limits.dotCounterMax) reader.invalid('out of range')
-  const previous = readUint32(reader)
-  return { incarnation, actor, first, length, previous, timeMicros: reader.varint(), deps: readDeps(reader, actors) }
+  const header = { incarnation, actor, first, length, previous, timeMicros, deps: readDeps(reader, actors) }
+  if (flags !== 0) readNote(reader, flags, header)
+  return header
 }
 
 /** Reads a note into a header that is still private, as a copy would cost more than reading it. */

@@ -134,7 +134,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     }
     const writer = this.#writer ?? this.#makeWriter()
     const patches = this.#replica.events.record(this.#site)
-    let written = false
+    let bytes: Uint8Array | undefined
     let result: unknown
     const effects: Effect[] | undefined = this.#undo && []
     site.inverses = effects
@@ -143,12 +143,9 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
       site.open = true
       result = mutate(this.root)
       if (options.evenIfEmpty) site.mark()
-      written = site.last >= site.first
-      if (written) writer.write(options)
+      if (site.last >= site.first) bytes = writer.write(options)
     } catch (error) {
-      const { log } = this.#replica.history
-      log.abandon()
-      this.#replica.rollBack(log.count)
+      this.#replica.rollBack(this.#replica.history.log.count)
       throw error
     } finally {
       site.open = false
@@ -157,12 +154,12 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
       site.twin = undefined
       site.patches = undefined
     }
-    let bytes: Uint8Array | undefined
-    if (written) {
+    if (bytes !== undefined) {
       if (effects !== undefined && options.undo !== false) this.#undo?.note(effects)
-      bytes = this.#commit(writer, patches)
+      if (this.#copies) bytes = bytes.slice()
+      this.#commit(bytes, patches)
     } else {
-      writer.drop()
+      writer.takePending()
       site.next()
     }
     return options.result ? result : bytes
@@ -173,22 +170,16 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     this.#replica.past.seal = seal
   }
 
-  /** Adds a written change to the log and the past, and answers its bytes. */
-  #commit({ from, start }: ChangeWriter, patches: readonly Patch[]): Uint8Array {
+  /** Ends a change that was written, and notifies subscribers. */
+  #commit(bytes: Uint8Array, patches: readonly Patch[]): void {
     const site = this.#site
-    const { past, events, history } = this.#replica
-    const { log } = history
-    const { bytes: slab, length: to } = log.writer
-    if (!past.isOnlyHead(SELF)) past.followAll()
+    const { events } = this.#replica
     this.#replica.actorsKept = site.actors.ids.length
-    past.append(SELF, site.last, log.append(from, SELF, site.last, start), site.time())
-    const bytes = this.#copies ? slab.slice(from, to) : slab.subarray(from, to)
     site.next()
     if (events.heard) {
       events.emit({ origin: 'local', header: openChange(bytes).header, bytes, patches })
     }
     this.#replica.boundLog()
-    return bytes
   }
 
   /**

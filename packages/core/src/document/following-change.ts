@@ -3,47 +3,91 @@
  *
  *     [length]  time  [deps]  payload
  */
-import { writeUint32 } from '../codec/numbers.ts'
-import type { Reader } from '../codec/reader.ts'
+import { borrowView, checksumOf } from '../codec/checksum.ts'
+import { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import * as limits from '../limits.ts'
-import { type RecentChange, skipDeps } from './recent-changes.ts'
-import { readPayload, writePayload } from './similar-payload.ts'
+import type { Beginning } from './beginnings.ts'
+import { type ChangeRecord, readRecord, writeRecord } from './change-record.ts'
+import { DEPS, LENGTH } from './short-bundle-layout.ts'
+import { SimilarPayload } from './similar-payload.ts'
 
-/** Flags for the fields that are only there where they say something. */
-export const LENGTH = 4
-export const DEPS = 8
+/** What a channel remembers of a change. The objects are reused. */
+export class RecentChange implements ChangeRecord {
+  beginning!: Beginning
+  /** Its place in the channel. */
+  number = -1
+  first = 0
+  length = 0
+  previous = 0
+  timeMicros = 0
+  /** Where its dependencies begin in its bytes, and where its payload. */
+  depsAt = 0
+  payloadAt = 0
+  check = 0
+  readonly #next = new SimilarPayload()
 
-/** Which fields a change needs. */
-export function fieldsOf({ length, depsAt, payloadAt }: RecentChange): number {
-  return (length === 1 ? 0 : LENGTH) | (payloadAt === depsAt + 1 ? 0 : DEPS)
-}
-
-/** @param bytes of the change, which follows `last`. */
-export function writeFollowing(
-  writer: Writer,
-  fields: number,
-  bytes: Uint8Array,
-  change: RecentChange,
-  last: RecentChange,
-): void {
-  if (fields & LENGTH) writer.varint(change.length)
-  writer.varint(change.timeMicros - last.timeMicros)
-  for (let at = change.depsAt; fields & DEPS && at < change.payloadAt; at += 1) writer.byte(bytes[at] as number)
-  writePayload(writer, bytes, change, last)
-}
-
-/** Writes the whole change behind its beginning. Reads up to the end. Throws `CORE_DECODE_*`. */
-export function restoreFollowing(reader: Reader, writer: Writer, fields: number, last: RecentChange): void {
-  const first = last.first + last.length
-  writer.varint(first)
-  writer.varint(fields & LENGTH ? reader.varint(limits.dotCounterMax) : 1)
-  writeUint32(writer, last.check)
-  writer.varint(last.timeMicros + reader.varint())
-  if (fields & DEPS) {
-    const from = reader.at
+  /** Takes a whole change. Throws `CORE_DECODE_*`. */
+  read(bytes: Uint8Array): void {
+    const reader = new Reader(bytes)
+    const view = borrowView(bytes)
+    const { beginning, first, length, previous, timeMicros } = readRecord(reader, view)
+    this.beginning = beginning
+    this.first = first
+    this.length = length
+    this.previous = previous
+    this.timeMicros = timeMicros
+    this.depsAt = reader.at
     skipDeps(reader)
-    writer.append(reader.bytes.subarray(from, reader.at))
-  } else writer.byte(0)
-  readPayload(reader, writer, first, last)
+    this.payloadAt = reader.at
+    this.check = checksumOf(view, 0, bytes.length, beginning.start)
+    this.#next.predict(reader.bytes, reader.at, reader.end, first, first + length)
+  }
+
+  /** Whether it is the next change of the author of another. */
+  follows(last: RecentChange): boolean {
+    return this.first === last.first + last.length && this.previous === last.check && this.timeMicros >= last.timeMicros
+  }
+
+  /** The flags of the optional fields that it needs. @internal */
+  get fields(): number {
+    return (this.length === 1 ? 0 : LENGTH) | (this.payloadAt === this.depsAt + 1 ? 0 : DEPS)
+  }
+
+  /** Writes its difference from the change that it follows. @param bytes of this change. @internal */
+  shorten(writer: Writer, bytes: Uint8Array, last: RecentChange): void {
+    const { fields, payloadAt } = this
+    if (fields & LENGTH) writer.varint(this.length)
+    writer.varint(this.timeMicros - last.timeMicros)
+    if (fields & DEPS) writer.append(bytes.subarray(this.depsAt, payloadAt))
+    last.#next.write(writer, bytes, payloadAt)
+  }
+
+  /**
+   * Takes what `shorten` wrote, up to the end of the reader, and writes the whole change. The caller sets `check`.
+   * Throws `CORE_DECODE_*`. @internal
+   */
+  restore(reader: Reader, writer: Writer, fields: number, last: RecentChange, beginning: Beginning): void {
+    const from = writer.length
+    this.beginning = beginning
+    this.first = last.first + last.length
+    this.length = fields & LENGTH ? reader.varint(limits.dotCounterMax) : 1
+    this.previous = last.check
+    this.timeMicros = last.timeMicros + reader.varint()
+    if (this.timeMicros > Number.MAX_SAFE_INTEGER) reader.invalid('out of range')
+    writeRecord(writer, this)
+    this.depsAt = writer.length - from
+    if (fields & DEPS) {
+      const { at } = reader
+      skipDeps(reader)
+      writer.append(reader.bytes.subarray(at, reader.at))
+    } else writer.byte(0)
+    this.payloadAt = writer.length - from
+    last.#next.read(reader, writer)
+    this.#next.predict(writer.bytes, from + this.payloadAt, writer.length, this.first, this.first + this.length)
+  }
+}
+
+function skipDeps(reader: Reader): void {
+  for (let left = 2 * reader.count(2); left > 0; left -= 1) reader.varint()
 }

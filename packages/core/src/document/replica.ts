@@ -2,10 +2,11 @@
  * The state of a document on this replica, and how changes from elsewhere enter it: at once, after the changes that they follow, or not at
  * all. `doc.ts` adds local changes and the interface that applications see.
  *
- * Nearly every change that arrives is the next one of its author and lacks nothing. `#applyNext` and `#applyFirst` apply such a change
+ * Nearly every change that arrives is the next one of its author and lacks nothing. `#applyNext` applies such a change
  * without looking at anything else. All others are checked first (`check-changes.ts`), and wait in `CausalBuffer` for what they follow.
  */
 import type { Actor } from '../causality/actor.ts'
+import { viewOf } from '../codec/checksum.ts'
 import { plainBytes } from '../codec/reader.ts'
 import { CoreError, refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
@@ -18,11 +19,11 @@ import { Struct } from '../types/struct.ts'
 import { boundsIn, bundleResult, changesIn, onlyChangeAt } from './bundle.ts'
 import { CausalBuffer } from './causal-buffer.ts'
 import { type Change, type ChangeHeader, lastOf, NO_HEADERS, openChange } from './change.ts'
+import { ChangeReader } from './change-reader.ts'
 import { checkChanges, forked, otherIncarnation } from './check-changes.ts'
 import type { ApplyOptions, ApplyResult } from './doc-types.ts'
 import { Events } from './events.ts'
 import { History } from './history.ts'
-import { NextReader } from './next-change.ts'
 import { NO_ACTOR, Past } from './past.ts'
 import { encodeSnapshot, isSnapshot, readRoot, readSnapshot } from './snapshot.ts'
 
@@ -48,7 +49,7 @@ export class Replica {
   /** Whether parts of a stored snapshot may stay unread until they are needed. */
   #isLazy = FAST_PATHS
   readonly #actor: Actor
-  #reader: NextReader | undefined
+  #reader: ChangeReader | undefined
 
   /** @param keepsPast whether the log is kept as far as possible. */
   constructor(actor: Actor, types: TypeTable, incarnation: string, keepsPast: boolean) {
@@ -62,8 +63,8 @@ export class Replica {
   }
 
   /** Made for the first change that arrives: a server holds many documents, and most change rarely. */
-  get #next(): NextReader {
-    this.#reader ??= new NextReader(this.site, this.past, this.root)
+  get #next(): ChangeReader {
+    this.#reader ??= new ChangeReader(this.site, this.past, this.root)
     return this.#reader
   }
 
@@ -91,7 +92,7 @@ export class Replica {
     // Damage in the stored state must show before anything changes here.
     rebuilt.#isLazy = false
     for (const part of history.base) rebuilt.apply(part)
-    for (let i = 0; i < count; i += 1) rebuilt.#applyChange(openChange(history.log.bytes(i)))
+    for (let i = 0; i < count; i += 1) rebuilt.#applyChange(history.log.bytes(i))
     const snapshot = readSnapshot(encodeSnapshot(rebuilt.root, this.incarnation, rebuilt.past), site)
     for (const task of this.beforeReload) task()
     site.patches = undefined
@@ -130,60 +131,45 @@ export class Replica {
 
   /** Applies the change from an offset up to the end. */
   #applyOne(bytes: Uint8Array, from: number): ApplyResult {
-    const change = (): Uint8Array => (from === 0 ? bytes : bytes.subarray(from))
-    const header = FAST_PATHS ? (this.#applyNext(bytes, from, bytes.length) ?? this.#applyFirst(change())) : undefined
-    if (header === undefined) return this.#applyAll([openChange(change().slice())])
+    const header = this.#applyNext(bytes, from, bytes.length)
+    if (header === undefined) return this.#applyAll([openChange(bytes.slice(from))])
     return { applied: [header], refused: NO_HEADERS, duplicates: 0, waiting: 0, changed: true }
   }
 
   /**
-   * Applies the change in `from..to` if it is the next one of an author whose last change was applied, too. Answers its header; undefined for
+   * Applies the change in `from..to` if it is the next one of its author, and returns its header. Returns undefined for
    * any other change, with nothing changed.
-   * @param slab the buffer that `bytes` is a view of, if nothing else can write to it.
+   * @param owned a view of the bytes, if nothing else can write to them. Without it they must end with the change.
    */
-  #applyNext(bytes: Uint8Array, from: number, to: number, slab?: Uint8Array): ChangeHeader | undefined {
-    const header = this.buffer.size === 0 ? this.#next.read(bytes, from, to, this.incarnation) : undefined
-    if (header !== undefined) this.#perform(header, bytes, from, to, slab)
+  #applyNext(bytes: Uint8Array, from: number, to: number, owned?: DataView): ChangeHeader | undefined {
+    if (!FAST_PATHS || this.buffer.size > 0) return undefined
+    const next = this.#next
+    const header = next.open(bytes, from, to, owned)
+    if (!next.isNext(header, this.incarnation)) return undefined
+    this.#perform(header, bytes, from, to, owned !== undefined)
     return header
   }
 
-  /** The same for an author whose changes begin with other bytes than before. */
-  #applyFirst(bytes: Uint8Array, slab?: Uint8Array): ChangeHeader | undefined {
-    const change = openChange(bytes, this.site.actors)
-    const { header } = change
-    const author = this.site.actors.find(header.actor)
-    if (this.buffer.size > 0 || header.incarnation !== this.incarnation || author === SELF) return undefined
-    if (!this.past.isNext(author, header)) return undefined
-    this.#applyChange(change, slab)
-    return header
+  #applyChange(bytes: Uint8Array): void {
+    this.#perform(this.#next.open(bytes), bytes, 0, bytes.length, false)
   }
 
-  #applyChange(change: Change, slab?: Uint8Array): void {
-    const indices = this.#next.begin(change)
-    this.#perform(change.header, change.bytes, 0, change.bytes.length, slab)
-    this.#next.learn(change, indices)
-  }
-
-  /** Applies the change that was read last, and adds it to the log and the past. */
-  #perform(header: ChangeHeader, bytes: Uint8Array, from: number, to: number, slab?: Uint8Array): void {
+  /** Applies the open change, and adds it to the log and the past. */
+  #perform(header: ChangeHeader, bytes: Uint8Array, from: number, to: number, isOwned: boolean): void {
     const { site, past, events } = this
     const next = this.#next
     const { log } = this.history
     const patches = events.record(site)
-    const actor = next.perform()
+    const actor = next.perform(header)
     site.patches = undefined
     if (next.opaque) this.opaque = true
     site.clock.observe(header.timeMicros)
     if (header.deps.length > 0) for (const dep of header.deps) past.follow(site.actors.intern(dep.actor), dep.counter)
     this.actorsKept = site.actors.ids.length
     const last = lastOf(header)
-    const { byteOffset } = bytes
-    const { start } = next
-    const check =
-      slab === undefined
-        ? log.copy(bytes, from, to, actor, last, start)
-        : log.adopt(slab, byteOffset + from, byteOffset + to, actor, last, start)
-    past.append(actor, last, check, header.timeMicros)
+    if (isOwned) log.adopt(bytes, from, to, actor, last)
+    else log.copy(bytes, from, actor, last)
+    past.append(actor, last, next.check, header.timeMicros)
     if (events.heard) events.emit({ origin: 'remote', header, bytes: bytes.slice(from, to), patches })
   }
 
@@ -201,12 +187,9 @@ export class Replica {
     let at = 0
     events.hold()
     try {
-      for (; FAST_PATHS && at < bounds.length; at += 2) {
-        const [start, end] = [bounds[at] as number, bounds[at + 1] as number]
-        const header =
-          this.#applyNext(bundle, start, end, bundle) ?? this.#applyFirst(bundle.subarray(start, end), bundle)
-        if (header === undefined) break
-      }
+      const view = viewOf(bundle)
+      while (at < bounds.length && this.#applyNext(bundle, bounds[at] as number, bounds[at + 1] as number, view))
+        at += 2
       if (at > 0 && at < bounds.length) log.cutLast(bundle, bounds[at - 1] as number)
       const rest = at < bounds.length ? this.#applyAll(changesIn(bundle, bounds, at)) : this.#nothing()
       events.release()
@@ -233,7 +216,7 @@ export class Replica {
       past,
       logged: (actor, last) => this.history.log.find(site.actors.find(actor) ?? NO_ACTOR, last),
       buffer,
-      read: (change) => this.#next.check(change),
+      read: (change) => this.#next.validate(change.bytes),
     })
     this.incarnation ||= changes[0]?.header.incarnation ?? ''
     // The times of these changes are checked now, and those of waiting changes were when they arrived.
@@ -268,7 +251,7 @@ export class Replica {
       // A listener may have applied it in the meantime.
       if (this.past.isKnown(change.header)) continue
       try {
-        this.#applyChange(change)
+        this.#applyChange(change.bytes)
       } catch (error) {
         // It refers to something that its author cannot have seen, which only shows now. The caller who passed another change is not to blame.
         if (change === given || !(error instanceof CoreError)) throw error

@@ -5,6 +5,9 @@ export const KIND_SHORT_BUNDLE = 0x16
 /** A whole change follows. */
 export const WHOLE = 1
 export const TABLE = 2
+/** The optional fields of `following-change.ts`. */
+export const LENGTH = 4
+export const DEPS = 8
 
 export const SLAB_BYTES = 4096
 
@@ -15,5 +18,3 @@ export const PREFIX_BYTES_MAX = 8
 export const REACH_MAX = 16
 /** Longer payloads are not kept. */
 export const PAYLOAD_BYTES_MAX = 64
-/** Changes with a longer beginning are not kept. */
-export const BEGINNING_BYTES_MAX = 512

@@ -9,21 +9,26 @@
  */
 
 import type { ActorId } from '../causality/actor.ts'
+import { checksumOf } from '../codec/checksum.ts'
 import { plainBytes, Reader } from '../codec/reader.ts'
+import { Slab } from '../codec/slab.ts'
 import { Writer } from '../codec/writer.ts'
 import { KIND_BUNDLE } from '../kernel/frame.ts'
 import * as limits from '../limits.ts'
+import { added } from '../lists.ts'
 import { encodeBundle } from './bundle.ts'
-import { DEPS, fieldsOf, LENGTH, restoreFollowing, writeFollowing } from './following-change.ts'
-import { REACH_MAX, type RecentChange, RecentChanges } from './recent-changes.ts'
-import { KIND_SHORT_BUNDLE, PREFIX_BYTES_MAX, SLAB_BYTES, TABLE, WHOLE } from './short-bundle-layout.ts'
-
-const NOBODY: readonly ActorId[] = []
-
-interface Reference {
-  readonly needs: number
-  readonly author: ActorId
-}
+import type { RecentChange } from './following-change.ts'
+import { RecentChanges } from './recent-changes.ts'
+import {
+  DEPS,
+  KIND_SHORT_BUNDLE,
+  LENGTH,
+  PREFIX_BYTES_MAX,
+  REACH_MAX,
+  SLAB_BYTES,
+  TABLE,
+  WHOLE,
+} from './short-bundle-layout.ts'
 
 export interface ShortBundle {
   readonly bytes: Uint8Array
@@ -43,20 +48,21 @@ export class ShortBundleWriter {
    */
   write(changes: readonly Uint8Array[], number: number = this.#next): ShortBundle {
     const size = changes.reduce((sum, { length }) => sum + length + PREFIX_BYTES_MAX, PREFIX_BYTES_MAX)
-    if (size > limits.shortBundleBytesMax) return { bytes: encodeBundle(changes), needs: number, authors: NOBODY }
+    if (size > limits.shortBundleBytesMax) return { bytes: encodeBundle(changes), needs: number, authors: [] }
     const writer = Writer.take()
     writer.byte(KIND_SHORT_BUNDLE)
     writer.varint(changes.length)
     let needs = number
-    const authors: ActorId[] = []
+    let authors: ActorId[] = []
     for (let i = 0; i < changes.length; i += 1) {
       const change = changes[i] as Uint8Array
       const from = writer.length
       const refersTo = this.#write(writer, plainBytes(change), number + i)
       if (i + 1 < changes.length) insertSize(writer, from + 1)
       if (refersTo === undefined) continue
-      needs = Math.min(needs, refersTo.needs)
-      if (!authors.includes(refersTo.author)) authors.push(refersTo.author)
+      needs = Math.min(needs, refersTo.number)
+      const { author } = refersTo.beginning
+      if (!authors.includes(author)) authors = added(authors, author)
     }
     this.#next = number + changes.length
     const bytes = writer.finish()
@@ -64,29 +70,23 @@ export class ShortBundleWriter {
     return { bytes, needs, authors }
   }
 
-  /** Answers what the change refers to; undefined for a whole one. */
-  #write(writer: Writer, bytes: Uint8Array, number: number): Reference | undefined {
+  /** Returns the earliest change that it refers to; undefined if it is written whole. */
+  #write(writer: Writer, bytes: Uint8Array, number: number): RecentChange | undefined {
     const recent = this.#recent
-    const table = recent.lastLike(bytes, 0, bytes.length, number)
+    const change = recent.add(number, bytes)
+    const table = recent.lastLike(change.beginning, number)
     const last = table && recent.lastOf(table.beginning.author, number)
-    if (table === undefined || last === undefined) {
-      recent.addFirst(number, bytes)
-      return writeWhole(writer, bytes)
+    if (table === undefined || last === undefined || !change.follows(last)) {
+      writer.byte(WHOLE)
+      writer.append(bytes)
+      return undefined
     }
-    const change = recent.add(number, bytes, 0, bytes.length, table.beginning)
-    if (!change.follows(last)) return writeWhole(writer, bytes)
-    const flags = (table === last ? 0 : TABLE) | fieldsOf(change)
-    writer.byte(flags)
+    writer.byte((table === last ? 0 : TABLE) | change.fields)
     writer.varint(number - last.number)
-    if (flags & TABLE) writer.varint(number - table.number)
-    writeFollowing(writer, flags, bytes, change, last)
-    return { needs: Math.min(last.number, table.number), author: table.beginning.author }
+    if (table !== last) writer.varint(number - table.number)
+    change.shorten(writer, bytes, last)
+    return table
   }
-}
-
-function writeWhole(writer: Writer, bytes: Uint8Array): undefined {
-  writer.byte(WHOLE)
-  writer.append(bytes)
 }
 
 /** Puts the size of what was written from an offset on before it. */
@@ -99,7 +99,7 @@ function insertSize(writer: Writer, from: number): void {
 }
 
 /** All readers write here: a buffer for each bundle would cost more than the rest, and one for each reader more memory than a connection. */
-const restoredBundles = new Writer(0)
+const restoredBundles = /* @__PURE__ */ new Slab(0)
 
 export class ShortBundleReader {
   readonly #recent = new RecentChanges()
@@ -117,12 +117,8 @@ export class ShortBundleReader {
     const count = reader.count(2)
     const next = behind ?? this.#next + count
     this.#next = next
-    const writer = restoredBundles
-    if (writer.length >= writer.bytes.length / 2) {
-      writer.bytes = new Uint8Array(SLAB_BYTES)
-      writer.length = 0
-    }
-    const at = writer.length
+    const { writer } = restoredBundles
+    const at = restoredBundles.begin(SLAB_BYTES)
     writer.byte(KIND_BUNDLE)
     writer.varint(count)
     for (let left = count; left > 0; left -= 1) {
@@ -138,15 +134,13 @@ export class ShortBundleReader {
       if (writer.length - at > limits.shortBundleBytesMax) reader.invalid('out of range')
     }
     reader.finish()
-    return writer.bytes.subarray(at, writer.length)
+    return restoredBundles.since(at)
   }
 
   #read(reader: Reader, writer: Writer, flags: number, number: number): void {
     if (flags === WHOLE) {
       const bytes = reader.view(reader.remaining)
-      const like = this.#recent.lastLike(bytes, 0, bytes.length, number)
-      if (like === undefined) this.#recent.addFirst(number, bytes)
-      else this.#recent.add(number, bytes, 0, bytes.length, like.beginning)
+      this.#recent.add(number, bytes)
       writer.append(bytes)
       return
     }
@@ -154,9 +148,10 @@ export class ShortBundleReader {
     const last = this.#back(reader, number)
     const { beginning } = flags & TABLE ? this.#back(reader, number) : last
     const from = writer.length
-    writer.append(beginning.bytes)
-    restoreFollowing(reader, writer, flags, last)
-    this.#recent.add(number, writer.bytes, from, writer.length, beginning)
+    const change = this.#recent.vacate(number)
+    change.restore(reader, writer, flags, last, beginning)
+    change.check = checksumOf(restoredBundles.view(), from, writer.length, beginning.start)
+    change.number = number
   }
 
   #back(reader: Reader, number: number): RecentChange {

@@ -7,89 +7,94 @@
  */
 import type { Reader } from '../codec/reader.ts'
 import { putVarint, type Writer } from '../codec/writer.ts'
-import { PAYLOAD_BYTES_MAX, type RecentChange } from './recent-changes.ts'
+import { PAYLOAD_BYTES_MAX } from './short-bundle-layout.ts'
 
-const VARINT_BYTES_MAX = 8
-/** What the payload probably is. Used again for each change, as are the other buffers here. */
-const guessed = new Uint8Array(PAYLOAD_BYTES_MAX + VARINT_BYTES_MAX)
-const old = new Uint8Array(VARINT_BYTES_MAX)
-const others: number[] = []
+const sought = new Uint8Array(8)
 
-/** Guesses a payload: that of the last change, with the own first dot in the place of the other. Answers its size. */
-function guess({ payload, payloadSize, first }: RecentChange, next: number): number {
-  // Sequences count from 0, all other types from 1.
-  let size = replaceNumber(payload, payloadSize, first - 1, next - 1)
-  if (size < 0) size = replaceNumber(payload, payloadSize, first, next)
-  return size < 0 ? copy(payload, payloadSize) : size
-}
+export class SimilarPayload {
+  /** The expected payload. A dot may be longer than the one that it replaces. */
+  readonly #bytes = new Uint8Array(PAYLOAD_BYTES_MAX + 8)
+  #size = 0
 
-/** Copies a payload with its first `from` replaced by `to`. Answers the size; -1 where it does not have this number. */
-function replaceNumber(payload: Uint8Array, size: number, from: number, to: number): number {
-  const oldSize = putVarint(old, 0, from)
-  const at = find(payload, size, oldSize)
-  if (at < 0) return -1
-  copy(payload, at)
-  let end = putVarint(guessed, at, to)
-  for (let i = at + oldSize; i < size; i += 1) guessed[end++] = payload[i] as number
-  return end
-}
-
-function copy(payload: Uint8Array, size: number): number {
-  for (let i = 0; i < size; i += 1) guessed[i] = payload[i] as number
-  return size
-}
-
-/** Where the number in `old` is in a payload; -1 for nowhere. */
-function find(payload: Uint8Array, size: number, oldSize: number): number {
-  for (let at = 0; at + oldSize <= size; at += 1) {
-    let same = 0
-    while (same < oldSize && payload[at + same] === old[same]) same += 1
-    if (same === oldSize) return at
+  /** Expects the payload in `from..to` again, with the dot `next` in place of `first`. */
+  predict(bytes: Uint8Array, from: number, to: number, first: number, next: number): void {
+    if (to - from > PAYLOAD_BYTES_MAX) this.#size = 0
+    // Sequences count from 0, all other types from 1.
+    else if (!this.#replace(bytes, from, to, first - 1, next - 1)) this.#replace(bytes, from, to, first, next)
   }
-  return -1
-}
 
-/** @param bytes of the change. */
-export function writePayload(writer: Writer, bytes: Uint8Array, change: RecentChange, last: RecentChange): void {
-  const { payloadAt, first } = change
-  const size = bytes.length - payloadAt
-  const guessedSize = guess(last, first)
-  others.length = 0
-  for (let i = 0; i < size && i < guessedSize; i += 1) if (bytes[payloadAt + i] !== guessed[i]) others.push(i)
-  const start = others[0] ?? Math.min(size, guessedSize)
-  if (size !== guessedSize || 2 * others.length > size - start) {
+  /** Copies a payload and replaces the first occurrence of a number. Returns whether there was one. */
+  #replace(bytes: Uint8Array, from: number, to: number, old: number, next: number): boolean {
+    const expected = this.#bytes
+    const oldSize = putVarint(sought, 0, old)
+    let lead = sought[0] as number
+    let size = 0
+    for (let at = from; at < to; at += 1) {
+      const byte = bytes[at] as number
+      if (byte === lead && at + oldSize <= to && isSought(bytes, at, oldSize)) {
+        size = putVarint(expected, size, next)
+        at += oldSize - 1
+        lead = -1
+      } else expected[size++] = byte
+    }
+    this.#size = size
+    return lead < 0
+  }
+
+  /** Writes how the bytes from an offset on differ from the expected ones. */
+  write(writer: Writer, bytes: Uint8Array, from: number): void {
+    const expected = this.#bytes
+    const size = bytes.length - from
+    const common = Math.min(size, this.#size)
+    let start = 0
+    while (start < common && bytes[from + start] === expected[start]) start += 1
+    if (size === this.#size && this.#writeAlike(writer, bytes, from, start)) return
     writer.varint(2 * start)
-    writer.append(bytes.subarray(payloadAt + start))
-    return
+    writer.append(bytes, size - start, from + start)
   }
-  writer.varint(1 + 2 * others.length)
-  let from = 0
-  for (const at of others) {
-    writer.varint(at - from)
-    writer.byte(bytes[payloadAt + at] as number)
-    from = at + 1
+
+  /** Returns false, with nothing written, if the list of differences is longer than the bytes from `start` on. */
+  #writeAlike(writer: Writer, bytes: Uint8Array, from: number, start: number): boolean {
+    const expected = this.#bytes
+    const size = this.#size
+    writer.reserve(1 + 2 * size)
+    const { bytes: out, length: head } = writer
+    let end = head + 1
+    for (let at = start, behind = 0; at < size; at += 1) {
+      const byte = bytes[from + at] as number
+      if (byte === expected[at]) continue
+      out[end++] = at - behind
+      out[end++] = byte
+      behind = at + 1
+    }
+    if (end - head - 1 > size - start) return false
+    out[head] = end - head
+    writer.length = end
+    return true
+  }
+
+  /** Reads what `write` wrote, up to the end, and writes the payload. Throws `CORE_DECODE_*`. */
+  read(reader: Reader, writer: Writer): void {
+    const size = this.#size
+    const head = reader.varint(2 * size + 1)
+    const from = writer.length
+    if (head % 2 === 0) {
+      writer.append(this.#bytes, head >> 1)
+      writer.append(reader.bytes, reader.remaining, reader.at)
+      reader.at = reader.end
+      return
+    }
+    writer.append(this.#bytes, size)
+    for (let left = head >> 1, at = 0; left > 0; left -= 1, at += 1) {
+      at += reader.varint(size)
+      if (at >= size) reader.invalid('out of range')
+      writer.bytes[from + at] = reader.byte()
+    }
+    reader.finish()
   }
 }
 
-/** Reads what `writePayload` writes, up to the end. Throws `CORE_DECODE_*`. */
-export function readPayload(reader: Reader, writer: Writer, first: number, last: RecentChange): void {
-  const size = guess(last, first)
-  const head = reader.varint()
-  const count = Math.floor(head / 2)
-  if (head % 2 === 0) {
-    if (count > size) reader.invalid('out of range')
-    writer.append(guessed, count)
-    writer.append(reader.view(reader.remaining))
-    return
-  }
-  const from = writer.length
-  writer.append(guessed, size)
-  let at = 0
-  for (let left = count; left > 0; left -= 1) {
-    at += reader.varint(size)
-    if (at >= size) reader.invalid('out of range')
-    writer.bytes[from + at] = reader.byte()
-    at += 1
-  }
-  reader.finish()
+function isSought(bytes: Uint8Array, at: number, size: number): boolean {
+  for (let i = 1; i < size; i += 1) if (bytes[at + i] !== sought[i]) return false
+  return true
 }

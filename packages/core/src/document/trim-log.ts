@@ -1,6 +1,6 @@
 /** Shortens the log of a document with a snapshot that exists already. `compact()` has to encode a new one. */
 import { VersionVector } from '../causality/version-vector.ts'
-import { checksum32, NO_START } from '../codec/checksum.ts'
+import { checksum32 } from '../codec/checksum.ts'
 import * as $ from '../kernel/members.ts'
 import { lastOf, openChange } from './change.ts'
 import type { SchemaDoc } from './doc.ts'
@@ -25,7 +25,7 @@ export function trimLog(doc: SchemaDoc, snapshot: Uint8Array, chain: Chain): num
   history.baseVersion = version
   for (const change of later) {
     const { header } = openChange(change)
-    history.log.copy(change, 0, change.length, actors.intern(header.actor), lastOf(header), NO_START)
+    history.log.copy(change, 0, actors.intern(header.actor), lastOf(header))
   }
   return later.reduce((sum, { length }) => sum + length, 0)
 }

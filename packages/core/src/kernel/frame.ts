@@ -21,7 +21,7 @@ import { SELF, type Site } from './site.ts'
 export { KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE }
 
 /** An actor id is a replica id, a separator and an epoch. */
-const ACTOR_BYTES_MAX = limits.replicaIdBytesMax + 17
+export const ACTOR_BYTES_MAX: number = limits.replicaIdBytesMax + 17
 
 /** Reads the first byte. Throws `CORE_FORMAT_UNSUPPORTED` for another format than 1. */
 export function readKind(reader: Reader): number {

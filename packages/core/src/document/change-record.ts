@@ -1,0 +1,47 @@
+/**
+ * The fields that place a change in the history of its author. The writer of a change, the short forms and the
+ * receiver all work with this record, and encode and decode it only here.
+ *
+ *     beginning  first  length  chain check  time
+ */
+import type { ActorTable } from '../causality/actor.ts'
+import type { Reader } from '../codec/reader.ts'
+import { putVarint, type Writer } from '../codec/writer.ts'
+import * as limits from '../limits.ts'
+import { type Beginning, readBeginning } from './beginnings.ts'
+
+export interface ChangeRecord {
+  readonly beginning: Beginning
+  readonly first: number
+  readonly length: number
+  readonly previous: number
+  readonly timeMicros: number
+}
+
+/**
+ * Reads a change up to its dependencies. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`.
+ * @param view of the reader's bytes.
+ * @param known actors whose ids were validated before.
+ */
+export function readRecord(reader: Reader, view: DataView, known?: ActorTable): ChangeRecord {
+  if (reader.remaining > limits.changeBytesMax) reader.invalid('out of range')
+  const beginning = readBeginning(reader, view, known)
+  const first = reader.varint(limits.dotCounterMax)
+  const length = reader.varint(limits.dotCounterMax)
+  reader.skip(4)
+  return { beginning, first, length, previous: view.getUint32(reader.at - 4, true), timeMicros: reader.varint() }
+}
+
+export function writeRecord(writer: Writer, { beginning, first, length, previous, timeMicros }: ChangeRecord): void {
+  const size = beginning.bytes.length
+  // Three integers and a checksum follow.
+  writer.reserve(size + 28)
+  const { bytes } = writer
+  bytes.set(beginning.bytes, writer.length)
+  const at = putVarint(bytes, putVarint(bytes, writer.length + size, first), length)
+  bytes[at] = previous
+  bytes[at + 1] = previous >>> 8
+  bytes[at + 2] = previous >>> 16
+  bytes[at + 3] = previous >>> 24
+  writer.length = putVarint(bytes, at + 4, timeMicros)
+}
