@@ -1,12 +1,16 @@
 /** A buffer that many small blocks are written to, because a buffer for each would cost more than writing it. */
 import { Writer } from './writer.ts'
 
+interface Viewed {
+  readonly bytes: Uint8Array
+  /** Kept, because engines do not inline its getter. */
+  readonly buffer: ArrayBufferLike
+  readonly view: DataView
+}
+
 export class Slab {
   declare readonly writer: Writer
-  /** The writer's bytes when they were last viewed. Engines do not inline the getter of their buffer. */
-  #bytes: Uint8Array | undefined
-  #buffer!: ArrayBufferLike
-  #view!: DataView
+  #viewed: Viewed | undefined
 
   constructor(size: number) {
     this.writer = new Writer(size)
@@ -16,26 +20,35 @@ export class Slab {
   begin(sizeMax: number): number {
     const { writer } = this
     const { length } = writer.bytes
-    if (writer.length > length * 0.75) {
-      writer.bytes = new Uint8Array(Math.min(sizeMax, 2 * length))
-      writer.length = 0
-    }
+    if (writer.length > length * 0.75) this.renew(Math.min(sizeMax, 2 * length))
     return writer.length
+  }
+
+  /** Continues in a new buffer. Blocks in the old one stay valid. */
+  renew(size: number): void {
+    this.writer.bytes = new Uint8Array(size)
+    this.writer.length = 0
+    this.#viewed = undefined
   }
 
   /** A view of the whole buffer. */
   view(): DataView {
-    if (this.#bytes !== this.writer.bytes) {
-      this.#bytes = this.writer.bytes
-      this.#buffer = this.#bytes.buffer
-      this.#view = new DataView(this.#buffer)
-    }
-    return this.#view
+    return this.#current().view
   }
 
   /** A view of what was written from an offset on. */
   since(from: number): Uint8Array {
-    this.view()
-    return new Uint8Array(this.#buffer, from, this.writer.length - from)
+    return new Uint8Array(this.#current().buffer, from, this.writer.length - from)
   }
+
+  #current(): Viewed {
+    const { bytes } = this.writer
+    if (this.#viewed?.bytes !== bytes) this.#viewed = viewed(bytes)
+    return this.#viewed
+  }
+}
+
+function viewed(bytes: Uint8Array): Viewed {
+  const { buffer } = bytes
+  return { bytes, buffer, view: new DataView(buffer) }
 }

@@ -54,17 +54,18 @@ export class Writer {
   }
 
   reserve(count: number): void {
-    const needed = this.length + count
-    if (needed > this.bytes.length) {
-      // A large block is nearly always followed by something small.
-      const grown = new Uint8Array(Math.max(needed + 64, this.bytes.length * 2))
-      grown.set(this.bytes.subarray(0, this.length))
-      this.bytes = grown
-    }
+    if (this.length + count > this.bytes.length) this.#grow(count)
+  }
+
+  #grow(count: number): void {
+    // A large block is nearly always followed by something small.
+    const grown = new Uint8Array(Math.max(this.length + count + 64, this.bytes.length * 2))
+    grown.set(this.bytes.subarray(0, this.length))
+    this.bytes = grown
   }
 
   byte(value: number): void {
-    if (this.length === this.bytes.length) this.reserve(1)
+    if (this.length === this.bytes.length) this.#grow(1)
     this.bytes[this.length++] = value
   }
 

@@ -20,7 +20,7 @@ import {
 
 export class ChangeLog {
   /** The next change is written here, between `begin` and `adopt`. */
-  slab: Slab = new Slab(SLAB_BYTES_MIN)
+  readonly slab: Slab = new Slab(SLAB_BYTES_MIN)
   #slabs: Uint8Array[] = []
   #count = 0
   #byteLength = 0
@@ -118,6 +118,7 @@ export class ChangeLog {
     for (let at = count * ENTRY; at < this.#count * ENTRY; at += ENTRY)
       this.#byteLength -= (entries[at + END] as number) - (entries[at + START] as number)
     this.#count = count
+    this.slab.renew(SLAB_BYTES_MIN)
     // The slabs of dropped changes go, too: a sender of many refused bundles must not fill the memory.
     this.#slabs.length = count === 0 ? 0 : (entries[(count - 1) * ENTRY + SLAB] as number) + 1
     this.#byActor = []
@@ -125,12 +126,9 @@ export class ChangeLog {
   }
 
   clear(): void {
-    this.slab = new Slab(SLAB_BYTES_MIN)
-    this.#slabs = []
     this.#count = 0
     this.#byteLength = 0
-    this.#byActor = []
-    this.#indexed = 0
+    this.truncate(0)
   }
 
   #grow(): void {

@@ -3,7 +3,6 @@ import { parseActorId } from '../causality/actor.ts'
 import { borrowView, checksumOf } from '../codec/checksum.ts'
 import { Reader } from '../codec/reader.ts'
 import { Writer } from '../codec/writer.ts'
-import { RESTING_BYTES_MAX } from '../codec/writer-sizes.ts'
 import { refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { Encoder } from '../kernel/codec.ts'
@@ -12,7 +11,6 @@ import { KIND_CHANGE, writeActors } from '../kernel/frame.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
-import { NOTHING_YET } from '../lists.ts'
 import { type Beginning, readBeginning } from './beginnings.ts'
 import { type ChangeNote, flagsOf, openChange, writeNote } from './change.ts'
 import { writeRecord } from './change-record.ts'
@@ -21,20 +19,17 @@ import type { Replica } from './replica.ts'
 /** The note of a change without options. */
 export const NO_NOTE: ChangeNote = {}
 
-/** A payload is written here first, because the header lists the actors that it refers to. */
-const payload = /* @__PURE__ */ new Writer()
-
 export class ChangeWriter {
   readonly #replica: Replica
   /** One encoder for all changes, as most are smaller than an encoder. */
   readonly #out: Encoder<ContainerSite>
   /** The beginning of the last change, and the indices of its actors. */
   #beginning: Beginning | undefined
-  #table: readonly number[] = NOTHING_YET
+  #table: readonly number[] = [SELF]
 
   constructor(replica: Replica) {
     this.#replica = replica
-    this.#out = new Encoder(replica.site, undefined, payload)
+    this.#out = new Encoder(replica.site, undefined, replica.history.log.slab.writer)
   }
 
   /**
@@ -42,16 +37,22 @@ export class ChangeWriter {
    * `limits.changeBytesMax`, and `CORE_DECODE_*` for a note that other replicas would refuse.
    */
   write(given: ChangeNote): Uint8Array {
-    const { site, past, history } = this.#replica
+    const { site, past, root, history } = this.#replica
     const { log } = history
     const { slab } = log
     const { writer } = slab
     const { seal } = past
-    this.takePending()
+    const note = seal ? { ...given, signature: seal.signature } : given
     const from = log.begin()
-    const { start } = this.#writeHeader(writer, seal ? { ...given, signature: seal.signature } : given)
-    writer.append(payload.bytes, payload.length)
-    if (payload.bytes.length > RESTING_BYTES_MAX) payload.bytes = new Uint8Array(0)
+    const out = this.#out
+    out.restart()
+    // The header lists the actors that the payload refers to. It is written first where that is probably the author alone.
+    const isAlone = FAST_PATHS && this.#table.length === 1 && past.isLinear(SELF)
+    if (isAlone) this.#writeHeader(note)
+    const payloadAt = writer.length
+    root[$.writePending](out)
+    if (!isAlone || out.table.length > 1) this.#replaceHeader(from, payloadAt, note)
+    const { start } = this.#beginning as Beginning
     const bytes = slab.since(from)
     if (bytes.length > limits.changeBytesMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.changeBytesMax')
     if (given !== NO_NOTE) openChange(bytes)
@@ -62,32 +63,38 @@ export class ChangeWriter {
     return bytes
   }
 
-  /** Encodes what the containers have queued, which they then forget. */
-  takePending(): void {
-    payload.length = 0
-    this.#out.restart()
-    this.#replica.root[$.writePending](this.#out)
+  /** Clears what is pending after a change without effect. */
+  drop(): void {
+    const { root, history } = this.#replica
+    const from = history.log.begin()
+    root[$.writePending](this.#out)
+    this.#out.writer.length = from
   }
 
-  #writeHeader(writer: Writer, note: ChangeNote): Beginning {
-    const { site, past } = this.#replica
+  #replaceHeader(from: number, payloadAt: number, note: ChangeNote): void {
+    const { past } = this.#replica
     const out = this.#out
-    const heads = FAST_PATHS && past.isOnlyHead(SELF) ? undefined : past.headsBut(SELF)
-    if (heads !== undefined) for (const actor of heads) out.reference(actor)
-    const flags = flagsOf(note)
+    const { writer } = out
+    const payload = writer.bytes.slice(payloadAt, writer.length)
+    writer.length = from
+    const deps: number[] = []
+    for (const actor of past.headsBut(SELF)) deps.push(out.reference(actor), past.context.prefix(actor))
+    this.#writeHeader(note, deps)
+    writer.append(payload)
+  }
+
+  /** @param deps the reference and the counter of each. */
+  #writeHeader(note: ChangeNote, deps?: readonly number[]): void {
+    const { site, past } = this.#replica
+    const { writer } = this.#out
+    const flags = note === NO_NOTE ? 0 : flagsOf(note)
     const beginning = this.#repeated(flags) ?? this.#begin(flags)
     const { first, last } = site
     const previous = past.checks[SELF] ?? 0
     writeRecord(writer, { beginning, first, length: last - first + 1, previous, timeMicros: site.time() })
-    writer.varint(heads?.length ?? 0)
-    if (heads !== undefined) {
-      for (const actor of heads) {
-        writer.varint(out.reference(actor))
-        writer.varint(past.context.prefix(actor))
-      }
-    }
+    writer.varint((deps?.length ?? 0) >> 1)
+    if (deps !== undefined) for (let i = 0; i < deps.length; i += 1) writer.varint(deps[i] as number)
     if (flags !== 0) writeNote(writer, note)
-    return beginning
   }
 
   /** The beginning of the last change, if this one has the same. */

@@ -159,7 +159,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
       if (this.#copies) bytes = bytes.slice()
       this.#commit(bytes, patches)
     } else {
-      writer.takePending()
+      writer.drop()
       site.next()
     }
     return options.result ? result : bytes

@@ -104,6 +104,11 @@ export class Past implements PastState {
     return this.#onlyHead === actor
   }
 
+  /** Whether the next change of an actor follows only its own previous one. */
+  isLinear(actor: number): boolean {
+    return this.#onlyHead === actor || this.heads.size === 0
+  }
+
   /** Adds a change. */
   append(actor: number, last: number, check: number, timeMicros: number): void {
     if (this.#onlyHead !== actor) {
