@@ -21,5 +21,6 @@ export function dotCounter(dot: number): number {
 }
 
 export function dotActor(dot: number): number {
-  return (dot - (dot >>> 0)) / SPAN
+  // Without `| 0` V8 returns a float, and then converts every object that has an actor to another hidden class.
+  return ((dot - (dot >>> 0)) / SPAN) | 0
 }
