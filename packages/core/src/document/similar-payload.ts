@@ -9,36 +9,29 @@ import type { Reader } from '../codec/reader.ts'
 import { putVarint, type Writer } from '../codec/writer.ts'
 import { PAYLOAD_BYTES_MAX } from './short-bundle-layout.ts'
 
-const sought = new Uint8Array(8)
-
 export class SimilarPayload {
-  /** The expected payload. A dot may be longer than the one that it replaces. */
-  readonly #bytes = new Uint8Array(PAYLOAD_BYTES_MAX + 8)
+  /** The expected payload. V8 keeps arrays up to this size on its heap, where they cost far less. */
+  #bytes = new Uint8Array(PAYLOAD_BYTES_MAX)
   #size = 0
 
   /** Expects the payload in `from..to` again, with the dot `next` in place of `first`. */
   predict(bytes: Uint8Array, from: number, to: number, first: number, next: number): void {
-    if (to - from > PAYLOAD_BYTES_MAX) this.#size = 0
-    // Sequences count from 0, all other types from 1.
-    else if (!this.#replace(bytes, from, to, first - 1, next - 1)) this.#replace(bytes, from, to, first, next)
-  }
-
-  /** Copies a payload and replaces the first occurrence of a number. Returns whether there was one. */
-  #replace(bytes: Uint8Array, from: number, to: number, old: number, next: number): boolean {
+    this.#size = 0
+    if (to - from > PAYLOAD_BYTES_MAX) return
+    // The new dot may be longer.
+    if (to - from + 8 > this.#bytes.length) this.#bytes = new Uint8Array(PAYLOAD_BYTES_MAX + 8)
     const expected = this.#bytes
-    const oldSize = putVarint(sought, 0, old)
-    let lead = sought[0] as number
-    let size = 0
-    for (let at = from; at < to; at += 1) {
-      const byte = bytes[at] as number
-      if (byte === lead && at + oldSize <= to && isSought(bytes, at, oldSize)) {
-        size = putVarint(expected, size, next)
-        at += oldSize - 1
-        lead = -1
-      } else expected[size++] = byte
+    // Sequences count from 0, all other types from 1.
+    const inSequence = find(bytes, from, to, first - 1)
+    let at = inSequence < to ? inSequence : find(bytes, from, to, first)
+    let size = at - from
+    for (let i = 0; i < size; i += 1) expected[i] = bytes[from + i] as number
+    if (at < to) {
+      size = putVarint(expected, size, inSequence < to ? next - 1 : next)
+      while ((bytes[at] as number) > 127) at += 1
+      while (++at < to) expected[size++] = bytes[at] as number
     }
     this.#size = size
-    return lead < 0
   }
 
   /** Writes how the bytes from an offset on differ from the expected ones. */
@@ -94,7 +87,15 @@ export class SimilarPayload {
   }
 }
 
-function isSought(bytes: Uint8Array, at: number, size: number): boolean {
-  for (let i = 1; i < size; i += 1) if (bytes[at + i] !== sought[i]) return false
-  return true
+/** Where the varint of a counter first occurs in `from..to`; `to` if it does not. */
+function find(bytes: Uint8Array, from: number, to: number, counter: number): number {
+  const lead = counter > 127 ? (counter & 127) | 128 : counter
+  for (let start = from; start < to; start += 1) {
+    if (bytes[start] !== lead) continue
+    let at = start
+    let rest = counter
+    for (; rest > 127 && bytes[at] === ((rest & 127) | 128); at += 1) rest >>>= 7
+    if (at < to && rest < 128 && bytes[at] === rest) return start
+  }
+  return to
 }

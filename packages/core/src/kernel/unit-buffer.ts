@@ -19,7 +19,8 @@ const COPIED_MIN = 128
 
 export class UnitBuffer {
   #units = new ChunkedBuffer<number, Units>(CHUNK_UNITS, bytesOf)
-  #ascii = true
+  /** Whether all units are ASCII. */
+  ascii = true
 
   constructor(text: string) {
     this.insert(0, text, 0, text.length)
@@ -28,7 +29,7 @@ export class UnitBuffer {
   /** Inserts a part of a text. */
   insert(position: number, text: string, from: number, count: number): void {
     const unit = text.charCodeAt(from)
-    if (count === 1 && (unit < 128 || !this.#ascii)) {
+    if (count === 1 && (unit < 128 || !this.ascii)) {
       this.#units.insertOne(position, unit)
     } else this.#insertAll(position, text, from, count)
   }
@@ -38,7 +39,7 @@ export class UnitBuffer {
     let fits = true
     this.#units.insert(position, count, (units, at, first, size) => {
       const start = from + first
-      if (this.#ascii && size >= COPIED_MIN) {
+      if (this.ascii && size >= COPIED_MIN) {
         const into = (units as Uint8Array).subarray(at, at + size)
         if (!writeAscii(text.slice(start, start + size), into)) fits = false
         return
@@ -49,7 +50,7 @@ export class UnitBuffer {
         all |= unit
         units[at + i] = unit
       }
-      if (all > 127 && this.#ascii) fits = false
+      if (all > 127 && this.ascii) fits = false
     })
     if (fits) return
     this.#units.delete(position, count)
@@ -60,7 +61,7 @@ export class UnitBuffer {
   #widen(): void {
     const text = this.slice(0, this.#units.length)
     this.#units = new ChunkedBuffer<number, Units>(CHUNK_UNITS, (length) => new Uint16Array(length))
-    this.#ascii = false
+    this.ascii = false
     this.insert(0, text, 0, text.length)
   }
 
@@ -76,14 +77,14 @@ export class UnitBuffer {
   slice(from: number, to: number): string {
     let text = ''
     this.#units.stretches(from, to, (units, start, end) => {
-      text += this.#ascii ? readUtf8(units as Uint8Array, start, end) : textOfUnits(units as Uint16Array, start, end)
+      text += this.ascii ? readUtf8(units as Uint8Array, start, end) : textOfUnits(units as Uint16Array, start, end)
     })
     return text
   }
 
   /** Writes a part like a string, if its bytes can be copied. Answers false, with nothing written, if not. */
   write(writer: Writer, from: number, count: number): boolean {
-    if (!this.#ascii) return false
+    if (!this.ascii) return false
     writer.varint(count)
     if (count < COPIED_MIN) {
       for (let i = from; i < from + count; i += 1) writer.byte(this.#units.get(i))

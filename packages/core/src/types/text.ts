@@ -153,6 +153,7 @@ export class Text extends Ordered<string> {
   }
 
   #checkBoundary(position: number): void {
+    if (this.#edited?.ascii) return
     if (this.#isInsidePair(position)) refuse('CORE_POSITION_INVALID', `${position} is inside a surrogate pair`)
   }
 
