@@ -124,7 +124,7 @@ function connectionOf({ ShortBundleReader, ShortBundleWriter }) {
   }
 }
 
-/** @param home the folder of `packages/core`, built. */
+/** @param home the folder of a built core, in `lib` or `packages`. */
 export async function joineryPeer(name, home) {
   const core = await import(new URL('dist/index.js', home).href)
   const { Doc, defineSchema, encodeBundle, json, list, lww, orMap, orSet, pnCounter, struct, text, tree } = core

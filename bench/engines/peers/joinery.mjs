@@ -1,4 +1,4 @@
-/** Ours, as built in this checkout. */
+/** Ours, from the files that the package `joinery` publishes. */
 import { joineryPeer } from './joinery-replica.mjs'
 
-export const peer = await joineryPeer('joinery', new URL('../../../packages/core/', import.meta.url))
+export const peer = await joineryPeer('joinery', new URL('../../../lib/core/', import.meta.url))
