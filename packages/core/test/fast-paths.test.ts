@@ -44,10 +44,15 @@ class Play {
   readonly #docs: ReturnType<Play['open']>[]
   /** Changes that a replica has not been given, oldest first. */
   readonly #inbox: Uint8Array[][] = NAMES.map(() => [])
+  /** All changes pass through one channel, as they do through a server. */
+  readonly #writer: InstanceType<Core['ShortBundleWriter']>
+  readonly #reader: InstanceType<Core['ShortBundleReader']>
   #ms = 1000
 
   constructor(core: Core, seed: number) {
     this.#core = core
+    this.#writer = new core.ShortBundleWriter()
+    this.#reader = new core.ShortBundleReader()
     this.#random = seededRandom(seed)
     this.#schema = schemaOf(core)
     this.#docs = NAMES.map((_, i) => this.open(i))
@@ -59,7 +64,7 @@ class Play {
     const options = { schema: this.#schema, actor: { id, clock: new HybridClock(() => this.#ms) } }
     const doc = parts === undefined ? new Doc({ ...options, incarnation: 'first' }) : Doc.load(parts, options)
     // One of them has a subscriber, as patches have fast paths, too.
-    if (i === 1) doc.subscribe(({ patches }) => this.seen.push(JSON.stringify(patches)))
+    if (i === 1) doc.subscribe(({ header, patches }) => this.seen.push(JSON.stringify([header, patches])))
     return doc
   }
 
@@ -117,14 +122,20 @@ class Play {
   }
 
   #hear(i: number): void {
-    for (const change of (this.#inbox[i] as Uint8Array[]).splice(0)) this.#docs[i]?.apply(change)
+    for (const change of (this.#inbox[i] as Uint8Array[]).splice(0)) {
+      this.#docs[i]?.apply(this.#core.encodeBundle([change]))
+    }
   }
 
   #change(i: number, mutate: (root: ReturnType<Play['open']>['root']) => void): void {
     const doc = this.#docs[i] as ReturnType<Play['open']>
-    const bytes = doc.change(mutate)
+    const bytes = doc.change(mutate, this.#random.below(8) === 0 ? { message: 'noted' } : undefined)
     this.seen.push(bytes === undefined ? '-' : hex(bytes))
     if (bytes === undefined) return
+    expect(doc.checkOf(doc.actor.id)).toBe(this.#core.readChange(bytes).check)
+    const short = this.#writer.write([bytes]).bytes
+    this.seen.push(hex(short))
+    expect(hex(this.#reader.read(short))).toBe(hex(this.#core.encodeBundle([bytes])))
     for (const [k, inbox] of this.#inbox.entries()) if (k !== i) inbox.push(bytes.slice())
   }
 
@@ -191,7 +202,8 @@ class Play {
     const items = data.get(['items'])
     const length = Array.isArray(items) ? items.length : 0
     const kind = random.below(7)
-    if (kind === 0) data.set([key, word], { [key]: [word, {}], [word]: random.below(9) })
+    if (kind === 0 && typeof data.get([key]) !== 'string')
+      data.set([key, word], { [key]: [word, {}], [word]: random.below(9) })
     else if (kind === 1) data.set([key], random.below(2) === 0 ? word : { [word]: null })
     else if (kind === 2) data.push(['items'], word, { [key]: word }, [])
     else if (kind === 3 && length > 1) data.move(['items'], random.below(length), random.below(length))

@@ -116,6 +116,7 @@ export class ShortBundleReader {
     const reader = new Reader(bytes, 1)
     const count = reader.count(2)
     const next = behind ?? this.#next + count
+    if (next < count) reader.invalid('out of range')
     this.#next = next
     const { writer } = restoredBundles
     const at = restoredBundles.begin(SLAB_BYTES)
