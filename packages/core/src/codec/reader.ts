@@ -57,22 +57,21 @@ export class Reader {
 
   /** Reads the rest of an integer in halves of four bytes, as engines are faster with small integers. */
   #longVarint(first: number, max: number): number {
-    const { bytes, end } = this
-    let { at } = this
     let byte = first
-    let low = byte & 127
-    let high = 0
-    for (let shift = 7; byte > 127; shift += 7) {
-      if (at === end) this.#need(at - this.at + 1)
-      byte = bytes[at++] as number
-      if (byte === 0 || shift === 56) this.invalid('not canonical')
-      if (shift < 28) low |= (byte & 127) << shift
-      else high |= (byte & 127) << (shift - 28)
+    let half = byte & 127
+    let low = 0
+    for (let count = 1; byte > 127; count += 1) {
+      byte = this.byte()
+      if (byte === 0 || count === 8) this.invalid('not canonical')
+      if (count === 4) {
+        low = half
+        half = 0
+      }
+      half |= (byte & 127) << (7 * (count & 3))
+      if (byte < 128 && count >= 4) half = half * 2 ** 28 + low
     }
-    this.at = at
-    const value = high === 0 ? low : high * 2 ** 28 + low
-    if (value > max) this.invalid('out of range')
-    return value
+    if (half > max) this.invalid('out of range')
+    return half
   }
 
   /** A count of items of at least `bytesEach` bytes. Refuses more than the remaining bytes can hold. */

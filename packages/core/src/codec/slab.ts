@@ -43,12 +43,7 @@ export class Slab {
 
   #current(): Viewed {
     const { bytes } = this.writer
-    if (this.#viewed?.bytes !== bytes) this.#viewed = viewed(bytes)
+    if (this.#viewed?.bytes !== bytes) this.#viewed = { bytes, buffer: bytes.buffer, view: new DataView(bytes.buffer) }
     return this.#viewed
   }
-}
-
-function viewed(bytes: Uint8Array): Viewed {
-  const { buffer } = bytes
-  return { bytes, buffer, view: new DataView(buffer) }
 }

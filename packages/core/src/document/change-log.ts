@@ -125,12 +125,6 @@ export class ChangeLog {
     this.#indexed = 0
   }
 
-  clear(): void {
-    this.#count = 0
-    this.#byteLength = 0
-    this.truncate(0)
-  }
-
   #grow(): void {
     const entries = new Int32Array(Math.max(ENTRIES_NEXT * ENTRY, 2 * this.#entries.length))
     entries.set(this.#entries)

@@ -46,7 +46,7 @@ export class ChangeWriter {
     const from = log.begin()
     const out = this.#out
     out.restart()
-    // The header lists the actors that the payload refers to. It is written first where that is probably the author alone.
+    // The header lists the actors that the payload refers to. It is written first if that is likely the author.
     const isAlone = FAST_PATHS && this.#table.length === 1 && past.isLinear(SELF)
     if (isAlone) this.#writeHeader(note)
     const payloadAt = writer.length

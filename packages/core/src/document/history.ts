@@ -100,7 +100,7 @@ export class History {
   #begin(base: readonly Uint8Array[]): void {
     this.base = base
     this.baseVersion = this.#past.version()
-    this.log.clear()
+    this.log.truncate(0)
     if (this.#whole) return
     // A snapshot of a large document costs more, so it is made after more changes.
     const wanted = Math.max(limits.recentLogBytesMax, LOG_PER_BASE * this.snapshotBytes)

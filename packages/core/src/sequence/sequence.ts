@@ -105,8 +105,6 @@ export class Sequence {
 
   /** Local insert: the ids counter..counter+count-1 get the positions from `position` on. */
   insert(position: number, actor: number, counter: number, count: number): void {
-    if (count === 1 && position === this.#start + this.#spans.weight(this.#row) && this.extend(actor, counter) >= 0)
-      return
     this.#checkRange(position, 0)
     if (position > 0) this.#seek(position - 1)
     else this.#moveTo(ROOT, 0)
