@@ -3,7 +3,7 @@
  * not attacks; signed documents use SHA-256.
  */
 export function checksum32(bytes: Uint8Array, seed = 0): number {
-  return checksumOf(borrowView(bytes), 0, bytes.length, { length: 0, hash: seed | 0 })
+  return checksumOf(viewOf(bytes), 0, bytes.length, { length: 0, hash: seed | 0 })
 }
 
 /** A view of bytes for `checksumOf`, which reads four at once. */
