@@ -9,8 +9,8 @@ import type { Writer } from '../codec/writer.ts'
 import * as limits from '../limits.ts'
 import type { Beginning } from './beginnings.ts'
 import { type ChangeRecord, readRecord, writeRecord } from './change-record.ts'
-import { DEPS, LENGTH } from './short-bundle-layout.ts'
-import { SimilarPayload } from './similar-payload.ts'
+import { DEPS, LENGTH, PAYLOAD_BYTES_MAX } from './short-bundle-layout.ts'
+import { readPayload, writePayload } from './similar-payload.ts'
 
 /** What a channel remembers of a change. The objects are reused. */
 export class RecentChange implements ChangeRecord {
@@ -25,11 +25,13 @@ export class RecentChange implements ChangeRecord {
   depsAt = 0
   payloadAt = 0
   check = 0
-  readonly #next = new SimilarPayload()
+  readonly payload: Uint8Array = new Uint8Array(PAYLOAD_BYTES_MAX)
+  payloadSize = 0
 
-  /** Takes a whole change. Throws `CORE_DECODE_*`. */
-  read(bytes: Uint8Array): void {
-    const reader = new Reader(bytes)
+  /** Takes the change in `from..to`. Throws `CORE_DECODE_*`. The last two parameters are released, and not needed. */
+  read(bytes: Uint8Array, from?: number, to?: number, beginning?: object, view?: DataView): void
+  read(bytes: Uint8Array, from = 0, to: number = bytes.length): void {
+    const reader = new Reader(bytes, from, to)
     const view = borrowView(bytes)
     const { beginning, first, length, previous, timeMicros } = readRecord(reader, view)
     this.beginning = beginning
@@ -40,8 +42,8 @@ export class RecentChange implements ChangeRecord {
     this.depsAt = reader.at
     skipDeps(reader)
     this.payloadAt = reader.at
-    this.check = checksumOf(view, 0, bytes.length, beginning.start)
-    this.#next.predict(reader.bytes, reader.at, reader.end, first, first + length)
+    this.check = checksumOf(view, from, to, beginning.start)
+    keepPayload(this, reader.bytes, reader.at, to)
   }
 
   /** Whether it is the next change of the author of another. */
@@ -60,7 +62,7 @@ export class RecentChange implements ChangeRecord {
     if (fields & LENGTH) writer.varint(this.length)
     writer.varint(this.timeMicros - last.timeMicros)
     if (fields & DEPS) writer.append(bytes.subarray(this.depsAt, payloadAt))
-    last.#next.write(writer, bytes, payloadAt)
+    writePayload(writer, bytes, payloadAt, last)
   }
 
   /**
@@ -83,9 +85,16 @@ export class RecentChange implements ChangeRecord {
       writer.append(reader.bytes.subarray(at, reader.at))
     } else writer.byte(0)
     this.payloadAt = writer.length - from
-    last.#next.read(reader, writer)
-    this.#next.predict(writer.bytes, from + this.payloadAt, writer.length, this.first, this.first + this.length)
+    readPayload(reader, writer, last)
+    keepPayload(this, writer.bytes, from + this.payloadAt, writer.length)
   }
+}
+
+function keepPayload(change: RecentChange, bytes: Uint8Array, from: number, to: number): void {
+  const { payload } = change
+  const size = to - from > PAYLOAD_BYTES_MAX ? 0 : to - from
+  for (let i = 0; i < size; i += 1) payload[i] = bytes[from + i] as number
+  change.payloadSize = size
 }
 
 function skipDeps(reader: Reader): void {
