@@ -54,17 +54,18 @@ export class Writer {
   }
 
   reserve(count: number): void {
-    const needed = this.length + count
-    if (needed > this.bytes.length) {
-      // A large block is nearly always followed by something small.
-      const grown = new Uint8Array(Math.max(needed + 64, this.bytes.length * 2))
-      grown.set(this.bytes.subarray(0, this.length))
-      this.bytes = grown
-    }
+    if (this.length + count > this.bytes.length) this.#grow(count)
+  }
+
+  #grow(count: number): void {
+    // A large block is nearly always followed by something small.
+    const grown = new Uint8Array(Math.max(this.length + count + 64, this.bytes.length * 2))
+    grown.set(this.bytes.subarray(0, this.length))
+    this.bytes = grown
   }
 
   byte(value: number): void {
-    if (this.length === this.bytes.length) this.reserve(1)
+    if (this.length === this.bytes.length) this.#grow(1)
     this.bytes[this.length++] = value
   }
 
@@ -80,13 +81,13 @@ export class Writer {
     this.length = putVarint(this.bytes, this.length, value)
   }
 
-  /** Appends bytes, or the first `count` of them. */
-  append(from: Uint8Array, count: number = from.length): void {
+  /** Appends bytes, or `count` of them from an offset on. */
+  append(from: Uint8Array, count: number = from.length, at = 0): void {
     this.reserve(count)
     const { bytes, length } = this
-    // For small blocks, as most changes are, a loop is faster than the platform call with its view.
-    if (count <= 128) for (let i = 0; i < count; i += 1) bytes[length + i] = from[i] as number
-    else bytes.set(from.subarray(0, count), length)
+    // For a few bytes a loop is faster than the platform call.
+    if (count < 40) for (let i = 0; i < count; i += 1) bytes[length + i] = from[at + i] as number
+    else bytes.set(count === from.length ? from : from.subarray(at, at + count), length)
     this.length = length + count
   }
 
