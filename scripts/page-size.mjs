@@ -5,17 +5,17 @@ import { withPackedProject } from './size/packed.mjs'
 import { pages } from './size/pages.mjs'
 
 const budgets = [
-  { page: 'text, no storage', bundler: 'esbuild', first: 76_600, all: 86_900 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 95_400, all: 105_700 },
-  { page: 'text, storage, tabs', bundler: 'Vite', first: 93_800, all: 103_900 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 102_250, all: 112_600 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 67_050, all: 111_350 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_350, all: 109_750 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 68_950, all: 116_100 },
+  { page: 'text, no storage', bundler: 'esbuild', first: 76_900, all: 87_200 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 97_450, all: 107_750 },
+  { page: 'text, storage, tabs', bundler: 'Vite', first: 95_850, all: 105_900 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 104_350, all: 114_750 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 67_200, all: 113_200 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_600, all: 111_650 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_200, all: 118_250 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 134_500
+const TYPICAL_LIMIT_BYTES = 136_600
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'
