@@ -11,6 +11,7 @@ import {
 } from '@codemirror/state'
 import { type EditorView, logException, type PluginValue, ViewPlugin, type ViewUpdate } from '@codemirror/view'
 import { type Patch, type Text, textDifference } from '@joinery/core'
+import { type EditorAccess, requireField } from '@joinery/core/internal'
 import { dropCurrentText } from './drop.ts'
 import { wholeLineEndings } from './line-endings.ts'
 
@@ -19,6 +20,7 @@ export interface BoundDocument<R> {
   readonly root: R
   readonly ready?: Promise<void>
   readonly isReady?: boolean
+  readonly access?: EditorAccess
   change(mutate: (root: R) => void): unknown
   subscribe(listener: (event: { readonly origin: string; readonly patches: readonly Patch[] }) => void): () => void
 }
@@ -141,6 +143,7 @@ class SharedText<R> implements PluginValue {
     this.#deferred = this.#deferred?.map(changes)
     this.#isWriting = true
     try {
+      requireField(this.#doc.access, text)
       this.#doc.change(() => {
         edits.iterChanges((fromBefore, toBefore, from, _to, inserted) => {
           // What the user deletes in an editor that is not current is not the stored text.

@@ -16,6 +16,7 @@ export { separatorOf } from './document/seed.ts'
 export { standAloneField } from './document/stand-alone.ts'
 export { trimLog } from './document/trim-log.ts'
 export type { GestureUndoManager } from './document/undo-manager.ts'
+export { type EditorAccess, requireField } from './editor-access.ts'
 export {
   childOf,
   containersIn,
@@ -55,6 +56,7 @@ export type { PlannedWrite } from './rich/block-writer.ts'
 export { EMPTY_CONTAINER, isSameHead, unitsOf } from './rich/blocks.ts'
 export { documentAttributeKey } from './rich/containers.ts'
 export { ascending, type Gap as BlockGap, gapsBetween, removalOf, reordering, withMoves } from './rich/gaps.ts'
+export { resolveRestored } from './rich/restored-cursor.ts'
 export { isInDeletedBlock, reviveBlock } from './rich/revive.ts'
 export { type CopiedPart, copySuggestions, offsetsOf, pasteSuggestions } from './rich/suggest/copied.ts'
 export { editTables } from './rich/tables/edit.ts'

@@ -91,7 +91,7 @@ export function quotaError(message: string): ClientError {
 
 /** Whether `change` was refused with `CLIENT_READ_ONLY`. */
 export function isReadOnly(error: unknown): boolean {
-  return error instanceof ClientError && (error.code as string) === 'CLIENT_READ_ONLY'
+  return error instanceof Error && 'code' in error && error.code === 'CLIENT_READ_ONLY'
 }
 
 /** A failure of the queue as its callers see it. What is a `ClientError` already stays as it is. */

@@ -1,5 +1,6 @@
 /** A ProseMirror plugin that keeps an editor and a rich text of a document the same. */
 import type { RichText } from '@joinery/core'
+import { type EditorAccess, requireField } from '@joinery/core/internal'
 import { Plugin } from 'prosemirror-state'
 import { Attachment, attached, type Source } from './editor/attachment.ts'
 import { isRemoteTransaction, key, transactionLog, unhandled } from './editor/transactions.ts'
@@ -10,6 +11,7 @@ export interface BoundDocument<R> {
   readonly root: R
   readonly ready?: Promise<void>
   readonly isReady?: boolean
+  readonly access?: EditorAccess
   change(mutate: (root: R) => void, options?: { readonly undo?: boolean }): unknown
   subscribe(listener: (event: { readonly origin: string }) => void): () => void
 }
@@ -40,7 +42,10 @@ export function richTextPlugin<R>(
     get text() {
       return select(doc.root)
     },
-    change: (mutate, options) => void doc.change((root) => mutate(select(root)), options),
+    change(mutate, options) {
+      requireField(doc.access, select(doc.root).parts.text)
+      doc.change((root) => mutate(select(root)), options)
+    },
     onError,
   }
   return new Plugin({

@@ -1,18 +1,40 @@
 /** Positions of a rich text, and where they are in its editor. */
+import type { Node } from 'prosemirror-model'
 import type { Selection } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
 import { attached } from './editor/attachment.ts'
 
-/** Answers the selected part of the text; undefined until the document is open. It needs `richTextPlugin` in the editor. */
+type Selected = Pick<Selection, 'from' | 'to'> & Partial<Pick<Selection, 'ranges'>>
+
+/** Where a selection begins and ends in each text block, in ascending order. */
+function endsInText(doc: Node, selection: Selected): number[] {
+  const ends: number[] = []
+  for (const { from, to } of selection.ranges?.map(({ $from, $to }) => ({ from: $from.pos, to: $to.pos })) ?? [
+    selection,
+  ]) {
+    ends.push(from, to)
+    doc.nodesBetween(from, Math.min(to, doc.content.size), ({ isTextblock, nodeSize }, at) => {
+      if (isTextblock) ends.push(Math.max(from, at + 1), Math.min(to, at + nodeSize - 1))
+      return !isTextblock
+    })
+  }
+  return ends.sort((a, b) => a - b)
+}
+
+/**
+ * Returns the range from the first selected text to the last, which is empty for a block without text; undefined until
+ * the document is open. It needs `richTextPlugin` in the editor.
+ */
 export function selectedText(
   view: EditorView,
-  { from, to }: Pick<Selection, 'from' | 'to'> = view.state.selection,
+  selection: Selected = view.state.selection,
 ): { readonly from: number; readonly to: number } | undefined {
   const editor = attached.get(view)
   if (!editor?.isReady) return undefined
   const { shown, binding } = editor
-  // Between blocks, as where everything is selected, there are no units.
-  return { from: binding.unitAt(shown, from) ?? 0, to: binding.unitAt(shown, to) ?? shown.length }
+  if (selection.from === 0 && selection.to === binding.doc.content.size) return { from: 0, to: shown.length }
+  const units = endsInText(binding.doc, selection).flatMap((position) => binding.unitAt(shown, position) ?? [])
+  return { from: units[0] ?? 0, to: units.at(-1) ?? 0 }
 }
 
 /**

@@ -2,6 +2,7 @@
 import { RichText, Tree } from '@joinery/core'
 import type { BoundDocument, CaretPresence, CaretUser, UndoSteps } from '@joinery/prosemirror'
 import type { SuggestionsOptions } from '@joinery/prosemirror/suggestions'
+import type { Editor } from '@tiptap/core'
 import type { CommentThreads } from './comments/threads.ts'
 
 /** What the extension needs of a document from `client.open()`. */
@@ -38,6 +39,10 @@ export function textOf(options: CollaborationOptions): RichText {
   if (text instanceof RichText) return text
   throw new TypeError(`expected the option "field" to name a richText() field, got "${options.field}"`)
 }
+
+/** Whether both the editor and the user's role allow changes of the text. */
+export const mayEdit = ({ isEditable }: Editor, options: CollaborationOptions): boolean =>
+  isEditable && documentOf(options).access?.mayWrite(textOf(options).parts.text.path()) !== false
 
 export function threadsOf(options: CollaborationOptions): CommentThreads {
   const threads = options.comments && find(options, options.comments)

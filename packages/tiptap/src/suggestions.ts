@@ -3,7 +3,7 @@ import { suggestions } from '@joinery/core/suggestions'
 import { isSuggesting, shownSuggestions, toggleSuggesting } from '@joinery/prosemirror/suggestions'
 import type { Command, CommandProps, RawCommands } from '@tiptap/core'
 import { afterDispatch, changeAsStep } from './effects.ts'
-import { type CollaborationOptions, textOf } from './options.ts'
+import { type CollaborationOptions, mayEdit, textOf } from './options.ts'
 
 export function suggestionCommands(options: CollaborationOptions): Partial<RawCommands> {
   // The editor's own list follows a moment later, and lacks what this chain suggests.
@@ -15,7 +15,7 @@ export function suggestionCommands(options: CollaborationOptions): Partial<RawCo
   const settle =
     (verdict: 'accept' | 'reject', only?: { readonly id: string }): Command =>
     (props) =>
-      props.editor.isEditable &&
+      mayEdit(props.editor, options) &&
       hasSuggestion(props, only) &&
       afterDispatch(props, () => changeAsStep(options, () => suggestions(textOf(options))[verdict](only?.id)))
   return {

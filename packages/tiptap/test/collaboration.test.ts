@@ -170,6 +170,52 @@ describe('a comment', () => {
     expect(shownComments(ben.state)).toMatchObject([{ quote: 'a1 a2' }])
   })
 
+  test('of a read-only editor covers only the selected blocks or cells', async () => {
+    const { ada, ben, sync } = await pair(kitWithTables)
+    ada.commands.setContent('<hr><p>top</p><table><tr><td>a1<td>b1<tr><td>a2<td>b2</table><p>z</p>')
+    await sync()
+    ada.setEditable(false)
+    const cellOf = (word: string) => ada.state.doc.resolve(rangeOf(ada, word).to).before(-1)
+    expect(ada.chain().setNodeSelection(0).addComment('Rule?').run()).toBe(false)
+    ada.chain().setNodeSelection(1).addComment('Title?').run()
+    ada
+      .chain()
+      .setCellSelection({ anchorCell: cellOf('a1'), headCell: cellOf('b1') })
+      .addComment('Sum?')
+      .run()
+    await sync()
+    expect(shownComments(ben.state).map(({ quote }) => quote)).toEqual(['top', 'a1 b1'])
+  })
+
+  test.each(['at', 't no', 'Sail at noon'])(
+    'of a read-only editor returns when undo restores "%s"',
+    async (deleted) => {
+      const { ada, ben, sync } = await pair()
+      ada.setEditable(false)
+      comment(ada, 'at', 'Or before?')
+      await sync()
+      ben.commands.deleteRange(rangeOf(ben, deleted))
+      await sync()
+      ben.commands.undo()
+      await sync()
+      for (const { state } of [ada, ben]) expect(shownComments(state)).toMatchObject([{ quote: 'at' }])
+    },
+  )
+
+  test('is all that a commenter writes, even in an editable editor', async () => {
+    const errors: unknown[] = []
+    const editor = open('ada', { onError: (error) => void errors.push(error) })
+    editor.document.change(({ body }) => body.insert(0, 'Sail at noon'))
+    const before = editor.doc.root.body.toJSON()
+    Object.assign(editor.document, { access: { mayWrite: ([field]: string[] = []) => field !== 'body' } })
+    type(editor, 's', 'Sail')
+    await expect.poll(() => editor.getText()).toBe('Sail at noon')
+    comment(editor, 'noon', 'Too late?')
+    await expect.poll(() => highlighted(editor)).toEqual(['noon'])
+    expect(editor.doc.root.body.toJSON()).toEqual(before)
+    expect(errors).toMatchObject([{ code: 'CLIENT_READ_ONLY' }])
+  })
+
   test('overlaps a concurrent one', async () => {
     const { ada, ben, sync } = await pair()
     comment(ada, 'at noon', 'When?')

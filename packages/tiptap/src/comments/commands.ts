@@ -3,7 +3,7 @@ import { type CaretUser, selectedText } from '@joinery/prosemirror'
 import type { Editor, RawCommands } from '@tiptap/core'
 import type { Selection } from '@tiptap/pm/state'
 import { afterDispatch, changeAsStep } from '../effects.ts'
-import { ANONYMOUS, type CollaborationOptions, documentOf, textOf, threadsOf } from '../options.ts'
+import { ANONYMOUS, type CollaborationOptions, documentOf, mayEdit, textOf, threadsOf } from '../options.ts'
 import { shownComments } from './plugin.ts'
 import type { ShownComment } from './shown.ts'
 
@@ -14,7 +14,7 @@ export function commentCommands(options: CollaborationOptions, user: CaretUser |
   return {
     addComment: (text) => (props) => {
       const { tr, view, editor } = props
-      if (options.comments === undefined || tr.selection.empty || selectedText(view) === undefined) return false
+      if (options.comments === undefined || !hasInline(tr.selection) || selectedText(view) === undefined) return false
       // Later commands of the chain may edit, or select something else.
       const [bookmark, steps] = [tr.selection.getBookmark(), tr.steps.length]
       const selection = (): Selection => bookmark.map(tr.mapping.slice(steps)).resolve(view.state.doc)
@@ -23,18 +23,24 @@ export function commentCommands(options: CollaborationOptions, user: CaretUser |
     replyToComment: (id, text) => (props) =>
       hasThread(props.editor, id) && afterDispatch(props, () => reply(options, id, signed(text))),
     resolveComment: (id) => (props) =>
-      props.editor.isEditable && hasThread(props.editor, id) && afterDispatch(props, () => resolve(options, id)),
+      mayEdit(props.editor, options) && hasThread(props.editor, id) && afterDispatch(props, () => resolve(options, id)),
   }
+}
+
+/** A thread cannot be anchored to a block without text, such as an image. */
+function hasInline(selection: Selection): boolean {
+  let found = false
+  selection.content().content.descendants(({ isInline }) => {
+    found ||= isInline
+    return !found
+  })
+  return found
 }
 
 const hasThread = ({ state }: Editor, id: string): boolean => shownComments(state).some((thread) => thread.id === id)
 
-function startThread(
-  { view, schema }: Editor,
-  options: CollaborationOptions,
-  comment: NewComment,
-  selection: Selection,
-): void {
+function startThread(editor: Editor, options: CollaborationOptions, comment: NewComment, selection: Selection): void {
+  const { view, schema } = editor
   const [selected, text] = [selectedText(view, selection), textOf(options)]
   const place = selected && { start: text.cursorAt(selected.from), end: text.cursorAt(selected.to, 'former') }
   let id = ''
@@ -42,7 +48,7 @@ function startThread(
     id = threadsOf(options).create({ ...comment, ...place }).id
   }
   documentOf(options).change(create, { undo: false })
-  if (!view.editable) return
+  if (!mayEdit(editor, options)) return
   const { tr } = view.state
   for (const { $from, $to } of selection.ranges) tr.addMark($from.pos, $to.pos, schema.mark('comment', { id }))
   view.dispatch(tr.setMeta('addToHistory', false))

@@ -1,6 +1,7 @@
 /** Finds where the stored threads are in an editor. */
 
 import { CoreError, type RichText } from '@joinery/core'
+import { resolveRestored } from '@joinery/core/internal'
 import { editorPosition } from '@joinery/prosemirror'
 import type { Range } from '@tiptap/core'
 import type { Node } from '@tiptap/pm/model'
@@ -94,7 +95,7 @@ function markedRanges(doc: Node): Map<string, Range> {
 function cursorRange(view: EditorView, text: RichText, { start, end }: Stored): Range | undefined {
   if (typeof start !== 'string' || typeof end !== 'string') return undefined
   try {
-    const [from, to] = [start, end].map((cursor) => editorPosition(view, text.resolveCursor(cursor)))
+    const [from, to] = [start, end].map((cursor) => editorPosition(view, resolveRestored(text, cursor)))
     return from !== undefined && to !== undefined && from < to ? { from, to } : undefined
   } catch (error) {
     // Any commenter can store a malformed cursor. That thread is listed without a range.
