@@ -1,5 +1,10 @@
 /** Names this browser among the devices of an application. */
+import { withTimeout } from '@joinery/storage/indexeddb/timeout'
+import { valuesInOrigin } from '@joinery/storage/internal/indexeddb-reader'
 import { randomName } from '../host.ts'
+import { NODES_PREFIX } from '../local/records.ts'
+
+const SEARCH_MS_MAX = 3_000
 
 /**
  * For `createClient({ nodeId })`: drawn at the first visit and stored in `localStorage`, for all tabs. A browser without it is a new
@@ -9,11 +14,15 @@ import { randomName } from '../host.ts'
  */
 export async function deviceId(key = 'joinery-device'): Promise<string> {
   const drawn = randomName()
-  const read = (): string => {
+  const read = async (): Promise<string> => {
     try {
       const known = localStorage.getItem(key)
-      if (known === null) localStorage.setItem(key, drawn)
-      return known ?? drawn
+      if (known !== null) return known
+      const found = await lostName()
+      // Without locks, another tab may have been faster.
+      const name = localStorage.getItem(key) ?? found ?? drawn
+      localStorage.setItem(key, name)
+      return name
     } catch {
       // The browser denies `localStorage`, so each visit is a new device.
       return drawn
@@ -22,4 +31,17 @@ export async function deviceId(key = 'joinery-device'): Promise<string> {
   // Two tabs may make the first visit at once. Pages that are not served securely have no locks.
   const { locks } = navigator as { readonly locks?: LockManager }
   return (await locks?.request(key, read).catch(read)) ?? read()
+}
+
+/** The one drawn name that a storage has and `localStorage` has lost, as through `clear()` or a crash. */
+async function lostName(): Promise<string | undefined> {
+  try {
+    const owners = new Set(await withTimeout(SEARCH_MS_MAX, valuesInOrigin(indexedDB, NODES_PREFIX)))
+    for (const kept of Object.values(localStorage)) owners.delete(kept)
+    const names = [...owners].map(String).filter((name) => /^[\da-f]{24}$/.test(name))
+    return names.length === 1 ? names[0] : undefined
+  } catch {
+    // The client reports what is wrong with IndexedDB, or that the storage has another name.
+    return undefined
+  }
 }

@@ -34,6 +34,15 @@ describe('several tabs', () => {
     expect(await elsewhere.deviceId()).not.toBe(first)
   })
 
+  it('remain the device of their storage when localStorage is cleared', async () => {
+    const tab = await newTab(await browser().browser.newContext())
+    const nodeId = await tab.deviceId()
+    await tab.start({ nodeId, database: 'cleared', id: 'cleared', url: line().url })
+    await tab.page.evaluate(() => localStorage.clear())
+    await tab.reload()
+    expect(await tab.deviceId()).toBe(nodeId)
+  })
+
   it('share edits while offline, and one connection delivers all of them once', async () => {
     line().cut()
     const [one, two, three] = (await tabs('share', 3)) as [Tab, Tab, Tab]

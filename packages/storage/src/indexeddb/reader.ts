@@ -4,6 +4,7 @@ import { type Ask, readEntries, readHead, readSnapshot } from '../common/checked
 import { checkedValue } from '../common/checked-records.ts'
 import { basicReads } from './basic-reads.ts'
 import type { Connection } from './connection.ts'
+import { withPrefix } from './keys.ts'
 import { format, markKey } from './layout.ts'
 import type { MarkRecord } from './records.ts'
 import { answered } from './request.ts'
@@ -65,4 +66,16 @@ async function readerOf(database: IDBDatabase, answerMsMax: number): Promise<Sto
     },
     values: async (prefix) => (await ask((reads) => reads.values(source, prefix))).map(checkedValue),
   }
+}
+
+/** The values whose names have a prefix, from all stores of the origin. */
+export async function valuesInOrigin(indexedDB: IDBFactory, prefix: string): Promise<unknown[]> {
+  const read = async ({ name = '' }: IDBDatabaseInfo): Promise<unknown[]> => {
+    const database = await openExisting(indexedDB, name)
+    const isStore = ['heads', 'values'].every((each) => database?.objectStoreNames.contains(each))
+    const request = isStore && database?.transaction('values').objectStore('values').getAll(withPrefix(prefix))
+    database?.close()
+    return request ? answered(request) : []
+  }
+  return (await Promise.all((await indexedDB.databases()).map(read))).flat()
 }
