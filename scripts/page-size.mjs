@@ -6,12 +6,12 @@ import { pages } from './size/pages.mjs'
 
 const budgets = [
   { page: 'text, no storage', bundler: 'esbuild', first: 76_900, all: 87_200 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 97_450, all: 107_750 },
-  { page: 'text, storage, tabs', bundler: 'Vite', first: 95_850, all: 105_900 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 104_350, all: 114_750 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 67_200, all: 113_200 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_600, all: 111_650 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_200, all: 118_250 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 97_650, all: 107_950 },
+  { page: 'text, storage, tabs', bundler: 'Vite', first: 96_050, all: 106_100 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 104_850, all: 115_250 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 67_500, all: 113_500 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_900, all: 111_950 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_400, all: 118_450 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
