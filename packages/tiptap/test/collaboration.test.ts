@@ -111,6 +111,21 @@ test('suggestions are accepted and rejected, each as one undo step', async () =>
   expect(`${ada.doc.root.body}`).toBe('Sail home at noon today')
 })
 
+test.each(['toggleBulletList', 'toggleBlockquote', 'toggleCodeBlock'] as const)(
+  'suggesting %s in the last paragraph leaves the caret there',
+  async (command) => {
+    const { ada, sync } = await pair()
+    ada.chain().setSuggesting(true).setTextSelection(rangeOf(ada, 'noon').to).run()
+    ada.commands[command]()
+    await sync()
+    type(ada, '!')
+    await sync()
+    ada.commands.acceptAllSuggestions()
+    await sync()
+    expect(ada.state.doc.children.map(({ textContent }) => textContent)).toEqual(['Sail at noon!', ''])
+  },
+)
+
 describe('a comment', () => {
   test('is answered, resolved and restored', async () => {
     const { ada, ben, sync } = await pair()

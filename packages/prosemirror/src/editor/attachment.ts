@@ -8,7 +8,7 @@ import type { EditorView } from 'prosemirror-view'
 import { Binding, type BlockWriter, type Rendering } from '../binding.ts'
 import { patch } from '../render/patch.ts'
 import { asOneEdit, type Edit, editsOf } from '../write/edit.ts'
-import { isFormatting, reactionTo } from '../write/reaction.ts'
+import { isFormatting, reactionTo, withoutTrailingNode } from '../write/reaction.ts'
 import { Rebase } from '../write/rebase.ts'
 import { RetypedWords } from '../write/retyped.ts'
 import { Caret, moveCaret, placeCaretAtStart, textEnds } from './caret.ts'
@@ -262,7 +262,7 @@ export class Attachment {
         const { binding, caret } = this.#store(rebase ? [rebase.tr] : transforms, present, text, suggest)
         const units = caret === undefined ? ends.map((position) => binding.unitAt(text, position)) : [caret, caret]
         this.#caret = new Caret(this.#view.state, text, units)
-        if (!rebase) this.#binding = binding
+        if (!rebase && binding.doc === edit.doc) this.#binding = binding
       }, undo)
       if (rebase?.isComplete === false && !isAutomatic)
         this.#source.onError(new Error('formatting was not applied, because the same blocks were changed concurrently'))
@@ -295,7 +295,7 @@ export class Attachment {
       complete?.(transforms, binding, text)
     } else {
       const former = this.#formerCaret === undefined ? undefined : present.unitAt(text, this.#formerCaret)
-      binding = present.write(asOneEdit(transforms), text, (...edit) => {
+      binding = present.write(asOneEdit(withoutTrailingNode(transforms)), text, (...edit) => {
         caret = suggest(former, ...edit)
       })
     }

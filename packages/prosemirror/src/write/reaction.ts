@@ -5,11 +5,12 @@
 import type { Block, NodeHead } from '@joinery/core'
 import { type BlockView, isSameHead } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
+import type { Transform } from 'prosemirror-transform'
 import { FILLER, Layout } from '../layout/layout.ts'
 import type { Leaf } from '../layout/leaves.ts'
 import { unitsOf } from '../layout/units.ts'
 import { chainOf } from './containers.ts'
-import { Comparison, type Edit, type Replacement } from './edit.ts'
+import { asOneEdit, Comparison, type Edit, type Replacement } from './edit.ts'
 import { mergeHead } from './merge.ts'
 
 /** Whether an edit leaves every leaf in its place and with its text. Only such a reaction is let through. */
@@ -25,6 +26,15 @@ export function keepsText(before: Node, edit: Edit): boolean {
 /** Whether an edit changes only the types, attributes or marks of what a document contains. */
 export const isFormatting = (before: Node, edit: Edit): boolean =>
   before.nodeSize === edit.doc.nodeSize && before.sameMarkup(edit.doc) && keepsText(before, edit)
+
+/** Omits the empty last block that a plugin has appended to an edit, and the id that it may have got. */
+export function withoutTrailingNode(transforms: readonly Transform[]): readonly Transform[] {
+  const appends = ({ before, doc }: Transform): boolean =>
+    doc.nodeSize === before.nodeSize + 2 && before.children.every((child, i) => child === doc.maybeChild(i))
+  const at = transforms.findIndex((each, i) => i > 0 && appends(each))
+  const isLast = at > 0 && transforms.slice(at + 1).every((each) => isFormatting(each.before, asOneEdit([each])))
+  return isLast ? transforms.slice(0, at) : transforms
+}
 
 /** Updates the embeds that a leaf shows of a block from a unit on. */
 function withEmbeds(block: Block, start: number, leaf: Node, update: (head: NodeHead, node: Node) => NodeHead): Block {
