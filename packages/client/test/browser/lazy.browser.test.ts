@@ -93,7 +93,7 @@ describe('before the backend has loaded', () => {
   })
 
   it('a list waits for the connection', async () => {
-    const { tab } = await editedEarly()
+    const tab = await (await usedDevice()).open('held')
     const list = await tab.app.evaluateHandle((app) => app.list())
     tab.serve()
     await expect.poll(() => list.evaluate(({ isLive, items }) => isLive && items.length)).toBe(1)

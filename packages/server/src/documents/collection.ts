@@ -174,7 +174,7 @@ export class Collection {
     const known = this.#rows.get(id)
     if (head === undefined) this.#rows.delete(id)
     if (head === undefined || known?.head === head) return head && known
-    const fields = currentListing(head)
+    const fields = this.#fields.size === 0 ? {} : currentListing(head)
     const isComplete = fields !== undefined && [...this.#fields].every((name) => Object.hasOwn(fields, name))
     // Until fields are read again, what they were is better than nothing.
     const row = fields === undefined || isSame(fields, known?.row?.fields) ? known?.row : { id, fields }

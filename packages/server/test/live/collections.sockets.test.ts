@@ -62,6 +62,20 @@ describe('a list of documents', () => {
     await expect.poll(() => shown(list)).toEqual(['card/2 Ship done 0', 'card/3 Rest open 0'])
   })
 
+  test('has the ids if no field is asked for, also once another list asks for some', async () => {
+    const at = await startPeople()
+    const [anna, ben] = [at.client('anna'), at.client('ben')]
+    await write(anna, '1', 'Plan')
+    const list = collection(ben, 'card/', { schema: card, fields: [] }).find()
+    await list.loaded
+    expect(list.items).toEqual([{ id: 'card/1', fields: {} }])
+    await write(anna, '2', 'Build')
+    const full = cardsOf(ben).find()
+    await full.loaded
+    expect(shown(full)).toEqual(['card/1 Plan open 0', 'card/2 Build open 0'])
+    await expect.poll(() => list.items.map(({ id }) => id)).toEqual(['card/1', 'card/2'])
+  })
+
   test('has only documents that the person may read, as soon as that changes', async () => {
     const at = await startPeople()
     await at.call('backend', 'PUT', 'access/rules', { documents: 'card/*', who: 'user:anna', role: 'owner' })
