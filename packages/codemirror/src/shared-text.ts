@@ -11,7 +11,6 @@ import {
 } from '@codemirror/state'
 import { type EditorView, logException, type PluginValue, ViewPlugin, type ViewUpdate } from '@codemirror/view'
 import { type Patch, type Text, textDifference } from '@joinery/core'
-import { type EditorAccess, requireField } from '@joinery/core/internal'
 import { dropCurrentText } from './drop.ts'
 import { wholeLineEndings } from './line-endings.ts'
 
@@ -20,7 +19,6 @@ export interface BoundDocument<R> {
   readonly root: R
   readonly ready?: Promise<void>
   readonly isReady?: boolean
-  readonly access?: EditorAccess
   change(mutate: (root: R) => void): unknown
   subscribe(listener: (event: { readonly origin: string; readonly patches: readonly Patch[] }) => void): () => void
 }
@@ -143,7 +141,6 @@ class SharedText<R> implements PluginValue {
     this.#deferred = this.#deferred?.map(changes)
     this.#isWriting = true
     try {
-      requireField(this.#doc.access, text)
       this.#doc.change(() => {
         edits.iterChanges((fromBefore, toBefore, from, _to, inserted) => {
           // What the user deletes in an editor that is not current is not the stored text.

@@ -16,7 +16,6 @@ export { separatorOf } from './document/seed.ts'
 export { standAloneField } from './document/stand-alone.ts'
 export { trimLog } from './document/trim-log.ts'
 export type { GestureUndoManager } from './document/undo-manager.ts'
-export { type EditorAccess, requireField } from './editor-access.ts'
 export {
   childOf,
   containersIn,

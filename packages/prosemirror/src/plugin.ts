@@ -1,6 +1,5 @@
 /** A ProseMirror plugin that keeps an editor and a rich text of a document the same. */
-import type { RichText } from '@joinery/core'
-import { type EditorAccess, requireField } from '@joinery/core/internal'
+import type { Path, RichText } from '@joinery/core'
 import { Plugin } from 'prosemirror-state'
 import { Attachment, attached, type Source } from './editor/attachment.ts'
 import { isRemoteTransaction, key, transactionLog, unhandled } from './editor/transactions.ts'
@@ -11,7 +10,7 @@ export interface BoundDocument<R> {
   readonly root: R
   readonly ready?: Promise<void>
   readonly isReady?: boolean
-  readonly access?: EditorAccess
+  readonly access?: { mayWrite(path?: Path): boolean }
   change(mutate: (root: R) => void, options?: { readonly undo?: boolean }): unknown
   subscribe(listener: (event: { readonly origin: string }) => void): () => void
 }
@@ -19,6 +18,8 @@ export interface BoundDocument<R> {
 export interface RichTextPluginOptions {
   /** Called when an edit cannot be stored, for example for a reader. The editor then shows the stored text again. */
   readonly onError?: (error: unknown) => void
+  /** Whether to revert the edits of a user who may write only other fields. By default the server refuses them. */
+  readonly checkAccess?: boolean
 }
 
 /** ProseMirror reads the page 20 ms after the end of a composition. */
@@ -33,7 +34,7 @@ const COMPOSED_MS = 50
 export function richTextPlugin<R>(
   doc: BoundDocument<R>,
   select: (root: R) => RichText,
-  { onError = reportLater }: RichTextPluginOptions = {},
+  { onError = reportLater, checkAccess = false }: RichTextPluginOptions = {},
 ): Plugin {
   const source: Source = {
     get isReady() {
@@ -42,8 +43,12 @@ export function richTextPlugin<R>(
     get text() {
       return select(doc.root)
     },
+    get mayWrite() {
+      return doc.access?.mayWrite(this.text.parts.text.path()) !== false
+    },
     change(mutate, options) {
-      requireField(doc.access, select(doc.root).parts.text)
+      if (checkAccess && !this.mayWrite)
+        throw Object.assign(new Error('the user may not change this text'), { code: 'CLIENT_READ_ONLY' })
       doc.change((root) => mutate(select(root)), options)
     },
     onError,

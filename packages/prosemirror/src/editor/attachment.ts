@@ -20,6 +20,7 @@ import { bindingAfter, dispatchRemote, isUndoable, markHandled, nextBatch, unhan
 export interface Source {
   readonly isReady: boolean
   readonly text: RichText
+  readonly mayWrite: boolean
   change(mutate: (text: RichText) => void, options: { readonly undo: boolean }): void
   onError(error: unknown): void
 }
@@ -128,7 +129,7 @@ export class Attachment {
 
   #changeAutomatically(mutate: (text: RichText) => void): void {
     try {
-      this.#change(mutate, false)
+      if (this.#source.mayWrite) this.#change(mutate, false)
     } catch (error) {
       this.#reportAutomatic(error)
     }
@@ -253,7 +254,7 @@ export class Attachment {
     const stays = isAutomatic && !missed.docChanged
     this.#binding = stays ? present.withLayout(present.layout.withDoc(edit.doc)) : Binding.of(edit.doc)
     if (!stays) this.#showSoon()
-    if (isAutomatic && isBlank(this.text)) return
+    if (isAutomatic && (isBlank(this.text) || !this.#source.mayWrite)) return
     try {
       const rebase = missed.docChanged ? this.#rebase(transforms, outdated, present) : undefined
       const ends = textEnds(this.#view.state).map((position) => rebase?.map(position) ?? position)

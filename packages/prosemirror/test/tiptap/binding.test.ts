@@ -79,6 +79,17 @@ describe('plugins', () => {
     expect(b.getJSON()).toEqual(a.getJSON())
   })
 
+  test('without the right to write, ids are not stored, and typing is left to the server', async () => {
+    const doc = Object.assign(makeDoc('a'), { access: { mayWrite: () => false } })
+    setContent(doc, [p('one')])
+    const editor = createEditor(doc, { extensions: [UniqueID.configure({ types: ['paragraph'] })] })
+    await expect.poll(() => editor.getText() && editor.state.doc.child(0).attrs.id).toBeTruthy()
+    expect(contentOf(editor)).toEqual([p('one')])
+    type(editor, '!', 'one')
+    expect(`${doc.root.body}`).toBe('one!')
+    editor.destroy()
+  })
+
   test('what a plugin changes in reaction to others is not written with the next key', async () => {
     const plugin = new Plugin({
       appendTransaction: (_all, _old, { tr }) =>
