@@ -120,7 +120,7 @@ export class SyncBackend implements Backend {
 
   async unsent(): Promise<readonly string[]> {
     const storage = await this.storage.storage
-    // The edits are somebody's, and only the server says whether that person is still signed in.
+    // The edits belong to a user, and only the server knows whether that user is still signed in.
     if (this.#context.person && this.#options.user === undefined) await this.#connections.firstAttempt
     try {
       const found = storage === undefined ? [] : await unsentIn(storage, this.#context)

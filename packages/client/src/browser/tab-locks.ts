@@ -9,7 +9,7 @@ export class TabLocks {
     this.locks = locks
   }
 
-  /** Waits for a lock, or answers undefined where it is taken. Answers a function that releases it. */
+  /** Acquires a lock and returns a function that releases it. With `ifAvailable`, returns undefined if it is held. */
   hold(name: string): Promise<() => void>
   hold(name: string, options: { readonly ifAvailable: true }): Promise<(() => void) | undefined>
   hold(name: string, options: { readonly signal: AbortSignal } | { readonly steal: true }): Promise<() => void>

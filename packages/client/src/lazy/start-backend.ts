@@ -19,7 +19,7 @@ export function startBackend(
 }
 
 /**
- * Somebody else may have signed in in another tab since the page read its documents. That person gets a new turn, so
+ * Another user may have signed in from another tab since the page read its documents. That person gets a new turn, so
  * the edits that were made here stay with the person whose copy was shown.
  */
 function recheckedUser({ user, context }: LiveClient): Pick<DeviceUser, 'resume' | 'is'> {

@@ -285,7 +285,7 @@ describe('people', () => {
     expect(await next.app.evaluate((app) => app.failure(() => app.add('refused')))).toBe('CLIENT_READ_ONLY')
   })
 
-  it.each(['this', 'another'])('edits stay with their author when somebody signs in in %s tab', async (where) => {
+  it.each(['this', 'another'])('edits stay with their author when another user signs in from %s tab', async (where) => {
     const { open, grant, line, atServer } = await usedDevice()
     await grant('ann', 'owner')
     await grant('ben', 'writer')
