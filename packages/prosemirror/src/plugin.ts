@@ -20,6 +20,11 @@ export interface RichTextPluginOptions {
   readonly onError?: (error: unknown) => void
   /** Whether to revert the edits of a user who may write only other fields. By default the server refuses them. */
   readonly checkAccess?: boolean
+  /**
+   * Whether users who write in an empty text concurrently each get blocks of their own. The stored `text` then begins
+   * with a line feed, which editors, `toString()` and exports leave out.
+   */
+  readonly separateStarts?: boolean
 }
 
 /** ProseMirror reads the page 20 ms after the end of a composition. */
@@ -34,7 +39,7 @@ const COMPOSED_MS = 50
 export function richTextPlugin<R>(
   doc: BoundDocument<R>,
   select: (root: R) => RichText,
-  { onError = reportLater, checkAccess = false }: RichTextPluginOptions = {},
+  { onError = reportLater, checkAccess = false, separateStarts = false }: RichTextPluginOptions = {},
 ): Plugin {
   const source: Source = {
     get isReady() {
@@ -51,6 +56,7 @@ export function richTextPlugin<R>(
         throw Object.assign(new Error('the user may not change this text'), { code: 'CLIENT_READ_ONLY' })
       doc.change((root) => mutate(select(root)), options)
     },
+    separateStarts,
     onError,
   }
   return new Plugin({

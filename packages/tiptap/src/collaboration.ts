@@ -94,7 +94,7 @@ export const Collaboration: Extension<CollaborationOptions, CollaborationStorage
     const { user } = this.storage
     const doc = documentOf(options)
     return [
-      richTextPlugin(doc, () => textOf(options), { ...options, checkAccess: true }),
+      richTextPlugin(doc, () => textOf(options), { ...options, checkAccess: true, separateStarts: true }),
       suggestionsPlugin(doc, { by: user?.name ?? ANONYMOUS, ...options.suggestions }),
       nativeUndoPlugin(editor),
       ...(user ? [cursorsPlugin(doc.presence, user)] : []),

@@ -8,6 +8,7 @@ import type { EditorView } from 'prosemirror-view'
 import { Binding, type BlockWriter, type Rendering } from '../binding.ts'
 import { patch } from '../render/patch.ts'
 import { asOneEdit, type Edit, editsOf } from '../write/edit.ts'
+import { separatingWriter } from '../write/first-block.ts'
 import { isFormatting, reactionTo, withoutTrailingNode } from '../write/reaction.ts'
 import { Rebase } from '../write/rebase.ts'
 import { RetypedWords } from '../write/retyped.ts'
@@ -21,6 +22,7 @@ export interface Source {
   readonly isReady: boolean
   readonly text: RichText
   readonly mayWrite: boolean
+  readonly separateStarts: boolean
   change(mutate: (text: RichText) => void, options: { readonly undo: boolean }): void
   onError(error: unknown): void
 }
@@ -288,7 +290,8 @@ export class Attachment {
     let caret: number | undefined
     if (suggest === undefined) {
       for (const edit of editsOf(transforms)) {
-        const write = (): Binding => binding.write(edit, text, text.replace.bind(text), this.#retyped)
+        const writer = this.#source.separateStarts ? separatingWriter(text, edit.doc) : text.replace.bind(text)
+        const write = (): Binding => binding.write(edit, text, writer, this.#retyped)
         binding = aroundEdits.get(this.#view)?.(edit, binding, text, write) ?? write()
       }
       const complete = afterNextEdit.get(this.#view)

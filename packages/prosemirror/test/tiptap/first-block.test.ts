@@ -1,0 +1,70 @@
+// @vitest-environment jsdom
+/** Two users write in an empty text concurrently. */
+import { describe, expect, test } from 'vitest'
+import { type BoundEditor, exchange, pair, settled, type, withTop } from './editors.ts'
+
+const setup = { separateStarts: true, kit: { trailingNode: false } } as const
+
+const beginnings = {
+  'one line': (editor, name) => type(editor, `${name}1`),
+  'two lines': (editor, name) => {
+    type(editor, `${name}1`)
+    editor.commands.splitBlock()
+    type(editor, `${name}2`)
+  },
+  'an empty line': (editor, name) => {
+    editor.commands.splitBlock()
+    type(editor, `${name}2`)
+  },
+  'a line that becomes a heading': (editor, name) => {
+    type(editor, `${name}1`)
+    editor.commands.setHeading({ level: 1 })
+  },
+  'a list': (editor, name) => {
+    editor.commands.toggleBulletList()
+    type(editor, `${name}1`)
+    editor.commands.splitListItem('listItem')
+    type(editor, `${name}2`)
+  },
+  'a pasted quote': (editor, name) => editor.commands.insertContent(`<blockquote><p>${name}1</p></blockquote>`),
+} satisfies Record<string, (editor: BoundEditor, name: string) => void>
+
+const blocksOf = ({ state }: BoundEditor): string[] => state.doc.children.map(String)
+
+describe.each(Object.entries(beginnings))('beside %s', (_, beginFirst) => {
+  test.each(Object.entries(beginnings))('%s stays as it was written', async (_, beginSecond) => {
+    const editors = await pair([], setup)
+    beginFirst(editors[0], 'a')
+    beginSecond(editors[1], 'b')
+    await settled()
+    const written = editors.flatMap(blocksOf)
+    await exchange(...editors)
+    expect(editors.map(blocksOf)).toEqual([written, written])
+  })
+})
+
+test('the hidden first block has no position, and returns with undo', async () => {
+  const [editor] = await pair([], setup)
+  const { body } = editor.shared.root
+  const undo = editor.shared.undoManager({ groupMs: 0 })
+  type(editor, 'a')
+  editor.shared.change(() => body.insert(0, '>'), { undo: false })
+  expect([`${body}`, body.length, blocksOf(editor)]).toEqual(['>a', 2, ['paragraph(">a")']])
+  editor.shared.change(() => body.delete(0, 1), { undo: false })
+  undo.undo()
+  expect([`${body.parts.text}`, blocksOf(editor)]).toEqual(['', ['paragraph']])
+  undo.redo()
+  expect(blocksOf(editor)).toEqual(['paragraph("a")'])
+})
+
+test.each([
+  ['without the option', {}],
+  ['in an editor of one paragraph', { ...withTop({ content: 'paragraph' }), separateStarts: true }],
+  ['in an editor without blocks', { ...withTop({ content: 'text*' }), separateStarts: true }],
+])('both users share the first line %s', async (_, shared) => {
+  const [a, b] = await pair([], { ...shared, kit: { ...('kit' in shared && shared.kit), trailingNode: false } })
+  type(a, 'a')
+  type(b, 'b')
+  await exchange(a, b)
+  expect([`${a.shared.root.body.parts.text}`, b.getText()]).toEqual(['ab', 'ab'])
+})
