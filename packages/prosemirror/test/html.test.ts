@@ -52,6 +52,12 @@ const cases: readonly (readonly [name: string, html: string, ...content: RichNod
     '<pre><code class="hljs language-js">a\n  b\n</code></pre>',
     { ...within('code_block', text('a\n  b')), attrs: { params: 'js' } },
   ],
+  ...[
+    '<div>a</div><div></div><div> b</div>',
+    '<div>a</div>\n<div>\n</div>\n<div> b</div>\n',
+    'a<div><br></div> b',
+    '<code><div><span>a</span><br></div><div><br></div><div><div> b</div></div></code>',
+  ].map((lines) => [`code lines in ${lines}`, `<pre>${lines}</pre>`, within('code_block', text('a\n\n b'))] as const),
   [
     'tables',
     '<table><caption>Sizes</caption><tr><th>a<th colspan=2>b</tr><tbody><tr><td>c<td></tbody></table>',

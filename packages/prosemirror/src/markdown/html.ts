@@ -15,6 +15,8 @@ const HIDDEN = /^(?:head|script|style|template|noscript|iframe|object|svg|math|s
 const LINES =
   /^(?:html|body|p|div|section|article|header|footer|main|nav|aside|address|figure|figcaption|dl|dt|dd|details|summary|form|fieldset|legend|center|caption|tbody|thead|tfoot|tr|td|th|li)$/
 
+const CODE_LINES = /^(?:div|p|li|tr)$/
+
 /** @param top a document or an element. */
 export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = [], depth = 0): RichNode[] {
   const blocks: RichNode[] = []
@@ -148,15 +150,30 @@ function codeOf(element: Dom.Element, depth: number): RichNode {
   return node('code_block', language ? { params: language } : {}, text === '' ? [] : [{ type: 'text', text }])
 }
 
-function textIn({ childNodes }: Dom.ParentNode, depth: number): string {
-  checkDepth(depth)
-  return childNodes
-    .map((child) => {
-      if ('value' in child) return child.value
-      if (!isElement(child)) return ''
-      return child.tagName === 'br' ? '\n' : textIn(child, depth + 1)
-    })
-    .join('')
+/** Highlighters put each line of code into a block, with or without a line feed behind it. */
+function textIn(top: Dom.ParentNode, depth: number): string {
+  const parts: string[] = []
+  let isAtStart = true
+  let isBehindBlock = false
+  const add = (text: string): void => {
+    if (text === '') return
+    parts.push(text)
+    isAtStart = text.endsWith('\n')
+  }
+  const visit = (child: Dom.ChildNode, at: number): void => {
+    checkDepth(at)
+    if ('value' in child) add(isBehindBlock ? child.value.replace(/^\n/, '') : child.value)
+    isBehindBlock = false
+    if (!isElement(child)) return
+    const isBlock = CODE_LINES.test(child.tagName)
+    if (child.tagName === 'br' || (isBlock && !isAtStart)) add('\n')
+    const count = parts.length
+    for (const inner of child.childNodes) visit(inner, at + 1)
+    if (isBlock && (!isAtStart || parts.length === count)) add('\n')
+    isBehindBlock ||= isBlock
+  }
+  for (const child of top.childNodes) visit(child, depth)
+  return parts.join('')
 }
 
 function tableOf(table: Dom.Element, marks: readonly RichMark[], depth: number): RichNode[] {
