@@ -43,7 +43,9 @@ export function readLine(text: Text, start: number, end: number, formats: readon
   }
   const cuts = new Map(Array.from(deletions, ([from, { value }]) => [from, value]))
   // Behind an empty block, only a deletion that names a container says that the text has no marker yet.
-  if (typeof cuts.get(start) !== 'string' || (start === 0 && !headAt(-1, formats).inside)) cuts.delete(start)
+  const isFirstDeleted = start === 0 && formats.some(deletesFirst)
+  const takesText = start === 0 && !isFirstDeleted && !headAt(-1, formats).inside
+  if (typeof cuts.get(start) !== 'string' || takesText) cuts.delete(start)
   const borders = [start, ...[...cuts.keys()].sort((a, b) => a - b), end]
   const blocks = borders.slice(0, -1).map((from, i) => {
     const to = borders[i + 1] as number
@@ -52,7 +54,7 @@ export function readLine(text: Text, start: number, end: number, formats: readon
     return { from, to, isLoose, ...head, runs: runsOf(text, from, to, formats) }
   })
   // A deleted first block is hidden while it is empty.
-  return cuts.has(0) && formats.some(deletesFirst) ? blocks.slice(1) : blocks
+  return cuts.has(0) && isFirstDeleted ? blocks.slice(1) : blocks
 }
 
 /** How many hidden units at its position precede the beginning of a format. */

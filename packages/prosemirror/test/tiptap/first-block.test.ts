@@ -1,7 +1,7 @@
 // @vitest-environment jsdom
 /** Two users write in an empty text concurrently. */
 import { describe, expect, test } from 'vitest'
-import { type BoundEditor, exchange, pair, settled, type, withTop } from './editors.ts'
+import { type BoundEditor, behind, exchange, pair, settled, type, withTop } from './editors.ts'
 
 const setup = { separateStarts: true, kit: { trailingNode: false } } as const
 
@@ -55,6 +55,21 @@ test('the hidden first block has no position, and returns with undo', async () =
   expect([`${body.parts.text}`, blocksOf(editor)]).toEqual(['', ['paragraph']])
   undo.redo()
   expect(blocksOf(editor)).toEqual(['paragraph("a")'])
+})
+
+test.each([
+  ['<ul><li>one</li><li>two</li></ul>', 'bulletList(listItem(paragraph("!")), listItem(paragraph("two")))'],
+  ['<h1>one</h1><p>two</p>', 'heading("!"),paragraph("two")'],
+])('text that arrives in the deleted top block of %s keeps its form', async (html, expected) => {
+  const [a, b] = await pair([], setup)
+  a.commands.setContent(html)
+  await exchange(a, b)
+  const $top = a.state.doc.resolve(behind(a, 'one'))
+  const depth = Math.max(1, $top.depth - 1)
+  a.view.dispatch(a.state.tr.delete($top.before(depth), $top.after(depth)))
+  type(b, '!', 'o')
+  await exchange(a, b)
+  expect([a, b].map((editor) => `${blocksOf(editor)}`)).toEqual([expected, expected])
 })
 
 test.each([
