@@ -85,6 +85,12 @@ export async function listenOn(listener: Listener, address: ChosenAddress, tls: 
   return { host: bound.address, port: bound.port, url }
 }
 
+/**
+ * Connections that may wait to be accepted; the system may allow fewer. Node's 511 overflows when all clients reconnect
+ * after a restart, and TCP repeats a dropped attempt only after one or more seconds.
+ */
+const BACKLOG = 4096
+
 function listen(listener: Server, { host, port }: ListenAddress): Promise<AddressInfo> {
   return new Promise((resolve, reject) => {
     listener.once('error', (cause: NodeJS.ErrnoException) => {
@@ -100,7 +106,7 @@ function listen(listener: Server, { host, port }: ListenAddress): Promise<Addres
         ),
       )
     })
-    listener.listen({ port, ...(host !== undefined && { host: host.toLowerCase() }) }, () => {
+    listener.listen({ port, backlog: BACKLOG, ...(host !== undefined && { host: host.toLowerCase() }) }, () => {
       listener.removeAllListeners('error')
       resolve(listener.address() as AddressInfo)
     })

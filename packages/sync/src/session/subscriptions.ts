@@ -152,8 +152,8 @@ export class Subscriptions implements ChannelOwner {
     if (waitMs > 0) {
       return new SessionRefusal('rate_limited', 'too many documents are asked for', { retryAfterMs: waitMs })
     }
-    const full = new SessionRefusal('rate_limited', 'too many documents are followed here', { retryAfterMs })
-    return following.take(tenant, 1) ?? full
+    const release = following.take(tenant, 1)
+    return release ?? new SessionRefusal('rate_limited', 'too many documents are followed here', { retryAfterMs })
   }
 
   #begin(opened: Opened, request: Subscribe, release: () => void): void {
