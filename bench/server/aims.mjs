@@ -1,6 +1,6 @@
 /**
- * What rows are to reach: `atMost` or `atLeast`, in the unit of the metric. Every aim is one of a durable store, for each of them; the
- * soak is run on SQLite. Of an overload, twice the maximum is offered: 40 % of it is 80 % of the maximum.
+ * What rows are to reach: `atMost` or `atLeast`, in the unit of the metric. The aims of the soak and the steady loads
+ * are for SQLite, and the others for each durable store. An overload is twice the maximum: 40 % of it is 80 % of that.
  */
 const durable = [
   { case: 'fanout', metric: 'ratio:max', atLeast: 2 },
@@ -20,6 +20,10 @@ const DURABLE = ['joinery-sqlite', 'joinery-leveldb', 'joinery-postgres']
 
 const aims = [
   ...durable.flatMap((aim) => DURABLE.map((subject) => ({ ...aim, subject }))),
+  ...Object.entries({ team: 1.2, pairs: 1.2, equal: 0.8 }).flatMap(([name, cpu]) => [
+    { case: name, metric: 'ratio:cpu', subject: 'joinery-sqlite', atMost: cpu },
+    { case: name, metric: 'ratio:p99', subject: 'joinery-sqlite', atMost: 2.5 },
+  ]),
   { case: 'soak', metric: 'slope', subject: 'joinery-sqlite', atMost: 1 },
 ]
 

@@ -20,9 +20,14 @@ Servers and load shared the cores of one busy machine, so ratios and CPU time pe
 
 const TITLES = {
   equal: 'One document, 50 clients, 1,000 edits/s',
+  team: 'One document, 20 clients, 500 edits/s',
+  'team-10x': 'One document, 200 clients, 500 edits/s',
+  pairs: '100 documents, 2 clients each, 500 edits/s',
+  'pairs-10x': '1,000 documents, 2 clients each, 500 edits/s',
   fanout: 'One document, 50 clients, up to the maximum',
   spread: '200 documents, 2 clients each',
   join: 'Joining a document of 5,264 records',
+  reconnect: '2,000 clients of 1,000 documents connect at once after a restart',
   memory: 'Memory of the server: 400 clients, 200 documents',
   soak: 'Ten minutes at half the maximum: 200 documents, 2 clients each',
 }

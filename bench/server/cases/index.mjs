@@ -4,8 +4,9 @@
  * is not all and the usual number.
  */
 import { join } from './join.mjs'
-import { equal, fanout, spread } from './loads.mjs'
+import { fanout, spread, steadyLoads } from './loads.mjs'
 import { memory } from './memory.mjs'
+import { reconnect } from './reconnect.mjs'
 import { soak } from './soak.mjs'
 
-export const cases = [equal, fanout, spread, join, memory, soak]
+export const cases = [...steadyLoads, fanout, spread, join, reconnect, memory, soak]

@@ -34,6 +34,10 @@ class HocuspocusClient {
     this.#doc.getMap('times').set(key, value)
   }
 
+  has(key) {
+    return this.#doc.getMap('times').has(key)
+  }
+
   /** Tells of what others set. */
   onSet(listener) {
     const times = this.#doc.getMap('times')

@@ -79,6 +79,10 @@ class JoineryClient {
     this.#document.doc.change(({ times }) => times.setLww(key, value))
   }
 
+  has(key) {
+    return this.#root.times.has(key)
+  }
+
   /** Tells of what others set. */
   onSet(listener) {
     this.#document.doc.subscribe(({ origin, patches }) => {

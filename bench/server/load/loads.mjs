@@ -1,5 +1,6 @@
 /** The loads of a case: a fixed one, then more and more until the limit, then twice the limit. */
 import { connectGroups, leave } from './groups.mjs'
+import { residentBytes } from './procfs.mjs'
 import { step } from './step.mjs'
 import { Watch } from './watch.mjs'
 
@@ -93,9 +94,10 @@ export async function fixedLoad(connect, { fixed, ...options }) {
   // Code is compiled, and caches fill.
   await step(watch, { ...options, ...fixed, seconds: WARM_UP_SECONDS })
   const found = await step(watch, { ...options, ...fixed })
+  const rss = residentBytes(options.serverPid) / 2 ** 20
   leave(groups)
   const { p50, p99, delivered, serverMicros, loadMicros } = found
-  return { p50, p99, delivered: 100 * delivered, cpu: serverMicros, 'client-cpu': loadMicros }
+  return { p50, p99, delivered: 100 * delivered, cpu: serverMicros, 'client-cpu': loadMicros, rss }
 }
 
 /** Connects clients, finds the maximum and stays. @returns the maximum, and what loads those clients further. */

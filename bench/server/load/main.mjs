@@ -2,6 +2,7 @@
 import { connectGroups, leave, saved } from './groups.mjs'
 import { fill, join } from './join.mjs'
 import { fixedLoad, holdLoad, measureLoad } from './loads.mjs'
+import { connectAtOnce } from './reconnect.mjs'
 
 const { connect } = await import(`../clients/${process.argv[2]}.mjs`)
 
@@ -21,6 +22,7 @@ const tasks = {
     return about
   },
   join: (options) => join(connect, options),
+  'at-once': (options) => connectAtOnce(connect, options),
   /** Connects clients, each group to a document of its own, and leaves them there. */
   async connect(options) {
     held = await connectGroups(connect, options)

@@ -20,3 +20,7 @@ export function treeCpuMicros(pid) {
   })
   return children.reduce((sum, child) => sum + treeCpuMicros(child), cpuMicros(pid))
 }
+
+export function residentBytes(pid) {
+  return 1024 * Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1])
+}
