@@ -6,8 +6,11 @@ import { type Block, headOf } from '../blocks.ts'
 import { INSERTED, STRUCK } from '../names.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
-import { joinRanges } from '../suggested.ts'
-import { cellsAround } from '../tables/grid.ts'
+import { joinRanges, suggestedRanges } from '../suggested.ts'
+import { cellsAround, isTable } from '../tables/grid.ts'
+import { TO_BE_SETTLED } from './follow-up-paths.ts'
+import { isMove, OwnFormatting } from './own-formatting.ts'
+import type { Replaced } from './replace.ts'
 import { StoredSuggestions, type SuggestionValue } from './stored.ts'
 
 interface CellEdit {
@@ -39,30 +42,78 @@ function cellEdit(
 
 const rangeOf = ({ from, to }: PlacedBlock): Range => ({ start: Math.max(0, from - 1), end: to })
 
-/** Returns false, and writes nothing, for any other edit. */
+/**
+ * Whether the new cells stand between the two halves of a block whose split is only suggested. Rejecting has to join
+ * these, which takes a range of text.
+ */
+function precedesSplitText(
+  stored: StoredSuggestions,
+  [first]: readonly [number, number],
+  wanted: readonly Block[],
+  { blocks }: CellEdit,
+): boolean {
+  const behind = first + wanted.findLastIndex((_, i) => blocks.has(first + i)) + 1 - blocks.size
+  const [following] = stored.text.slice(behind, behind + 1)
+  const inserted = suggestedRanges(stored.index.suggested, INSERTED)
+  const split = following && inserted.find(({ start, end }) => start < following.from && end >= following.from)
+  const last = split && stored.text.blockAt(split.end)
+  return last !== undefined && stored.text.slice(last, last + 1)[0]?.to !== split?.end
+}
+
+/** Whether a new table stands behind a block for which other containers are suggested, and has to follow it there. */
+function followsMovedBlock(
+  text: RichText,
+  own: OwnFormatting,
+  [first]: readonly [number, number],
+  wanted: readonly Block[],
+  { blocks }: CellEdit,
+): boolean {
+  const at = wanted.findIndex((_, i) => blocks.has(first + i))
+  const table = wanted[at]?.inside.findLast(isTable)
+  const [previous] = text.slice(Math.max(0, first + at - 1), first + at)
+  return typeof table?.ref !== 'string' && previous !== undefined && own.at(previous, isMove) !== undefined
+}
+
+/** Whether new cells would be missing from the rows that are suggested in place of those of their table. */
+function isTableReplaced(own: OwnFormatting, added: readonly Block[]): boolean {
+  const containers = new Set(added.flatMap(({ inside }) => inside.filter(isTable).map(({ ref }) => ref)))
+  return own.blocksToMove().some(({ block, inside }) => {
+    const [from, to] = [block.inside, inside].map((path) => path.some(({ ref }) => containers.has(ref)))
+    return from !== to
+  })
+}
+
+/** Returns undefined, and writes nothing, for any other edit. */
 export function suggestCells(
   text: RichText,
   author: SuggestionValue,
   span: readonly [number, number],
   wanted: readonly Block[],
   options: PlannedWrite,
-): boolean {
+): Replaced | undefined {
   const edit = options.plan && cellEdit(text, span, wanted)
-  if (!edit) return false
-  if (edit.isInsertion) text.replace(...span, wanted, options)
+  if (!edit) return undefined
   const stored = new StoredSuggestions(text)
+  const formatting = new OwnFormatting(stored, author)
+  const needsRange = (): boolean =>
+    precedesSplitText(stored, span, wanted, edit) || followsMovedBlock(text, formatting, span, wanted, edit)
+  if (edit.isInsertion && needsRange()) return undefined
+  const added = edit.isInsertion ? wanted.filter((_, i) => edit.blocks.has(span[0] + i)) : []
+  if (isTableReplaced(formatting, added)) return { caret: undefined, refused: TO_BE_SETTLED }
+  if (edit.isInsertion) text.replace(...span, wanted, options)
   const blocks = text.blocks().filter((_, i) => edit.blocks.has(i))
   const ranges = joinRanges(blocks.map(rangeOf))
-  if (!edit.isInsertion && ranges.every(({ end }) => end === 0)) return false
+  if (!edit.isInsertion && ranges.every(({ end }) => end === 0)) return undefined
   const own = joinRanges(
     stored.parts().flatMap((part) => (part.name[0] === INSERTED && part.value.by === author.by ? part.ranges : [])),
   )
   const isOwn = (range: Range): boolean => own.some(({ start, end }) => start <= range.start && end >= range.end)
-  if (!edit.isInsertion && ranges.every(isOwn)) text.replace(...span, wanted, options)
-  else {
-    const name = (edit.isInsertion ? INSERTED : STRUCK) + text.parts.newId()
-    const value = { ...author, cells: { hasFirst: blocks.some(({ from }) => from === 0) } }
-    for (const { start, end } of ranges) if (start < end) stored.write(name, value, start, end)
+  if (!edit.isInsertion && ranges.every(isOwn)) {
+    text.replace(...span, wanted, options)
+    return { caret: undefined }
   }
-  return true
+  const name = (edit.isInsertion ? INSERTED : STRUCK) + text.parts.newId()
+  const value = { ...author, cells: { hasFirst: blocks.some(({ from }) => from === 0) } }
+  for (const { start, end } of ranges) if (start < end) stored.write(name, value, start, end)
+  return { caret: undefined, hiddenBlocks: edit.isInsertion ? [] : [...edit.blocks] }
 }

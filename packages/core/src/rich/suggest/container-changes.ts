@@ -11,7 +11,10 @@ import { chooseLabel, writeLabels } from '../tables/label-writer.ts'
 import { type Label, type PreviewedCell, readLabel } from '../tables/labels.ts'
 import { labelIn } from '../tables/lines.ts'
 import { acceptedValue } from './accepted.ts'
-import { type NamedWrapper, nameContainers, withoutChangedIds } from './containers.ts'
+import { isItem, type NamedWrapper, nameContainers, withoutChangedIds } from './containers.ts'
+import { isMove, type OwnFormatting } from './own-formatting.ts'
+import { withBorder } from './ranges.ts'
+import type { SuggestionValue } from './stored.ts'
 import type { SurroundedBlock } from './suggesting.ts'
 
 export interface ContainerChange {
@@ -24,8 +27,8 @@ export interface ContainerChange {
 }
 
 /** Releases that do not know `changes` put the block into the containers of `inside`. */
-export interface ChangedBlock extends SurroundedBlock {
-  readonly changes?: readonly ContainerChange[]
+interface ChangedBlock extends SurroundedBlock {
+  readonly changes: readonly ContainerChange[]
 }
 
 /** Empty if the edit changes anything else. */
@@ -91,6 +94,67 @@ function spanChanges(text: RichText, present: readonly PlacedBlock[], wanted: re
       changes: [{ ref: `${resized.ref}`, label }],
     }))
   })
+}
+
+/** Adds changes to those that the same person has suggested for these containers. */
+export function suggestContainerChanges(own: OwnFormatting, changed: readonly ChangedBlock[]): void {
+  const id = own.newId()
+  const earlierOf = (block: PlacedBlock): readonly ContainerChange[] => own.at(block, hasChanges)?.value.changes ?? []
+  const isRepeated = changed.every(({ block, changes }) =>
+    changes.every((change) => isToggle(change) && earlierOf(block).some((each) => isSameChange(each, change))),
+  )
+  for (const { block, inside, changes } of changed) {
+    const earlier = earlierOf(block)
+    const all = isRepeated
+      ? earlier.filter((each) => !changes.some((change) => isSameChange(each, change)))
+      : [...earlier.filter((each) => !changes.some((change) => overrides(change, each))), ...changes]
+    own.takeBack(withBorder(block), hasChanges)
+    if (all.length > 0) own.write(id, withBorder(block), { inside, changes: all })
+    const move = own.at(block, isMove)
+    if (move?.value.inside) {
+      const made = isRepeated ? changes.map(reversed) : changes
+      own.takeBack(withBorder(block), isMove)
+      own.write(move.id, withBorder(block), { inside: withChanges(block.inside, move.value.inside, made) })
+    }
+  }
+}
+
+/** Containers that replace those of a block get the attributes that are suggested for these. */
+export function withChanges(
+  present: readonly Wrapper[],
+  path: readonly NamedWrapper[],
+  changes: readonly ContainerChange[],
+): readonly NamedWrapper[] {
+  // Containers may have been added or removed further out.
+  const added = path.length - present.length
+  return path.map((wrapper, depth) => {
+    const former = present[depth - added]
+    if (former?.type !== wrapper.type && (added !== 0 || isItem(wrapper))) return wrapper
+    const attrs = changes
+      .filter(({ ref, label }) => ref === former?.ref && !label)
+      .reduce((sum, { was = {}, attrs = {} }) => membersOf(acceptedValue(sum, was, attrs)), wrapper.attrs ?? {})
+    return { ...wrapper, attrs }
+  })
+}
+
+export const hasChanges = ({ changes }: SuggestionValue): boolean => changes !== undefined
+
+const reversed = ({ ref, was = {}, attrs = {} }: ContainerChange): ContainerChange => ({ ref, was: attrs, attrs: was })
+
+const changedNames = ({ was = {}, attrs = {} }: ContainerChange): string[] =>
+  Object.keys({ ...was, ...attrs }).filter((name) => !isSameJson(was[name] ?? null, attrs[name] ?? null))
+
+/** Such as the tick of a task. */
+function isToggle(change: ContainerChange): boolean {
+  const [name, another] = changedNames(change)
+  return name !== undefined && !another && typeof (change.attrs?.[name] ?? change.was?.[name]) === 'boolean'
+}
+
+const isSameChange = (a: ContainerChange, b: ContainerChange): boolean => overrides(a, b) && overrides(b, a)
+
+function overrides(later: ContainerChange, earlier: ContainerChange): boolean {
+  if (later.ref !== earlier.ref || !later.label !== !earlier.label) return false
+  return changedNames(earlier).every((name) => changedNames(later).includes(name))
 }
 
 export function changedContainer(

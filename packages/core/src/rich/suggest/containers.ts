@@ -62,6 +62,9 @@ export function withoutChangedIds(containers: Containers, paths: readonly (reado
   })
 }
 
+/** Such as `listItem`, `list_item` and `taskItem`. */
+export const isItem = (wrapper: Wrapper | undefined): boolean => /item$/i.test(wrapper?.type ?? '')
+
 export function isSamePath(a: readonly Wrapper[], b: readonly Wrapper[]): boolean {
   return a.length === b.length && a.every(({ ref }, i) => ref === b[i]?.ref)
 }

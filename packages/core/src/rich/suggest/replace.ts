@@ -1,11 +1,24 @@
 /** Turns what an editor did to some blocks into suggestions. */
-import { isSameJson, textDifference } from '../../codec/difference.ts'
-import type { JsonValue } from '../../codec/json.ts'
-import { type Block, isSameHead, MARKER, type Marks, type NodeHead, type Run, toUnits, unitsOf } from '../blocks.ts'
+import { type Block, EMBED, isSameHead, MARKER, type Run } from '../blocks.ts'
 import { RichIndex } from '../rich-index.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
+import type { Range } from '../runs.ts'
+import { cellsAround } from '../tables/grid.ts'
+import { bordersIn, type Change, compare, type NamedBlock, type Pair, type Unit } from './change.ts'
 import { isSamePath, type NamedWrapper, nameContainers, withoutChangedIds } from './containers.ts'
-import type { Suggesting, SurroundedBlock } from './suggesting.ts'
+import { ANY_SCHEMA, type EditorSchema } from './editor-schema.ts'
+import { keepOnlyLater, suggestedHead, suggestHead, suggestMark, withdrawRepeated } from './follow-up.ts'
+import { type Destination, destinationsOf, TO_BE_SETTLED } from './follow-up-paths.ts'
+import { isMove, type OwnFormatting } from './own-formatting.ts'
+import { withBorder } from './ranges.ts'
+import type { Suggesting } from './suggesting.ts'
+
+/** One person's means to write suggestions. All count in the stored text. */
+export interface Writers {
+  readonly text: RichText
+  readonly by: Suggesting
+  readonly own: OwnFormatting
+}
 
 export interface ReplaceOptions {
   /** Where the text was changed first, if that is known. */
@@ -14,6 +27,8 @@ export interface ReplaceOptions {
   readonly caret?: number | undefined
   /** Whether the editor knows a type of nodes or marks. What it cannot show is not missing there. */
   readonly knows: (type: string) => boolean
+  /** Without it, everything is allowed. */
+  readonly schema?: EditorSchema
 }
 
 export interface Replaced {
@@ -21,158 +36,193 @@ export interface Replaced {
   readonly caret: number | undefined
   /** What is in the text, and not in the editor: it is suggested for deletion. */
   readonly hidden?: { readonly from: number; readonly to: number }
+  /** The numbers of the blocks that are in the text and not in the editor, in order. */
+  readonly hiddenBlocks?: readonly number[]
   /** Why nothing was suggested. */
   readonly refused?: string
 }
 
-/** A block whose containers have their ids. */
-interface NamedBlock extends Block {
-  readonly inside: readonly NamedWrapper[]
-}
-
-/** A unit with its formatting; undefined for the border between two blocks. */
-type Unit = { readonly marks: Marks; readonly embed: NodeHead | undefined } | undefined
+const refusal = (refused: string): Replaced => ({ caret: undefined, refused })
 
 /**
- * Suggests what makes the blocks from one to before another what is wanted. What is deleted stays in the text, so the editor has to show that again. Refuses
- * to change several blocks together that were moved.
+ * Suggests what makes the blocks from one to before another what is wanted. What is deleted stays in the text, so the
+ * editor has to show that again. A refusal writes nothing.
+ * @param replaced text that counts as replaced, also where the wanted text is the same.
  */
 export function suggestBlocks(
-  text: RichText,
-  by: Suggesting,
+  writers: Writers,
   [first, end]: readonly [number, number],
   wanted: readonly Block[],
   options: ReplaceOptions,
+  replaced?: Range,
 ): Replaced {
-  if (first === end || wanted.length === 0) return besideOther(text, by, [first, end], wanted, options)
+  const { text, own } = writers
+  if (first === end || wanted.length === 0) return besideOther(writers, [first, end], wanted, options)
   const present = text.slice(first, end)
   const isInOrder = present.every((block, i) => i === 0 || block.from === (present[i - 1] as PlacedBlock).to + 1)
-  if (!isInOrder)
-    return { caret: undefined, refused: 'Changes of blocks that were moved cannot be suggested together.' }
-  const change = compare(present, wanted, options)
+  if (!isInOrder) return refusal('Changes of blocks that were moved cannot be suggested together.')
+  const change = compare(present, wanted, options, replaced)
+  const better = replaced ? undefined : rangeToReplace(writers, change, wanted, options)
+  if (better) {
+    if (better.start >= (present[0] as PlacedBlock).from)
+      return suggestBlocks(writers, [first, end], wanted, options, better)
+    return suggestBlocks(writers, [first - 1, end], [...text.slice(first - 1, first), ...wanted], options, better)
+  }
+  const obstacle = obstacleTo(own, change, wanted, options)
+  if (obstacle) return refusal(obstacle)
+  const named = withNamedContainers(text, change, wanted)
+  if (withdrawRepeated(writers, change, named, options)) return { caret: undefined }
+  const destinations = destinationsOf(own, change, named, text.slice(Math.max(0, first - 1), first)[0])
+  if (!destinations) return refusal(TO_BE_SETTLED)
+  return write(writers, change, { named, destinations }, options)
+}
+
+function obstacleTo(
+  own: OwnFormatting,
+  { from, count, units, at, pairs }: Change,
+  wanted: readonly Block[],
+  { schema = ANY_SCHEMA }: ReplaceOptions,
+): string | undefined {
+  if (units === EMBED && count === 1 && own.isStruck(from))
+    return 'This is suggested for deletion, so it cannot be changed.'
+  const [{ block }, shall] = [pairs[at] as Pair, wanted[at] as Block]
+  const isEdited = shall.runs.length > block.runs.length || !isSameHead(block, shall)
+  const { type } = suggestedHead(own, block) ?? block
+  if (!isEdited || type === block.type || !schema.isAtom(type)) return undefined
+  return 'Accept or reject the suggestion that replaces this line first.'
+}
+
+function write(
+  writers: Writers,
+  change: Change,
+  { named, destinations }: { named: readonly NamedBlock[]; destinations: readonly (Destination | undefined)[] },
+  options: ReplaceOptions,
+): Replaced {
+  const { text } = writers
+  const first = text.blockAt(change.from) - change.at
+  for (const mark of change.marks) suggestMark(writers, mark)
+  const replaced = change.isText ? suggestText(writers, change, named, options) : { caret: undefined }
+  const kept = text.blockAt(replaced.hidden?.to ?? change.from) - text.blockAt(change.from)
+  const blockOf = (index: number): PlacedBlock => {
+    const at = first + index + (index > change.at ? kept : 0)
+    return text.slice(at, at + 1)[0] as PlacedBlock
+  }
+  for (const { block, index } of change.pairs) {
+    const shall = named[index] as NamedBlock
+    if (!options.knows(block.type) || isSameHead(block, shall)) continue
+    suggestHead(writers, blockOf(index), shall, options)
+    if (!destinations[index]) keepOnlyLater(writers, blockOf(index), 'type', options)
+  }
+  const id = text.parts.newId()
+  const paired = new Set(change.pairs.map(({ index }) => index))
+  for (const [index, destination] of destinations.entries()) {
+    if (!destination) continue
+    move(writers, blockOf(index), destination, id)
+    if (paired.has(index)) keepOnlyLater(writers, blockOf(index), 'move', options)
+  }
+  return { ...replaced, hiddenBlocks: Array.from({ length: kept }, (_, i) => first + change.at + 1 + i) }
+}
+
+/** A block that the same person has only suggested moves at once. */
+function move({ by, own }: Writers, block: PlacedBlock, { shown, accepted, id }: Destination, newId: string): void {
+  const isOwn = by.hasInserted(block)
+  if (isOwn) by.putInto([{ block, inside: shown }])
+  else own.takeBack(withBorder(block), isMove)
+  if (!isSamePath(isOwn ? shown : block.inside, accepted))
+    own.write(id ?? newId, withBorder(block), { inside: accepted })
+}
+
+function withNamedContainers(text: RichText, { pairs }: Change, wanted: readonly Block[]): NamedBlock[] {
   const insides = withoutChangedIds(
     RichIndex.of(text.parts).containers,
     wanted.map(({ inside }) => inside),
   )
+  const present = new Map(pairs.map(({ index, block }) => [index, block.inside]))
   const paths = nameContainers(
-    wanted.map((shall, i) => {
-      const present = change.pairs.find((pair) => pair.shall === shall)?.block.inside
-      return { present, wanted: insides[i] ?? [] }
-    }),
+    insides.map((path, i) => ({ present: present.get(i), wanted: path })),
     text.parts.newId,
   )
-  const named = wanted.map((block, i) => ({ ...block, inside: paths[i] as NamedWrapper[] }))
-  for (const { from, to, name, value } of change.marks) {
-    if (text.isOverlapping(name)) text.mark(from, to, name, value)
-    else by.mark(from, to, name, value)
+  return wanted.map((block, i) => ({ ...block, inside: paths[i] as NamedWrapper[] }))
+}
+
+/**
+ * A block keeps its form until a suggestion is accepted, while new blocks have theirs at once. Where the shortest
+ * difference would give a block's border to an image, a cell or a title, this returns a better one.
+ */
+function rangeToReplace(
+  { text, by }: Writers,
+  change: Change,
+  wanted: readonly Block[],
+  { schema = ANY_SCHEMA }: ReplaceOptions,
+): Range | undefined {
+  const isUnlike = (block: Block, shall: Block): boolean =>
+    (block.type !== shall.type && [block, shall].some(({ type }) => schema.isAtom(type))) ||
+    cellsAround(shall).length > cellsAround(block).length
+  const followsAnother = ({ from }: PlacedBlock): boolean => {
+    const at = text.blockAt(from)
+    return at > 0 && text.slice(at - 1, at)[0]?.to === from - 1 && !by.hasInserted({ from })
   }
-  const { shift, ...replaced } = change.isText
-    ? suggestText(text, by, change, named, options)
-    : { caret: undefined, shift: 0 }
-  const moved: SurroundedBlock[] = []
-  for (const { block, shall, isBehind } of change.pairs) {
-    const at = block.from + (isBehind ? shift : 0)
-    if (options.knows(block.type) && !isSameHead(block, shall)) by.setBlocks(at, at, shall)
-    const { inside } = named[wanted.indexOf(shall)] as NamedBlock
-    if (!isSamePath(block.inside, inside)) moved.push({ block: blockAt(text, at), inside })
-  }
-  by.putInto(moved)
-  return replaced
+  const { block } = change.pairs[change.at] as Pair
+  const last = wanted[change.at + bordersIn(change.units)] as Block
+  if (addsOtherBlocksBefore(change, wanted) && !isUnlike(block, last) && followsAnother(block))
+    return { start: block.from - 1, end: block.from - 1 }
+  const unlike = change.pairs.flatMap(({ block: each, index }) =>
+    isUnlike(each, wanted[index] as Block) && followsAnother(each) ? each : [],
+  )
+  const [from, to] = [unlike[0]?.from, unlike.at(-1)?.to]
+  return from === undefined || to === undefined ? undefined : { start: from - 1, end: to }
 }
 
-/** What differs between some blocks and those that an editor shows. */
-interface Change {
-  readonly isText: boolean
-  /** Text is replaced from here on. */
-  readonly from: number
-  /** How much is deleted. */
-  readonly count: number
-  readonly units: string
-  /** The formatting of what is inserted. */
-  readonly formats: readonly Unit[]
-  /** The block of the editor in which that begins. */
-  readonly at: number
-  /** Blocks that begin in text which is the same, and what they shall be. */
-  readonly pairs: readonly { readonly block: PlacedBlock; readonly shall: Block; readonly isBehind: boolean }[]
-  readonly marks: readonly MarkChange[]
+function addsOtherBlocksBefore({ from, count, units, at, pairs }: Change, wanted: readonly Block[]): boolean {
+  const [{ block }, shall] = [pairs[at] as Pair, wanted[at] as Block]
+  if (count > 0 || !units.endsWith(MARKER) || from !== block.from) return false
+  return !isSameHead(block, shall) || !isSamePath(block.inside, shall.inside)
 }
 
-function compare(present: readonly PlacedBlock[], wanted: readonly Block[], { at, knows }: ReplaceOptions): Change {
-  const { from } = present[0] as PlacedBlock
-  const [old, next] = [present, wanted].map((blocks) => blocks.map(unitsOf).join(MARKER)) as [string, string]
-  const { start, end } = textDifference(old, next, at === undefined || at < from ? undefined : at - from)
-  const [oldEnd, nextEnd] = [old.length - end, next.length - end]
-  const [before, behind] = [bordersIn(next.slice(0, start)), bordersIn(next.slice(nextEnd))]
-  const pairs = [
-    ...present.slice(0, before + 1).map((block, i) => ({ block, shall: wanted[i] as Block, isBehind: false })),
-    ...present
-      .slice(present.length - behind)
-      .map((block, i) => ({ block, shall: wanted[wanted.length - behind + i] as Block, isBehind: true })),
-  ]
-  const [shown, shall] = [formatsOf(present), formatsOf(wanted)]
-  const marks = [
-    ...markChanges(knows, shown.slice(0, start), shall.slice(0, start), from),
-    ...markChanges(knows, shown.slice(oldEnd), shall.slice(nextEnd), from + oldEnd),
-  ]
-  const [count, units] = [oldEnd - start, next.slice(start, nextEnd)]
-  const isText = count > 0 || units !== ''
-  return { isText, from: from + start, count, units, formats: shall.slice(start, nextEnd), at: before, pairs, marks }
-}
-
-const blockAt = (text: RichText, position: number): PlacedBlock => {
-  const at = text.blockAt(position)
-  return text.slice(at, at + 1)[0] as PlacedBlock
-}
-
-/** Answers by how much the text behind it moves, too. */
 function suggestText(
-  text: RichText,
-  by: Suggesting,
+  writers: Writers,
   change: Change,
   wanted: readonly NamedBlock[],
   { caret, knows }: ReplaceOptions,
-): Replaced & { readonly shift: number } {
+): Replaced {
   const { from, count, units } = change
-  const left = count > 0 ? by.delete(from, count) : 0
+  const left = count > 0 ? writers.by.delete(from, count) : 0
   const position = from + left
-  const [hidden, shift] = [{ from, to: position }, left - count + units.length]
+  const hidden = { from, to: position }
   if (units === '') {
     const isBackwards = caret !== undefined && caret !== from
-    return { caret: isBackwards ? from : position, hidden, shift }
+    return { caret: isBackwards ? from : position, hidden }
   }
-  insert(text, by, { ...change, position }, wanted, knows)
-  return { caret: position + units.length, hidden, shift }
+  insert(writers, { ...change, position }, wanted, knows)
+  return { caret: position + units.length, hidden }
 }
 
 /** Whole blocks come or go: the block beside them shows where. */
 function besideOther(
-  text: RichText,
-  by: Suggesting,
+  writers: Writers,
   [first, end]: readonly [number, number],
   wanted: readonly Block[],
   options: ReplaceOptions,
 ): Replaced {
+  const { text, by } = writers
   const [former, following] = [text.slice(first - 1, first)[0], text.slice(end, end + 1)[0]]
   const [deleted, another] = text.slice(first, end)
   if (deleted && !another && former && hasBorderApart(text, deleted, former)) {
     by.delete(deleted.from - 1, deleted.to - deleted.from + 1)
     return { caret: undefined }
   }
-  if (first > 0 && former) return suggestBlocks(text, by, [first - 1, end], [former, ...wanted], options)
-  if (following) return suggestBlocks(text, by, [first, end + 1], [...wanted, following], options)
-  return suggestBlocks(text, by, [first, end], [{ type: 'paragraph', inside: [], runs: [] }], options)
+  if (first > 0 && former) return suggestBlocks(writers, [first - 1, end], [former, ...wanted], options)
+  if (following) return suggestBlocks(writers, [first, end + 1], [...wanted, following], options)
+  return suggestBlocks(writers, [first, end], [{ type: 'paragraph', inside: [], runs: [] }], options)
 }
 
 /** After a move, the border before a block is not at the end of the block that shows before it. */
 const hasBorderApart = ({ parts }: RichText, { from }: PlacedBlock, former: PlacedBlock): boolean =>
   from > 0 && from !== former.to + 1 && parts.text.slice(from - 1, from) === MARKER
 
-const bordersIn = (units: string): number => units.split(MARKER).length - 1
-
-/** Inserts text with its formatting. The blocks that begin in it are new, so they get their types and containers at once. */
+/** Inserts text with its formatting. The blocks that begin in it are new, so they get their types at once. */
 function insert(
-  text: RichText,
-  by: Suggesting,
+  { text, by, own }: Writers,
   { at, position, units, formats }: Change & { readonly position: number },
   wanted: readonly NamedBlock[],
   knows: ReplaceOptions['knows'],
@@ -185,8 +235,13 @@ function insert(
     return { type, ...(attrs && { attrs }), inside: block.inside, runs: runsWith(block, position, formats) }
   })
   text.replace(first, end, blocks, { knows })
-  const begun = text.slice(first + 1, end)
-  by.putInto(begun.map((block, i) => ({ block, inside: (wanted[at + i + 1] as NamedBlock).inside })))
+  // A type that is suggested for the block that was split holds for its halves, but not for a rule or table between.
+  const [split, ...begun] = text.slice(first, end) as [PlacedBlock, ...PlacedBlock[]]
+  for (const [i, block] of begun.entries()) {
+    const isHalf =
+      i === begun.length - 1 && isSameHead(block, split) && wanted[at + i + 1]?.inside.length === split.inside.length
+    if (!isHalf) own.takeBack(withBorder(block), (value) => value.block !== undefined)
+  }
 }
 
 /** The text of a block with the formatting that a part of it shall have. */
@@ -200,42 +255,4 @@ function runsWith({ from, runs }: PlacedBlock, position: number, formats: readon
       return { text: unit, marks: shall?.marks ?? marks, ...(head && { embed: head }) }
     }),
   )
-}
-
-function formatsOf(blocks: readonly Block[]): Unit[] {
-  return blocks.flatMap(({ runs }, i) => [
-    ...(i === 0 ? [] : [undefined]),
-    ...runs.flatMap(({ text, marks, embed }) => new Array<Unit>(toUnits(text).length).fill({ marks, embed })),
-  ])
-}
-
-interface MarkChange {
-  readonly from: number
-  readonly to: number
-  readonly name: string
-  readonly value: JsonValue
-}
-
-/** Which marks differ on text that is the same. */
-function markChanges(
-  knows: ReplaceOptions['knows'],
-  present: readonly Unit[],
-  wanted: readonly Unit[],
-  position: number,
-): MarkChange[] {
-  const changes: MarkChange[] = []
-  for (let i = 0; i < present.length; ) {
-    const [old, shall] = [present[i], wanted[i]]
-    let end = i + 1
-    while (end < present.length && present[end] === old && wanted[end] === shall) end += 1
-    if (old && shall) {
-      for (const name of new Set([...Object.keys(old.marks), ...Object.keys(shall.marks)])) {
-        const value = shall.marks[name] ?? null
-        if (!knows(name.split('/')[0] as string) || isSameJson(old.marks[name] ?? null, value)) continue
-        changes.push({ from: position + i, to: position + end, name, value })
-      }
-    }
-    i = end
-  }
-  return changes
 }

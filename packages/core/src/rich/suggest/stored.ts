@@ -66,9 +66,9 @@ export class StoredSuggestions {
   }
 
   /** All that is not settled, in the order of the text. */
-  parts(): StoredPart[] {
+  parts(suggested: readonly Format[] = this.index.suggested): StoredPart[] {
     const byName = new Map<string, Format[]>()
-    for (const format of this.index.suggested) pushTo(byName, format.name, format)
+    for (const format of suggested) pushTo(byName, format.name, format)
     const parts = [...byName].flatMap(([name, formats]): StoredPart[] => {
       const ranges = rangesOf(formats)
       const value = formats.map((format) => readValue(format.value)).find(Boolean)

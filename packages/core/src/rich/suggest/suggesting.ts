@@ -14,8 +14,10 @@ import { joinRanges } from '../suggested.ts'
 import { typeAt } from '../type-at.ts'
 import { headJson, markValues } from './accepted.ts'
 import { suggestCells } from './cells.ts'
-import { type ChangedBlock, containerChanges } from './container-changes.ts'
+import { containerChanges, suggestContainerChanges } from './container-changes.ts'
 import { isSamePath, type NamedWrapper, nameContainers } from './containers.ts'
+import { isMove, OwnFormatting } from './own-formatting.ts'
+import { cut, isWithin, without } from './ranges.ts'
 import { type Replaced, type ReplaceOptions, suggestBlocks } from './replace.ts'
 import { type StoredPart, StoredSuggestions, type SuggestionValue } from './stored.ts'
 
@@ -36,6 +38,7 @@ export interface SurroundedBlock {
 export class Suggesting {
   readonly #stored: StoredSuggestions
   readonly #author: SuggestionValue
+  readonly #own: OwnFormatting
   /** Of the public methods. The private ones take indices of the stored text. */
   readonly #positions: Positions
 
@@ -43,6 +46,7 @@ export class Suggesting {
   constructor(text: RichText, { by, atMs }: Suggester) {
     this.#stored = new StoredSuggestions(text)
     this.#author = { by, atMs }
+    this.#own = new OwnFormatting(this.#stored, this.#author)
     this.#positions = text[$.positions]
   }
 
@@ -107,9 +111,9 @@ export class Suggesting {
 
   #mark(all: Range, name: string, value: JsonValue): void {
     const own = cut(this.#inserted(), all)
+    this.#own.takeBack(all, ({ mark }) => mark === name)
     for (const { start, end } of own) this.#text.mark(start, end, name, value)
     for (const range of without(all, own)) {
-      this.#takeBack(range, ({ mark }) => mark === name)
       const present = markValues(this.#inStored.#blocksAt(range.start, range.end), range, name)
       const isEverywhere = (one: JsonValue): boolean => present.every(([, each]) => isSameJson(each, one))
       if (isEverywhere(value)) continue
@@ -145,25 +149,13 @@ export class Suggesting {
 
   /** Suggests containers for blocks. They are accepted or rejected together. */
   putInto(blocks: readonly SurroundedBlock[]): void {
-    this.#putInto(blocks)
-  }
-
-  #putInto(blocks: readonly ChangedBlock[]): void {
     const id = this.#text.parts.newId()
-    for (const [i, { block, inside, changes }] of blocks.entries()) {
+    for (const { block, inside } of blocks) {
       const start = this.#positions.stored(block.from) - 1
       const range = { start, end: start + 1 + block.to - block.from }
+      this.#own.takeBack(range, isMove)
       if (this.hasInserted(block)) this.#stored.putInto(range, inside)
-      else {
-        this.#takeBack({ start, end: start + 1 }, (value) => value.inside !== undefined)
-        if (!changes && isSamePath(block.inside, inside)) continue
-        this.#stored.write(
-          `${FORMATTED}${id}/${i}`,
-          { ...this.#author, inside, ...(changes && { changes }) },
-          range.start,
-          range.end,
-        )
-      }
+      else if (!isSamePath(block.inside, inside)) this.#own.write(id, range, { inside })
     }
   }
 
@@ -175,21 +167,26 @@ export class Suggesting {
 
   /** Suggests what makes some blocks what is wanted, for editors. See `RichText.replace`. */
   replace(first: number, end: number, wanted: readonly Block[], options: ReplaceOptions): Replaced {
-    if (suggestCells(this.#text, this.#author, [first, end], wanted, options)) return { caret: undefined }
+    const cells = suggestCells(this.#text, this.#author, [first, end], wanted, options)
+    if (cells) return cells
     if (this.#inStored.#changeContainers(first, end, wanted)) return { caret: undefined }
     const positions = this.#positions
     const [at, caret] = [options.at, options.caret].map((each) => (each === undefined ? each : positions.stored(each)))
-    const done = suggestBlocks(this.#text, this.#inStored, [first, end], wanted, { ...options, at, caret })
+    const done = suggestBlocks({ text: this.#text, by: this.#inStored, own: this.#own }, [first, end], wanted, {
+      ...options,
+      at,
+      caret,
+    })
     if (!done.hidden) return done
     const [shown, from, to] = [done.caret, done.hidden.from, done.hidden.to].map((index = 0) => positions.shown(index))
-    return { caret: shown, hidden: { from, to } } as Replaced
+    return { ...done, caret: shown, hidden: { from, to } } as Replaced
   }
 
   /** Returns false for any other edit, and for blocks that the same person has only suggested. */
   #changeContainers(first: number, end: number, wanted: readonly Block[]): boolean {
     const changed = containerChanges(this.#text, this.#text.slice(first, end), wanted)
     const existing = changed.filter(({ block }) => !this.hasInserted(block))
-    if (existing.length > 0) this.#putInto(existing)
+    if (existing.length > 0) suggestContainerChanges(this.#own, existing)
     return existing.length > 0
   }
 
@@ -206,11 +203,11 @@ export class Suggesting {
 
   #setBlock(block: PlacedBlock, { type, attrs = {} }: NodeHead): void {
     const marker = { start: block.from - 1, end: block.from }
+    this.#own.takeBack({ ...marker, end: block.to }, (value) => value.block !== undefined)
     if (isWithin(marker, this.#inserted())) {
       this.#text.setBlocks(block.from, block.from, { type, attrs })
       return
     }
-    this.#takeBack(marker, (value) => value.block !== undefined)
     const range = { start: block.from - 1, end: block.to }
     if (!isSameHead(block, { type, attrs })) this.#format(range, { block: { type, attrs }, was: headJson(block) })
   }
@@ -261,36 +258,7 @@ export class Suggesting {
     return here.some(({ name, value, from, to }) => name === suggestion && value === null && from <= end && to >= start)
   }
 
-  #takeBack(range: Range, isMeant: (value: SuggestionValue) => boolean): void {
-    for (const { name, value, ranges } of this.#mine()) {
-      if (name[0] === FORMATTED && isMeant(value)) this.#stored.clear(name, cut(ranges, range))
-    }
-  }
-
   #format({ start, end }: Range, formatting: Partial<SuggestionValue>): void {
     this.#stored.write(FORMATTED + this.#text.parts.newId(), { ...this.#author, ...formatting }, start, end)
   }
-}
-
-/** Whether all of a range is in others, which do not touch each other. */
-function isWithin({ start, end }: Range, ranges: readonly Range[]): boolean {
-  return ranges.some((range) => range.start <= start && range.end >= end)
-}
-
-/** The parts of ranges that are within another one. */
-function cut(ranges: readonly Range[], { start, end }: Range): Range[] {
-  return ranges
-    .map((range) => ({ start: Math.max(start, range.start), end: Math.min(end, range.end) }))
-    .filter((part) => part.start < part.end)
-}
-
-/** The parts of a range that are in none of others, which are in order. */
-function without({ start, end }: Range, others: readonly Range[]): Range[] {
-  const left: Range[] = []
-  let at = start
-  for (const other of cut(others, { start, end })) {
-    if (other.start > at) left.push({ start: at, end: other.start })
-    at = Math.max(at, other.end)
-  }
-  return at < end ? [...left, { start: at, end }] : left
 }
