@@ -1,14 +1,15 @@
 /** Suggestions in an editor: edits that others accept or reject. */
 import type { RichText } from '@joinery/core'
-import { suggest, suggestions } from '@joinery/core/suggestions'
+import { suggestions } from '@joinery/core/suggestions'
 import { type Command, type EditorState, Plugin, PluginKey } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
-import { aroundEdits, attached, type Suggester, suggesting } from './editor/attachment.ts'
+import { aroundEdits, attached, Refusal, type Suggester, suggesting } from './editor/attachment.ts'
 import type { BoundDocument } from './plugin.ts'
 import { copyWithout, pasteWithSuggestions, plainText } from './suggestions/clipboard.ts'
 import type { SuggestionLook, SuggestionView } from './suggestions/decorations.ts'
 import { type Drawing, NOTHING_DRAWN, redraw, type ShownSuggestion } from './suggestions/drawing.ts'
 import { keepingSuggestions } from './suggestions/rewritten.ts'
+import { suggestEdit } from './suggestions/write.ts'
 
 export type { SuggestionView } from './suggestions/decorations.ts'
 export type { ShownSuggestion } from './suggestions/drawing.ts'
@@ -101,16 +102,14 @@ export function suggestionsPlugin<R>(
 
 /** Writes suggestions, and remembers why it did not. */
 function writer(view: EditorView, text: RichText, by: string): Suggester {
-  return (former, first, end, blocks, options) => {
-    const { refused, caret } = suggest(text, { by, atMs: Date.now() }).replace(first, end, blocks, {
-      ...options,
-      caret: former,
-    })
+  return (edit, present, before) => {
+    const { refused, ...written } = suggestEdit(text, by, edit, present, { before, after: view.state.selection.head })
     queueMicrotask(() => {
       if (!view.isDestroyed && refused !== refusedSuggestion(view.state))
         view.dispatch(view.state.tr.setMeta(key, { refused }))
     })
-    return caret
+    if (refused !== undefined) throw new Refusal(refused)
+    return written
   }
 }
 

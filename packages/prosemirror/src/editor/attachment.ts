@@ -5,7 +5,7 @@ import type { Node } from 'prosemirror-model'
 import type { Transaction } from 'prosemirror-state'
 import { ReplaceStep, Transform } from 'prosemirror-transform'
 import type { EditorView } from 'prosemirror-view'
-import { Binding, type BlockWriter, type Rendering } from '../binding.ts'
+import { Binding, type Rendering } from '../binding.ts'
 import { patch } from '../render/patch.ts'
 import { asOneEdit, type Edit, editsOf } from '../write/edit.ts'
 import { isFormatting, reactionTo, withoutTrailingNode } from '../write/reaction.ts'
@@ -25,8 +25,18 @@ export interface Source {
   onError(error: unknown): void
 }
 
-/** Stores edited blocks as a suggestion. Returns the new position of the caret, if that has to move. */
-export type Suggester = (caret: number | undefined, ...edit: Parameters<BlockWriter>) => number | undefined
+/**
+ * Stores an edit as a suggestion, or throws a `Refusal`. Returns the new position of the caret, if that has to move.
+ * @param caret its position in the text before the edit.
+ */
+export type Suggester = (
+  edit: Edit,
+  present: Binding,
+  caret?: number,
+) => { binding: Binding; caret?: number | undefined }
+
+/** Rolls back an edit whose author has been told why. */
+export class Refusal extends Error {}
 
 export const attached: WeakMap<EditorView, Attachment> = new WeakMap()
 
@@ -269,7 +279,7 @@ export class Attachment {
         this.#source.onError(new Error('formatting was not applied, because the same blocks were changed concurrently'))
     } catch (error) {
       if (isAutomatic) this.#reportAutomatic(error)
-      else this.#source.onError(error)
+      else if (!(error instanceof Refusal)) this.#source.onError(error)
     }
   }
 
@@ -285,7 +295,6 @@ export class Attachment {
   /** Returns the binding of the edited document, and the caret's position in the text if that has to move. */
   #store(transforms: readonly Transform[], present: Binding, text: RichText, suggest: Suggester | undefined) {
     let binding = present
-    let caret: number | undefined
     if (suggest === undefined) {
       for (const edit of editsOf(transforms)) {
         const write = (): Binding => binding.write(edit, text, text.replace.bind(text), this.#retyped)
@@ -296,11 +305,9 @@ export class Attachment {
       complete?.(transforms, binding, text)
     } else {
       const former = this.#formerCaret === undefined ? undefined : present.unitAt(text, this.#formerCaret)
-      binding = present.write(asOneEdit(withoutTrailingNode(transforms)), text, (...edit) => {
-        caret = suggest(former, ...edit)
-      })
+      return suggest(asOneEdit(withoutTrailingNode(transforms)), present, former)
     }
-    return { binding, caret }
+    return { binding, caret: undefined }
   }
 
   #change(mutate: (text: RichText) => void, undo: boolean): void {

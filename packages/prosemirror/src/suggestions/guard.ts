@@ -1,0 +1,40 @@
+/** Checks the result of a suggestion. That reads the whole text, so it is left out for typing. */
+import { isSameJson, type JsonValue, type RichText } from '@joinery/core'
+import { suggestions } from '@joinery/core/suggestions'
+import type { Schema } from 'prosemirror-model'
+import { ReplaceStep } from 'prosemirror-transform'
+import type { Binding } from '../binding.ts'
+import { countLeaves } from '../layout/leaves.ts'
+import type { Edit } from '../write/edit.ts'
+
+/** Call it before an edit is suggested, and its result afterwards. That returns the reason to refuse it, if any. */
+export function guard(text: RichText, { doc, steps }: Edit, { layout }: Binding): () => string | undefined {
+  const { schema } = doc.type
+  const changesBlockCount = countLeaves(doc) !== layout.leafCount
+  const mayRestructure = changesBlockCount || !steps.every((step) => step instanceof ReplaceStep)
+  const content = changesBlockCount ? contentOf(text) : undefined
+  const mustStayValid = mayRestructure && hasSuggestedStructure(text) && isValidIfAccepted(text, schema)
+  return () => {
+    if (content !== undefined && !isSameJson(content, contentOf(text)))
+      return 'This edit cannot be suggested without changing the text.'
+    return mustStayValid && !isValidIfAccepted(text, schema)
+      ? 'Accept or reject the suggestions here first.'
+      : undefined
+  }
+}
+
+const contentOf = (text: RichText): JsonValue => text.toJSON().content as JsonValue
+
+const hasSuggestedStructure = (text: RichText): boolean =>
+  suggestions(text).all.some(({ parts }) => parts.some(({ block, inside }) => block ?? inside))
+
+function isValidIfAccepted(text: RichText, schema: Schema): boolean {
+  const accepted = suggestions(text).toJSON()
+  try {
+    schema.nodeFromJSON({ ...accepted, type: schema.topNodeType.name }).check()
+    return true
+  } catch (error) {
+    if (error instanceof RangeError) return false
+    throw error
+  }
+}

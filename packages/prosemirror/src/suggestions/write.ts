@@ -1,0 +1,56 @@
+/** Stores an edit of the editor as a suggestion. */
+import type { RichText } from '@joinery/core'
+import { type Replaced, type ReplaceOptions, suggest } from '@joinery/core/suggestions'
+import type { Schema } from 'prosemirror-model'
+import type { Binding } from '../binding.ts'
+
+import type { Edit } from '../write/edit.ts'
+import { guard } from './guard.ts'
+
+interface Suggested {
+  readonly binding: Binding
+  /** The caret's position in the text; undefined if the editor's selection is right. */
+  readonly caret: number | undefined
+  /** Why the edit cannot be suggested. The caller has to roll back what was written. */
+  readonly refused: string | undefined
+}
+
+interface Carets {
+  /** The position in the text before the edit. */
+  readonly before: number | undefined
+  /** The position in the edited document. */
+  readonly after: number
+}
+
+export function suggestEdit(text: RichText, by: string, edit: Edit, present: Binding, carets: Carets): Suggested {
+  const editor = { caret: carets.before, schema: rulesOf(edit.doc.type.schema) }
+  const findFault = guard(text, edit, present)
+  let replaced: Replaced = { caret: undefined }
+  const binding = present.write(edit, text, (first, end, blocks, options) => {
+    replaced = suggest(text, { by, atMs: Date.now() }).replace(first, end, blocks, { ...options, ...editor })
+  })
+
+  return {
+    binding,
+    caret: caretAfter(replaced, text, binding, carets.after),
+    refused: replaced.refused ?? findFault(),
+  }
+}
+
+/** The editor's caret does not count what is only suggested for deletion. */
+function caretAfter(replaced: Replaced, text: RichText, { layout }: Binding, position: number): number | undefined {
+  const { caret, hidden, hiddenBlocks = [] } = replaced
+  if (hiddenBlocks.length === 0 && hidden?.from === hidden?.to) return undefined
+  const place = position <= layout.doc.content.size ? layout.placeAt(position) : undefined
+  if (!place || (hidden && place.block <= text.blockAt(hidden.from))) return caret
+  const at = hiddenBlocks.reduce((index, each) => (each <= index ? index + 1 : index), place.block)
+  const [block] = text.slice(at, at + 1)
+  return block ? Math.min(block.from + place.offset, block.to) : caret
+}
+
+/** Types that the schema lacks may have anything. */
+const rulesOf = ({ nodes }: Schema): NonNullable<ReplaceOptions['schema']> => ({
+  hasAttribute: (type, name) => !nodes[type] || name in (nodes[type].spec.attrs ?? {}),
+  isAtom: (type) => nodes[type]?.isLeaf ?? false,
+  canBegin: (container, type) => !nodes[type] || nodes[container]?.contentMatch.matchType(nodes[type]) !== null,
+})
