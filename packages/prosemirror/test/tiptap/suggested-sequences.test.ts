@@ -1,0 +1,122 @@
+// @vitest-environment jsdom
+
+import type { RichNode } from '@joinery/core'
+import type { Editor } from '@tiptap/core'
+import Mention from '@tiptap/extension-mention'
+import { TableKit } from '@tiptap/extension-table'
+import { expect, test } from 'vitest'
+import { refusedSuggestion, toggleSuggesting } from '../../src/suggestions.ts'
+import { behind, exchange, node, p, pair, settled, table, type } from './editors.ts'
+import { type EditName, editDirectly, type Sequence, suggestAndAccept } from './suggesting.ts'
+
+const item = (...content: RichNode[]): RichNode => node('listItem', ...content)
+const caret = (word: string) => (editor: Editor) => ({ from: behind(editor, word), to: behind(editor, word) })
+const lines = [p('top'), p('word'), p('end')]
+const list = [node('bulletList', item(p('one')), item(p('word'))), p('end')]
+
+const places = {
+  'a paragraph': { content: lines, select: caret('word') },
+  'the first paragraph': { content: lines, select: caret('top') },
+  'the middle of a word': { content: lines, select: caret('wo') },
+  'a selected word': { content: lines, select: () => ({ from: 6, to: 10 }) },
+  'an empty line': { content: [p('top'), p(), p('end')], select: () => ({ from: 6, to: 6 }) },
+  'a heading': { content: [{ ...node('heading', 'word'), attrs: { level: 2 } }], select: caret('word') },
+  'a list': { content: list, select: caret('word') },
+  'the middle of an item': { content: list, select: caret('wo') },
+  'a quote': { content: [p('top'), node('blockquote', p('word'))], select: caret('word') },
+  'a task': { content: [node('taskList', node('taskItem', p('word')))], select: caret('word') },
+  'a cell': { content: [table(['word', 'b']), p('end')], select: caret('wo') },
+  'two rows': { content: [table(['word', 'b'], ['c', 'd']), p('end')], select: caret('wo') },
+  'an empty text': { content: [p()], select: () => ({ from: 1, to: 1 }) },
+  'a mention': { content: [p('a', { type: 'mention', attrs: { id: 'm' } }, 'b')], select: () => ({ from: 2, to: 3 }) },
+} satisfies Record<string, Omit<Sequence, 'steps'>>
+
+type Case = [place: keyof typeof places, steps: EditName[]]
+
+test.each<Case>([
+  ['a paragraph', ['h1', 'centre']],
+  ['a paragraph', ['centre', 'h2']],
+  ['a paragraph', ['h2', 'centre', 'h1']],
+  ['a paragraph', ['h2', 'centre', 'h2']],
+  ['a heading', ['h1', 'centre']],
+  ['a selected word', ['red', 'large']],
+  ['a selected word', ['red', 'large', 'blue']],
+  ['a selected word', ['red', 'red']],
+  ['a selected word', ['bold', 'bold']],
+  ['a selected word', ['bold', 'bold', 'bold']],
+  ['a cell', ['header', 'width']],
+  ['a cell', ['width', 'header']],
+  ['a cell', ['enter', 'table']],
+  ['two rows', ['deleteRow', 'type']],
+  ['an empty line', ['table', 'type', 'tab', 'type']],
+  ['an empty line', ['rule', 'type']],
+  ['a selected word', ['table', 'tab', 'type']],
+  ['a paragraph', ['h2', 'bullets']],
+  ['a paragraph', ['bullets', 'h2']],
+  ['a paragraph', ['quote', 'table', 'type']],
+  ['the middle of a word', ['quote', 'table']],
+  ['a list', ['numbers', 'table']],
+  ['the middle of an item', ['h2', 'rule']],
+  ['the middle of a word', ['h2', 'paste']],
+  ['the middle of a word', ['bullets', 'paste']],
+  ['a task', ['tick', 'numbers']],
+  ['a task', ['tick', 'tick']],
+  ['a mention', ['rename']],
+  ['a paragraph', ['details', 'type']],
+  ['the first paragraph', ['details', 'type']],
+  ['a paragraph', ['bullets', 'bullets']],
+  ['a paragraph', ['bullets', 'numbers']],
+  ['a paragraph', ['bullets', 'enter', 'type']],
+  ['a paragraph', ['quote', 'bullets']],
+  ['a paragraph', ['quote', 'enter', 'type']],
+  ['the middle of a word', ['table', 'type']],
+  ['the middle of a word', ['h1', 'table']],
+  ['the middle of a word', ['h1', 'enter', 'h2']],
+  ['a list', ['numbers', 'enter', 'type']],
+  ['a list', ['numbers', 'enter', 'tab', 'type']],
+  ['a list', ['numbers', 'enter', 'enter', 'type']],
+  ['a list', ['numbers', 'tab']],
+  ['a list', ['tab', 'enter', 'type']],
+  ['the middle of an item', ['numbers', 'enter']],
+])('in %s, accepting %j gives the same as editing directly', async (place, steps) => {
+  const sequence = { ...places[place], steps }
+  expect(await suggestAndAccept(sequence)).toEqual({ accepted: await editDirectly(sequence) })
+})
+
+test.each<Case>([
+  ['a list', ['h1', 'numbers']],
+  ['an empty text', ['image', 'type']],
+  ['an empty text', ['table', 'table']],
+  ['a quote', ['details', 'h2']],
+  ['a paragraph', ['quote', 'table', 'addRow']],
+  ['a list', ['tab', 'shiftTab']],
+])('in %s, the last of %j is refused, and the others stay suggested', async (place, steps) => {
+  const accepted = await editDirectly({ ...places[place], steps: steps.slice(0, -1) })
+  expect(await suggestAndAccept({ ...places[place], steps })).toEqual({ accepted, refusedAt: steps.length - 1 })
+})
+
+test('an inline node that is suggested for deletion is not changed again', async () => {
+  const [editor] = await pair(places['a mention'].content, { extensions: [Mention] })
+  toggleSuggesting(editor.state, editor.view.dispatch)
+  for (const label of ['First', 'Second']) {
+    editor.chain().setNodeSelection(2).updateAttributes('mention', { label }).run()
+    await settled()
+  }
+  expect(refusedSuggestion(editor.state)).toBe('This is suggested for deletion, so it cannot be changed.')
+  expect(editor.getText()).toBe('a@m@Firstb')
+})
+
+test('deleting a suggested row is refused if that would delete what others typed in it', async () => {
+  const [ada, ben] = await pair([table(['aa', 'bb']), p('end')], { extensions: [TableKit] })
+  toggleSuggesting(ada.state, ada.view.dispatch)
+  ada.chain().setTextSelection(behind(ada, 'aa')).addRowAfter().run()
+  await settled()
+  type(ada, 'new', behind(ada, 'bb') + 6)
+  await exchange(ada, ben)
+  type(ben, 'BEN', 'ne')
+  await exchange(ada, ben)
+  ada.chain().setTextSelection(behind(ada, 'BEN')).deleteRow().run()
+  await exchange(ada, ben)
+  expect(ben.getText()).toContain('BEN')
+  expect(ada.getJSON()).toEqual(ben.getJSON())
+})
