@@ -1,8 +1,8 @@
 /** Checks the result of a suggestion. That reads the whole text, so it is left out for typing. */
 import { isSameJson, type JsonValue, type RichText } from '@joinery/core'
-import { suggestions } from '@joinery/core/suggestions'
+import { type SuggestedPart, suggestions } from '@joinery/core/suggestions'
 import type { Schema } from 'prosemirror-model'
-import { ReplaceStep } from 'prosemirror-transform'
+import { ReplaceStep, type Step } from 'prosemirror-transform'
 import type { Binding } from '../binding.ts'
 import { countLeaves } from '../layout/leaves.ts'
 import type { Edit } from '../write/edit.ts'
@@ -11,7 +11,7 @@ import type { Edit } from '../write/edit.ts'
 export function guard(text: RichText, { doc, steps }: Edit, { layout }: Binding): () => string | undefined {
   const { schema } = doc.type
   const changesBlockCount = countLeaves(doc) !== layout.leafCount
-  const mayRestructure = changesBlockCount || !steps.every((step) => step instanceof ReplaceStep)
+  const mayRestructure = changesBlockCount || !steps.every(isInline)
   const content = changesBlockCount ? contentOf(text) : undefined
   const mustStayValid = mayRestructure && hasSuggestedStructure(text) && isValidIfAccepted(text, schema)
   return () => {
@@ -23,10 +23,15 @@ export function guard(text: RichText, { doc, steps }: Edit, { layout }: Binding)
   }
 }
 
+const isInline = (step: Step): boolean => step instanceof ReplaceStep && !step.slice.content.firstChild?.isBlock
+
 const contentOf = (text: RichText): JsonValue => text.toJSON().content as JsonValue
 
 const hasSuggestedStructure = (text: RichText): boolean =>
-  suggestions(text).all.some(({ parts }) => parts.some(({ block, inside }) => block ?? inside))
+  suggestions(text).all.some(({ parts }) => parts.some(changesStructure))
+
+const changesStructure = ({ kind, text, block, inside }: SuggestedPart): boolean =>
+  (block ?? inside) !== undefined || (kind === 'deletion' && text.includes('\n'))
 
 function isValidIfAccepted(text: RichText, schema: Schema): boolean {
   const accepted = suggestions(text).toJSON()

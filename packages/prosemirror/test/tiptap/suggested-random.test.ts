@@ -8,7 +8,7 @@ import { expect, test } from 'vitest'
 import { behind, node, p, table } from './editors.ts'
 import { type EditName, editDirectly, edits, type Sequence, suggestAndAccept } from './suggesting.ts'
 
-const parameters = { seed: historySeed, numRuns: Math.ceil(historyRuns / 10) }
+const parameters = { seed: historySeed, numRuns: Math.ceil(historyRuns / 2) }
 
 const list = node('bulletList', node('listItem', p('one')), node('listItem', p('word')))
 const surroundings = [

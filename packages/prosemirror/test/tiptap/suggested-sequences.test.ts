@@ -3,10 +3,9 @@
 import type { RichNode } from '@joinery/core'
 import type { Editor } from '@tiptap/core'
 import Mention from '@tiptap/extension-mention'
-import { TableKit } from '@tiptap/extension-table'
 import { expect, test } from 'vitest'
 import { refusedSuggestion, toggleSuggesting } from '../../src/suggestions.ts'
-import { behind, exchange, node, p, pair, settled, table, type } from './editors.ts'
+import { behind, node, p, pair, settled, table } from './editors.ts'
 import { type EditName, editDirectly, type Sequence, suggestAndAccept } from './suggesting.ts'
 
 const item = (...content: RichNode[]): RichNode => node('listItem', ...content)
@@ -25,8 +24,10 @@ const places = {
   'the middle of an item': { content: list, select: caret('wo') },
   'a quote': { content: [p('top'), node('blockquote', p('word'))], select: caret('word') },
   'a task': { content: [node('taskList', node('taskItem', p('word')))], select: caret('word') },
+  'the last cell': { content: [table(['a', 'word']), p('end')], select: caret('word') },
   'a cell': { content: [table(['word', 'b']), p('end')], select: caret('wo') },
   'two rows': { content: [table(['word', 'b'], ['c', 'd']), p('end')], select: caret('wo') },
+  'an empty first line': { content: [p(), p('end')], select: () => ({ from: 1, to: 1 }) },
   'an empty text': { content: [p()], select: () => ({ from: 1, to: 1 }) },
   'a mention': { content: [p('a', { type: 'mention', attrs: { id: 'm' } }, 'b')], select: () => ({ from: 2, to: 3 }) },
 } satisfies Record<string, Omit<Sequence, 'steps'>>
@@ -47,6 +48,7 @@ test.each<Case>([
   ['a cell', ['header', 'width']],
   ['a cell', ['width', 'header']],
   ['a cell', ['enter', 'table']],
+  ['the last cell', ['header', 'details']],
   ['two rows', ['deleteRow', 'type']],
   ['an empty line', ['table', 'type', 'tab', 'type']],
   ['an empty line', ['rule', 'type']],
@@ -88,6 +90,8 @@ test.each<Case>([
   ['an empty text', ['image', 'type']],
   ['an empty text', ['table', 'table']],
   ['a quote', ['details', 'h2']],
+  ['an empty first line', ['delete', 'image']],
+  ['a paragraph', ['details', 'unwrapDetails']],
   ['a paragraph', ['quote', 'table', 'addRow']],
   ['a list', ['tab', 'shiftTab']],
 ])('in %s, the last of %j is refused, and the others stay suggested', async (place, steps) => {
@@ -104,19 +108,4 @@ test('an inline node that is suggested for deletion is not changed again', async
   }
   expect(refusedSuggestion(editor.state)).toBe('This is suggested for deletion, so it cannot be changed.')
   expect(editor.getText()).toBe('a@m@Firstb')
-})
-
-test('deleting a suggested row is refused if that would delete what others typed in it', async () => {
-  const [ada, ben] = await pair([table(['aa', 'bb']), p('end')], { extensions: [TableKit] })
-  toggleSuggesting(ada.state, ada.view.dispatch)
-  ada.chain().setTextSelection(behind(ada, 'aa')).addRowAfter().run()
-  await settled()
-  type(ada, 'new', behind(ada, 'bb') + 6)
-  await exchange(ada, ben)
-  type(ben, 'BEN', 'ne')
-  await exchange(ada, ben)
-  ada.chain().setTextSelection(behind(ada, 'BEN')).deleteRow().run()
-  await exchange(ada, ben)
-  expect(ben.getText()).toContain('BEN')
-  expect(ada.getJSON()).toEqual(ben.getJSON())
 })

@@ -46,10 +46,19 @@ function setDetails(editor: Editor): void {
     .run()
 }
 
+function unwrapDetails({ state, view }: Editor): void {
+  const { $from } = state.selection
+  if ($from.parent.type.name !== 'summary') return
+  const title = state.schema.node('paragraph', null, $from.parent.content)
+  const blocks = $from.node(-1).child(1).content.addToStart(title)
+  view.dispatch(state.tr.replaceWith($from.before(-1), $from.after(-1), blocks))
+}
+
 export const edits = {
   type: (e) => e.view.dispatch(e.state.tr.insertText('X')),
   enter: press('Enter'),
   backspace: press('Backspace'),
+  delete: press('Delete'),
   erase: (e) => e.commands.deleteSelection(),
   tab: press('Tab'),
   shiftTab: press('Tab', true),
@@ -70,6 +79,7 @@ export const edits = {
   image: (e) => e.commands.setImage({ src: '/y.png' }),
   rename: (e) => e.commands.updateAttributes('mention', { label: 'New' }),
   details: setDetails,
+  unwrapDetails,
   table: (e) => e.commands.insertTable({ rows: 1, cols: 2 }),
   addRow: (e) => e.commands.addRowAfter(),
   addColumn: (e) => e.commands.addColumnBefore(),

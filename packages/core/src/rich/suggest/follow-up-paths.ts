@@ -39,7 +39,7 @@ export const isIndentation = (from: readonly Wrapper[], to: readonly Wrapper[]):
  */
 export function destinationsOf(
   own: OwnFormatting,
-  { pairs, units }: Change,
+  { pairs, units, at }: Change,
   wanted: readonly NamedBlock[],
   before: PlacedBlock | undefined,
 ): (Destination | undefined)[] | undefined {
@@ -48,11 +48,15 @@ export function destinationsOf(
   const renew = renewing(own)
   let previous: Destination = before ? suggestedFor(own, before) : { shown: [], accepted: [] }
   let split = previous
+  const behind = pairs[at + 1]
+  const following = behind && suggestedFor(own, behind.block)
   for (const [i, shall] of wanted.entries()) {
     const block = present.get(i)
     const stays = block !== undefined && isSamePath(block.inside, shall.inside)
     // Behind a new table, the text continues where it was before it.
     if (!block && previous.shown.length > shall.inside.length && isSamePath(split.shown, shall.inside)) previous = split
+    if (!block && following && sharedDepth(following.shown, shall.inside) > sharedDepth(previous.shown, shall.inside))
+      previous = following
     const next = block
       ? ofPresentBlock(own, block, shall.inside, previous)
       : ofNewBlock(own, shall.inside, previous, units === MARKER)

@@ -120,6 +120,7 @@ function write(
     move(writers, blockOf(index), destination, id)
     if (paired.has(index)) keepOnlyLater(writers, blockOf(index), 'move', options)
   }
+  if (kept === 0) return replaced
   return { ...replaced, hiddenBlocks: Array.from({ length: kept }, (_, i) => first + change.at + 1 + i) }
 }
 
