@@ -1,4 +1,4 @@
-/** Checks the result of a suggestion. That reads the whole text, so it is left out for typing. */
+/** Checks the result of a suggestion. That reads the whole text, so it is left out for typing and most splits. */
 import { isSameJson, type JsonValue, type RichText } from '@joinery/core'
 import { type SuggestedPart, suggestions } from '@joinery/core/suggestions'
 import type { Schema } from 'prosemirror-model'
@@ -12,7 +12,7 @@ export function guard(text: RichText, { doc, steps }: Edit, { layout }: Binding)
   const { schema } = doc.type
   const changesBlockCount = countLeaves(doc) !== layout.leafCount
   const mayRestructure = changesBlockCount || !steps.every(isInline)
-  const content = changesBlockCount ? contentOf(text) : undefined
+  const content = changesBlockCount && !steps.every(isSplit) ? contentOf(text) : undefined
   const mustStayValid = mayRestructure && hasSuggestedStructure(text) && isValidIfAccepted(text, schema)
   return () => {
     if (content !== undefined && !isSameJson(content, contentOf(text)))
@@ -24,6 +24,10 @@ export function guard(text: RichText, { doc, steps }: Edit, { layout }: Binding)
 }
 
 const isInline = (step: Step): boolean => step instanceof ReplaceStep && !step.slice.content.firstChild?.isBlock
+
+/** Enter only inserts a marker, which the text leaves out. */
+const isSplit = (step: Step): boolean =>
+  step instanceof ReplaceStep && step.from === step.to && step.slice.size === 2 * step.slice.openStart
 
 const contentOf = (text: RichText): JsonValue => text.toJSON().content as JsonValue
 
