@@ -1,3 +1,4 @@
+// Release test: its random histories are slow.
 // @vitest-environment jsdom
 
 /** Random sequences of suggestions by one person. `suggestAndAccept` checks that they leave the text as it is. */
