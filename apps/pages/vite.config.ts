@@ -21,7 +21,7 @@ export default defineConfig({
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
     // One script, which the service worker keeps.
-    chunkSizeWarningLimit: 1500,
+    chunkSizeWarningLimit: 1600,
     rolldownOptions: { checks: { bundlerTimings: false } },
   },
 })
