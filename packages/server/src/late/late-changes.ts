@@ -1,12 +1,12 @@
 /** Adds repairs to a commit whose changes have edited a rich text without knowing of a request. */
 import { type ActorId, type ChangeHeader, Doc, isSnapshot, type Struct } from '@joinery/core'
-import { partsAt } from '@joinery/core/internal'
 import type { LogEntry, Store } from '@joinery/sync'
 import { isOfServer } from '../documents/attributes.ts'
 import { labelOf } from '../documents/document-name.ts'
 import type { Repairs } from '../documents/inbox.ts'
 import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
 import type { Outcome } from '../documents/outcome.ts'
+import { partsOf } from '../documents/parts.ts'
 import type { PastStates } from '../documents/past-states.ts'
 import { isServerActor } from '../documents/recovery.ts'
 import { applyOwnChange } from '../documents/revision.ts'
@@ -77,13 +77,13 @@ export class LateChanges implements Repairs {
       const isLate = repairs.length > 0 || entries.some(({ actor, isSeen }) => !isSeen && isServer(actor))
       const past = isLate ? (await pasts.at(head, version))?.doc : undefined
       if (past === undefined) continue
-      const parts = partsAt(past, past.version())
-      const seen = Doc.load([...parts, ...entries.flatMap(({ change, isSeen }) => (isSeen ? [change] : []))], {
-        actor: past.actor,
-      })
-      copy ??= Doc.load([...parts, ...entries.map(({ change }) => change)], { actor: copyActor(doc, doc) })
-      for (const change of changes.slice(0, start)) copy.apply(change)
       try {
+        const parts = partsOf(past)
+        const seen = Doc.load([...parts, ...entries.flatMap(({ change, isSeen }) => (isSeen ? [change] : []))], {
+          actor: past.actor,
+        })
+        copy ??= Doc.load([...parts, ...entries.map(({ change }) => change)], { actor: copyActor(doc, doc) })
+        for (const change of changes.slice(0, start)) copy.apply(change)
         const repair = applyLate(copy, { seen, changes: changes.slice(start, end), texts: [...texts], isServer })
         if (repair !== undefined) repairs.push(repair)
       } catch (error) {

@@ -3,8 +3,8 @@
  * the document merges the changes. So what a request leaves unchanged keeps the edits of others, at any depth.
  */
 import { type ChangeNote, Doc } from '@joinery/core'
-import { partsAt } from '@joinery/core/internal'
 import { OperationError } from '@joinery/sync'
+import { partsOf } from '../documents/parts.ts'
 import { applyOwnChange } from '../documents/revision.ts'
 import { successorOf } from '../documents/successor.ts'
 import { copyActor } from './copy-actor.ts'
@@ -22,7 +22,7 @@ export class OfflineCopy {
 
   constructor(present: Doc, past: Doc) {
     this.#present = present
-    this.#parts = [...partsAt(past, past.version())]
+    this.#parts = [...partsOf(past)]
     this.#doc = Doc.load(this.#parts, { actor: copyActor(present, past) })
   }
 

@@ -92,3 +92,13 @@ test('a column arrives after two requests', async () => {
   await write(grid('Q,N 3,cat 4,dog 2,bee 1,ant'))
   await expectAfterArrival(grid('Q,N,C 3,cat,z 4,dog, 2,bee,y 1,ant,x'))
 })
+
+test.each(['ann', 'zoe'])('an edit of %s arrives who had seen nothing of the document', async (nodeId) => {
+  const { at, call, ops } = await openBoard()
+  await ops([{ path: ['body'], of: 'richtext', type: 'set', markdown: 'Imported' }])
+  const doc = at.client('backend', { nodeId }).open('board', schema)
+  await doc.ready
+  doc.change(({ body }) => body.insert(0, 'Early'))
+  await doc.saved()
+  expect((await call('GET', '/richtext?path=body')).json.value).toMatch(/^(Early\s*Imported|Imported\s*Early)\n$/)
+})
