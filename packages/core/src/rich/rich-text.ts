@@ -24,13 +24,14 @@ import { overlappingNames } from './overlapping.ts'
 import { Positions } from './positions.ts'
 import { RichIndex, type RichParts } from './rich-index.ts'
 import type { Range } from './runs.ts'
-import { leaveOut, suggestedCells, suggestedRanges } from './suggested.ts'
+import { leaveOut, replacedBySuggestions, suggestedCells, suggestedRanges } from './suggested.ts'
 import { alignTables } from './tables/align.ts'
 import { overrideLabels } from './tables/edit.ts'
 import { settleTables } from './tables/settle.ts'
 import { arrangedWithout } from './tables/suggested-lines.ts'
 import { fromTree, type RichNode, toTree } from './tree.ts'
 import { typeAt } from './type-at.ts'
+import { isReproducible } from './units.ts'
 
 /** How a mark behaves where text is typed at its end, or where it meets another one. */
 export type MarkKind = 'grows' | 'ends' | 'overlaps'
@@ -251,6 +252,8 @@ export class RichText extends Handle {
     settleTables(this)
     const suggested = suggestedRanges(this.#index.suggested, INSERTED)
     if (suggested.length > 0 && isSameJson(this.toJSON().content as JsonValue, content as JsonValue)) return
+    const replaced = isReproducible(this.#text) ? [] : replacedBySuggestions(this.#index.suggested)
+    for (const format of replaced) this.#formats.remove(format)
     for (const { start, end } of suggested.reverse()) {
       const from = Math.max(0, start)
       this.#text.delete(from, Math.min(end, this.#text.length) - from)

@@ -6,12 +6,20 @@ import type { Block, Run } from './blocks.ts'
 import type { FormatIndex } from './format-index.ts'
 import type { Format } from './formats.ts'
 import { membersOf } from './merge/attributes.ts'
+import { INSERTED, STRUCK } from './names.ts'
 import { addRun, type Range } from './runs.ts'
 import { deletesFirst } from './stored-blocks.ts'
 
 /** The parts of a text that are suggested for insertion or deletion, in order. @param kind what the names of the formats begin with. */
 export function suggestedRanges(formats: readonly Format[], kind: string): Range[] {
   return joinRanges(byName(formats, kind).flatMap(rangesOf))
+}
+
+/** The suggested deletions that belong to an open insertion, as the old word of a replacement does. */
+export function replacedBySuggestions(formats: readonly Format[]): Format[] {
+  const open = byName(formats, INSERTED).filter((group) => rangesOf(group).length > 0)
+  const names = new Set(open.flat().map(({ name }) => STRUCK + name.slice(1)))
+  return formats.filter(({ name }) => names.has(name))
 }
 
 function byName(formats: readonly Format[], kind: string): Format[][] {

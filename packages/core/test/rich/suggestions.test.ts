@@ -239,6 +239,16 @@ test('a text that is set as it was keeps its suggestions, and any other has none
   expect(doc.root.body.toJSON().content).toEqual([p('one two'), p('three')])
 })
 
+test('set() withdraws a suggested replacement whole, and keeps a suggested deletion', () => {
+  const doc = begin('one two three')
+  doc.change(({ body }) => {
+    for (const edit of [deletes(ann, 'two'), inserts(ann, 'two', '2'), deletes(ben, 'one')]) edit(body)
+  })
+  expect(shown(doc.root.body)).toBe('-one- -two-+2+ three')
+  doc.change(({ body }) => body.set({ content: [p('one two three!')] }))
+  expect(shown(doc.root.body)).toBe('-one- two three!')
+})
+
 test('accepting and rejecting can be undone', () => {
   for (const settle of [accepts, rejects]) {
     const doc = begin('one two three')

@@ -41,6 +41,7 @@ import { arrangeTree, mapErrors } from '@joinery/sync/internal'
 import { mergeDocumentAttributes } from '../rich-text/attributes.ts'
 import { mergeInto } from '../rich-text/merge.ts'
 import { blocksOf, isRichText, mayBeRichText, richTextOf } from '../rich-text/stored.ts'
+import { keepingSuggestionsWhole } from '../rich-text/whole-suggestions.ts'
 import { arrange } from './arrange.ts'
 import { contentKey } from './content-key.ts'
 import { refuse, type WriteContext } from './context.ts'
@@ -102,10 +103,11 @@ function restoreStruct(target: Struct, source: Struct, context: RestoreContext):
   // Reading the blocks costs far more than comparing what is stored.
   if (isSameJson(storedIn(target), storedIn(source))) return
   const [text, former] = [childOf(target, 'text'), childOf(source, 'text')]
-  if (context.reinstates && text instanceof Text && former instanceof Text) reinstateText(text, former)
+  if (context.reinstates && text instanceof Text && former instanceof Text)
+    keepingSuggestionsWhole(richTextOf(target), () => reinstateText(text, former))
   const [shown, sent] = [contentIn(target), contentIn(source)]
   const now = richTextOf(target, sent.blocks)
-  mergeInto(now, { base: now, shown: shown.blocks, sent: sent.blocks })
+  keepingSuggestionsWhole(now, () => mergeInto(now, { base: now, shown: shown.blocks, sent: sent.blocks }))
   mergeDocumentAttributes(now, shown.attrs, sent.attrs)
 }
 

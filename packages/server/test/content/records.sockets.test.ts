@@ -1,5 +1,6 @@
 /** Records over HTTP, as the application that has the schema gets them. */
 import { createHttpClient } from '@joinery/client/http'
+import { suggest, suggestions } from '@joinery/core/suggestions'
 import { expect, onTestFinished, test } from 'vitest'
 import { openBoard } from './board.ts'
 
@@ -225,6 +226,24 @@ test('a restore brings back every type, also where nothing is left to tell the t
   await write('POST', '/restore', { version })
   expect(doc.root.cards.idAt(1)).toBe(restored[1])
   expect((await call('POST', '/restore', { version: 999 })).json.code).toBe('VERSION_UNKNOWN')
+})
+
+test.each(['accept', 'reject'] as const)('a restore after %s brings back no part of a suggestion', async (settle) => {
+  const { doc, edit, write } = await openBoard()
+  const version = await edit(({ body }) => {
+    body.insert(0, 'Pay 100 euros')
+    const ann = suggest(body, { by: 'Ann', atMs: 1 })
+    ann.delete(4, 3)
+    ann.insert(7, '250')
+  })
+  await edit(({ body }) => {
+    suggestions(body)[settle]()
+    body.insert(body.length, '!')
+    suggest(body, { by: 'Ben', atMs: 2 }).insert(0, 'Please ')
+  })
+  await write('POST', '/restore', { version })
+  expect(`${doc.root.body}`).toBe('Pay 100 euros')
+  expect(suggestions(doc.root.body).all.map(({ by }) => by)).toEqual(['Ben'])
 })
 
 test('only who may write all fields restores a version', async () => {
