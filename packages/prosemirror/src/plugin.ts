@@ -10,6 +10,7 @@ export interface BoundDocument<R> {
   readonly root: R
   readonly ready?: Promise<void>
   readonly isReady?: boolean
+  readonly loaded?: Promise<void>
   readonly access?: { mayWrite(path?: Path): boolean }
   change(mutate: (root: R) => void, options?: { readonly undo?: boolean }): unknown
   subscribe(listener: (event: { readonly origin: string }) => void): () => void
@@ -41,9 +42,13 @@ export function richTextPlugin<R>(
   select: (root: R) => RichText,
   { onError = reportLater, checkAccess = false, separateStarts = false }: RichTextPluginOptions = {},
 ): Plugin {
+  let isLoaded = doc.loaded === undefined
   const source: Source = {
     get isReady() {
       return doc.isReady !== false
+    },
+    get isLoaded() {
+      return isLoaded
     },
     get text() {
       return select(doc.root)
@@ -71,6 +76,15 @@ export function richTextPlugin<R>(
       const unsubscribe = doc.subscribe(({ origin }) => attachment.show(origin === 'local'))
       // A view takes no transaction while it is being created.
       Promise.resolve(doc.ready).then(() => attachment.show(), onError)
+      doc.loaded?.then(
+        () => {
+          isLoaded = true
+          attachment.show()
+        },
+        () => {
+          // The document was refused or closed, which its status tells.
+        },
+      )
       return {
         update: () => attachment.update(),
         destroy() {

@@ -1,6 +1,6 @@
 /** One editor and its rich text: decides when each side gets the changes of the other. */
 import type { RichText } from '@joinery/core'
-import { arrangedView, settleTables } from '@joinery/core/internal'
+import { arrangedView, hasOnlySeed, settleTables } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { Transaction } from 'prosemirror-state'
 import { ReplaceStep, Transform } from 'prosemirror-transform'
@@ -20,6 +20,8 @@ import { bindingAfter, dispatchRemote, isUndoable, markHandled, nextBatch, unhan
 /** The rich text of a document. */
 export interface Source {
   readonly isReady: boolean
+  /** Whether the device has seen what the server has. */
+  readonly isLoaded: boolean
   readonly text: RichText
   readonly mayWrite: boolean
   readonly separateStarts: boolean
@@ -66,6 +68,8 @@ export class Attachment {
   #formerCaret: number | undefined
   #retyped = new RetypedWords()
   #hasShown = false
+  /** Whether the editor has values of plugins that were not stored, because the text may be replaced. */
+  #hasHeldValues = false
   #isWriting = false
   #isDue = false
   #isOver = false
@@ -79,6 +83,7 @@ export class Attachment {
     if (former && former.#source === source && former.binding.doc === view.state.doc) {
       this.#binding = former.binding
       this.#hasShown = former.#hasShown
+      this.#hasHeldValues = former.#hasHeldValues
       this.#retyped = former.#retyped
     }
     markHandled(unhandled(view.state))
@@ -112,7 +117,10 @@ export class Attachment {
     if (this.#isWriting || !this.isReady) return
     readCaret(view)
     if (!this.#flush(view.composing)) return
-    if (!view.composing) this.#separateWords()
+    if (!view.composing) {
+      this.#separateWords()
+      this.#releaseValues()
+    }
     const { text } = this
     const { tr: rendered, binding } = this.#binding.render(text)
     const isOpening = !this.#hasShown && this.#caret === undefined && view.state.doc.textContent === ''
@@ -137,6 +145,21 @@ export class Attachment {
   #separateWords(): void {
     for (const cursor of this.#retyped.takeCollisions(this.text))
       this.#changeAutomatically((text) => text.insert(text.resolveCursor(cursor), ' '))
+  }
+
+  /** Whether a plugin's values must not be stored. They would create the document, or overwrite those of the server. */
+  #holdsValues(): boolean {
+    const { text } = this
+    const isSeed = hasOnlySeed(text)
+    this.#hasHeldValues ||= isSeed
+    return isSeed || isBlank(text)
+  }
+
+  /** Makes the next rendering remove held values. Their plugins then set them again, and they are stored. */
+  #releaseValues(): void {
+    if (!this.#hasHeldValues || !this.#source.isLoaded || hasOnlySeed(this.text)) return
+    this.#hasHeldValues = false
+    this.#binding = Binding.of(this.#binding.doc)
   }
 
   #changeAutomatically(mutate: (text: RichText) => void): void {
@@ -245,7 +268,7 @@ export class Attachment {
     const former = this.#binding.layout
     const { layout, hasValues } = reactionTo(former, edit, arrangedView(text))
     this.#binding = this.#binding.withLayout(layout)
-    if (!hasValues || isBlank(text) || this.#view.editable === false) return
+    if (!hasValues || this.#view.editable === false || this.#holdsValues()) return
     this.#changeAutomatically((stored) => {
       // Empty cells have only now been stored, and have ids.
       const { first, end, blocks } = reactionTo(former, edit, stored)
@@ -266,7 +289,7 @@ export class Attachment {
     const stays = isAutomatic && !missed.docChanged
     this.#binding = stays ? present.withLayout(present.layout.withDoc(edit.doc)) : Binding.of(edit.doc)
     if (!stays) this.#showSoon()
-    if (isAutomatic && (isBlank(this.text) || !this.#source.mayWrite)) return
+    if (isAutomatic && (!this.#source.mayWrite || this.#holdsValues())) return
     try {
       const rebase = missed.docChanged ? this.#rebase(transforms, outdated, present) : undefined
       const ends = textEnds(this.#view.state).map((position) => rebase?.map(position) ?? position)
@@ -330,7 +353,7 @@ export class Attachment {
   }
 }
 
-/** Such a text may only be waiting for the server. An id for its paragraph would overwrite that of the stored one. */
+/** Such a text may only be waiting for the server. */
 const isBlank = (text: RichText): boolean => text.length === 0 && text.slice(0, 1)[0]?.type === 'paragraph'
 
 const inserts = ({ steps }: Transform): boolean =>
