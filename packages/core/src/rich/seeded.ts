@@ -5,6 +5,6 @@ import type { RichText } from './rich-text.ts'
 /** Whether the document of a text has a seed and no other change, so that the next change would create it. */
 export function hasOnlySeed({ parts }: RichText): boolean {
   const { actors, context } = parts.text[$.place].site
-  const hasWritten = (index: number): boolean => context.prefix(index) > 0
+  const hasWritten = (index: number): boolean => (context?.prefix(index) ?? 0) > 0
   return actors.ids.every((id, i) => isSeedActor(id) || !hasWritten(i)) && actors.ids.some((_, i) => hasWritten(i))
 }
