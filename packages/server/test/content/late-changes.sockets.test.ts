@@ -95,10 +95,12 @@ test('a column arrives after two requests', async () => {
 
 test.each(['ann', 'zoe'])('an edit of %s arrives who had seen nothing of the document', async (nodeId) => {
   const { at, call, ops } = await openBoard()
-  await ops([{ path: ['body'], of: 'richtext', type: 'set', markdown: 'Imported' }])
+  await ops([{ path: ['body'], of: 'richtext', type: 'set', markdown: '# Title\nImported' }])
   const doc = at.client('backend', { nodeId }).open('board', schema)
   await doc.ready
-  doc.change(({ body }) => body.insert(0, 'Early'))
+  doc.change(({ body }) => body.insert(0, 'Early\nwords'))
   await doc.saved()
-  expect((await call('GET', '/richtext?path=body')).json.value).toMatch(/^(Early\s*Imported|Imported\s*Early)\n$/)
+  const { value } = (await call('GET', '/richtext?path=body')).json
+  expect(value).toMatch(/Title\n\nImported/)
+  expect(value.match(/Early/g)).toHaveLength(1)
 })
