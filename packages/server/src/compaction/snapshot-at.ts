@@ -1,6 +1,7 @@
 /** Builds the snapshot of a compaction, on whichever thread calls it. */
 import { HybridClock } from '@joinery/core'
 import type { DocumentHead, Store, StoredSnapshot } from '@joinery/sync'
+import { compactionPageEntriesMax } from '../documents/limits.ts'
 import { PastLoader } from '../documents/loaded-document.ts'
 import { othersTurn } from '../documents/others-turn.ts'
 import { writeSnapshotAttributes } from '../documents/snapshot-attributes.ts'
@@ -17,7 +18,9 @@ export interface SnapshotJob {
 /** Resolves to undefined if the log no longer leads to the version. */
 export async function snapshotAt(job: SnapshotJob, log: Store['log']): Promise<StoredSnapshot | undefined> {
   const { head, stored, version, erased } = job
-  const loader = new PastLoader({ log, snapshot: async () => stored }, new HybridClock(Date.now))
+  const inPages: Store['log'] = (key, { after, limit }) =>
+    log(key, { after, limit: Math.min(limit, compactionPageEntriesMax) })
+  const loader = new PastLoader({ log: inPages, snapshot: async () => stored }, new HybridClock(Date.now))
   const past = await loader.at(head, version)
   if (past?.doc === undefined) return undefined
   if (erased !== undefined) past.arrivals.forget(erased)

@@ -12,6 +12,14 @@ type OnWarning = ((message: string, cause: unknown) => void) | undefined
 
 const FAILED = { kind: 'failed' } as const
 
+/** Size of a small change, such as a new key. */
+const CHANGE_BYTES = 64
+
+/** Estimates the size of the stored snapshot and the changes that a job adds to it. */
+function inputBytes({ head, stored, version }: SnapshotJob): number {
+  return (stored?.bytes.length ?? 0) + CHANGE_BYTES * (version - (stored?.version ?? head.compactedVersion))
+}
+
 /** Undefined if an application has bundled the server. Not written as a URL, which bundlers would take for an asset. */
 function workerFile(): string | undefined {
   if (!import.meta.url?.startsWith('file:')) return undefined
@@ -34,8 +42,7 @@ export class SnapshotThread {
 
   /** Returns and throws the same as `snapshotAt`. One call at a time. */
   async build(job: SnapshotJob, log: Store['log']): Promise<StoredSnapshot | undefined> {
-    const isLarge = (job.stored?.bytes.length ?? 0) >= compactionThreadBytesMin
-    const reply = isLarge ? await this.#run(job, log) : FAILED
+    const reply = inputBytes(job) >= compactionThreadBytesMin ? await this.#run(job, log) : FAILED
     return reply.kind === 'done' ? reply.snapshot : snapshotAt(job, log)
   }
 

@@ -3,10 +3,11 @@
  */
 
 import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
+import { rememberedLog } from '../compaction/remembered-log.ts'
 import { SnapshotThread } from '../compaction/snapshot-thread.ts'
 import { documentAttributes } from './attributes.ts'
 import { labelOf, nameOf } from './document-name.ts'
-import type { KeptVersions } from './kept-versions.ts'
+import type { Cut, KeptVersions } from './kept-versions.ts'
 import type { ServiceLimits } from './limits.ts'
 import { isConflict } from './other-servers.ts'
 
@@ -180,14 +181,17 @@ export class Compactor {
     // The snapshot may have the name, also where nothing else is left to compact.
     if (isDone && erased === undefined) return false
     const stored = await store.snapshot(key)
-    const log: Store['log'] = (...asked) => store.log(...asked)
+    const log = rememberedLog(store, version)
+    const snapshotAt: Cut['snapshotAt'] = (at, earlier) =>
+      this.#thread.build({ head, stored: earlier ?? stored, version: at, erased }, log)
     // A newer snapshot stays. There is one if all history was kept until now.
-    const snapshot =
-      version < head.snapshotVersion ? stored : await this.#thread.build({ head, stored, version, erased }, log)
+    const snapshot = version < head.snapshotVersion ? stored : await snapshotAt(version, undefined)
     if (snapshot === undefined) return false
     const keepAfter = kept === 'all' ? head.compactedVersion : version
-    if (kept !== 'all')
-      await keptVersions?.beforeCut({ head, keepAfter, snapshot, isAutomatic: isBackground === true && kept > 0 })
+    if (kept !== 'all') {
+      const isAutomatic = isBackground === true && kept > 0
+      await keptVersions?.beforeCut({ head, keepAfter, snapshot, isAutomatic, log, snapshotAt })
+    }
     await store.compact(key, snapshot, keepAfter)
     onDone(key, snapshot, keepAfter)
     return true

@@ -1,6 +1,6 @@
 /** The port for versions that outlive the log. `features/history` implements it. */
 import type { Doc } from '@joinery/core'
-import type { DocumentHead, DocumentKey, OnDamaged, StoredSnapshot } from '@joinery/sync'
+import type { DocumentHead, DocumentKey, OnDamaged, Store, StoredSnapshot } from '@joinery/sync'
 
 /** A compaction that is about to happen. */
 export interface Cut {
@@ -9,6 +9,13 @@ export interface Cut {
   readonly snapshot: StoredSnapshot
   /** Nobody has asked for the history to be removed. */
   readonly isAutomatic: boolean
+  /** Reads the log of the document. What the compaction has read already comes from memory. */
+  readonly log: Store['log']
+  /**
+   * Builds the snapshot of a version that is cut, in the compaction thread if it is large. Starts at `earlier` if
+   * given. Resolves to undefined if the log no longer leads to the version. One call at a time.
+   */
+  snapshotAt(version: number, earlier: StoredSnapshot | undefined): Promise<StoredSnapshot | undefined>
 }
 
 export interface KeptVersions {

@@ -50,7 +50,11 @@ export type ServiceLimits = { readonly [Name in keyof typeof serviceLimits]: num
 
 /** Interval between the commits of a document while several clients write to it at once. A single writer never waits. */
 export const commitGatherMsMax = 5
-/** Size of a stored snapshot from which its document is compacted in a worker thread. Smaller ones cause no long pause. */
-export const compactionThreadBytesMin = 65_536
+/** Size of a snapshot and the changes after it from which they are compacted in a worker thread. */
+export const compactionThreadBytesMin = 16_384
+/** Log entries that a compaction reads at a time. Edits wait for one such page, about half a millisecond. */
+export const compactionPageEntriesMax = 64
+/** Log entries that a compaction keeps in memory for its checkpoints. Further ones are read twice. */
+export const compactionLogBytesMax = 8_388_608
 /** The compaction thread ends after this long without work, which frees its memory. */
 export const compactionThreadIdleMsMax = 60_000

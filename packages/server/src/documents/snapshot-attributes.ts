@@ -39,11 +39,15 @@ export function readSnapshotAttributes(text: string): SnapshotAttributes {
   return { arrivals: Arrivals.of(read.arrivals, owners), chain }
 }
 
-/** The chain alone, without the work of indexing the arrivals; undefined for old snapshots. */
+/** Precedes the last member of what is written. No string contains it, because quotes are escaped there. */
+const BEFORE_CHAIN = ',"chain":'
+
+/** The chain alone, without the work of parsing the arrivals; undefined for old snapshots. */
 export function readSnapshotChain(text: string): ReturnType<Doc['chain']> | undefined {
-  const read = JSON.parse(text) as Written | ArrivalsJson
-  if (!isWritten(read)) return undefined
-  return Object.entries(read.chain).map(([actor, [counter, check]]) => ({ actor: actor as ActorId, counter, check }))
+  const at = text.lastIndexOf(BEFORE_CHAIN)
+  if (at < 0) return undefined
+  const { chain } = JSON.parse(`{${text.slice(at + 1)}`) as Pick<Written, 'chain'>
+  return Object.entries(chain).map(([actor, [counter, check]]) => ({ actor: actor as ActorId, counter, check }))
 }
 
 function isWritten(read: Written | ArrivalsJson): read is Written {

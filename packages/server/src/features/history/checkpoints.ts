@@ -1,8 +1,8 @@
 /** Takes checkpoints from the part of a log that a compaction is about to cut, and thins out the stored ones. */
-import { type DocumentHead, readLog, type Store } from '@joinery/sync'
+import { type DocumentHead, readLog, type Store, type StoredSnapshot } from '@joinery/sync'
 import { documentAttributes } from '../../documents/attributes.ts'
 import type { Cut } from '../../documents/kept-versions.ts'
-import type { DocumentLoader, LoadedDocument } from '../../documents/loaded-document.ts'
+import { compactionPageEntriesMax } from '../../documents/limits.ts'
 import { othersTurn } from '../../documents/others-turn.ts'
 import type { VersionAuthor } from '../../versions.ts'
 import type { HistoryLimits } from './limits.ts'
@@ -14,14 +14,11 @@ import { type Checkpoint, hasAuthor, isSamePeriod, MINUTE_MS, thin } from './thi
 export interface CheckpointOptions {
   readonly store: Store
   readonly slots: Slots
-  readonly loader: DocumentLoader
   readonly limits: HistoryLimits
   readonly nowMs: () => number
   /** Whether a tenant may use so many more bytes for checkpoints. */
   readonly hasRoom: (tenant: string, bytes: number) => Promise<boolean>
 }
-
-const PAGE = 1_000
 
 /** Returns whether it stored any. Throws `STORE_CONFLICT` if another server does the same. */
 export async function takeCheckpoints(options: CheckpointOptions, cut: Cut): Promise<boolean> {
@@ -33,21 +30,18 @@ export async function takeCheckpoints(options: CheckpointOptions, cut: Cut): Pro
     .filter((kept) => !isLost(kept))
     .sort((a, b) => a.version - b.version)
   const newest = stored.at(-1)
-  const candidates = await candidatesOf(options.store, cut, newest?.version ?? 0)
+  const candidates = await candidatesOf(cut, newest?.version ?? 0)
   if (newest !== undefined && candidates.every((candidate) => addsNothing(candidate, newest))) return false
   const wanted = thin([...stored, ...candidates], nowMs(), limits)
-  let past: LoadedDocument | undefined
+  let snapshot: StoredSnapshot | undefined
   for (const checkpoint of wanted.filter(({ version }) => version > (newest?.version ?? 0))) {
     const { version } = checkpoint
-    let snapshot = cut.snapshot.bytes
-    if (version !== cut.snapshot.version) {
-      past = await (past ? options.loader.advance(past, version) : options.loader.at(head, version))
-      // Another server has compacted the log, and has taken the checkpoints.
-      if (past?.doc === undefined) break
-      snapshot = past.doc.snapshot()
-    }
-    if (!(await hasRoom(head.key.tenant, snapshot.length))) break
-    await slots.add(await slots.read(head.key), head, { ...checkpoint, bytes: snapshot.length }, snapshot)
+    snapshot = version === cut.snapshot.version ? cut.snapshot : await cut.snapshotAt(version, snapshot)
+    // Another server has compacted the log, and has taken the checkpoints.
+    if (snapshot === undefined) break
+    const { bytes } = snapshot
+    if (!(await hasRoom(head.key.tenant, bytes.length))) break
+    await slots.add(await slots.read(head.key), head, { ...checkpoint, bytes: bytes.length }, bytes)
   }
   return true
 }
@@ -58,13 +52,15 @@ function addsNothing({ untilMs, authors }: Checkpoint, newest: Checkpoint): bool
 }
 
 /** The last version of each minute, and the last that is cut. Their sizes are estimates. */
-async function candidatesOf(store: Store, { head, keepAfter, snapshot }: Cut, after: number): Promise<Checkpoint[]> {
+async function candidatesOf(cut: Cut, after: number): Promise<Checkpoint[]> {
+  const { head, keepAfter, snapshot } = cut
   const candidates: Checkpoint[] = []
   const begin = Math.max(after, head.compactedVersion, documentAttributes(head).base)
   let last: { readonly version: number; readonly atMs: number } | undefined
   let authors: VersionAuthor[] = []
-  for (let from = begin; from <= keepAfter; from += PAGE) {
-    const log = await readLog(store, head, { after: from, upTo: Math.min(keepAfter + 1, from + PAGE) })
+  for (let from = begin; from <= keepAfter; from += compactionPageEntriesMax) {
+    const upTo = Math.min(keepAfter + 1, from + compactionPageEntriesMax)
+    const log = await readLog(cut, head, { after: from, upTo })
     // Another server has compacted it.
     if (log === undefined) return []
     for (const entry of log) {

@@ -19,7 +19,7 @@ export function openHistory(parts: HistoryParts, given: Partial<HistoryLimits> =
     return limit === undefined || !(await quotas?.excess(tenant, { documents: 0, bytes: bytes + limit.max / 2 }))
   }
   const takesCheckpoints = parts.limits.historyVersionsMin > 0 && limits.checkpointKeptMs > 0
-  const keeper = new Keeper({ store, slots, loader, limits, nowMs, hasRoom, takesCheckpoints, onWarning })
+  const keeper = new Keeper({ store, slots, limits, nowMs, hasRoom, takesCheckpoints, onWarning })
   const sweep = (): void => {
     void keeper.sweep()
     cancel = scheduler.after(limits.versionSweepMs, sweep)

@@ -1,0 +1,33 @@
+/** Lets the snapshot and the checkpoints of one compaction share a single read of the log. */
+import type { LogEntry, Store } from '@joinery/sync'
+import { compactionLogBytesMax } from '../documents/limits.ts'
+
+/**
+ * Reads the log of one document, and remembers its entries up to a version. Later ones always come from the store, so
+ * a reader still notices if the document was erased or deleted meanwhile. A page may be shorter than its limit.
+ */
+export function rememberedLog(store: Pick<Store, 'log'>, upTo: number): Store['log'] {
+  const entries = new Map<number, LogEntry>()
+  let bytes = 0
+  const remember = (entry: LogEntry): void => {
+    bytes += entry.change.length + entry.attributes.length
+    if (entry.version <= upTo && bytes <= compactionLogBytesMax) entries.set(entry.version, entry)
+  }
+  return async (key, range) => {
+    const known = pageOf(entries, range)
+    if (known.length > 0) return known
+    const page = await store.log(key, range)
+    for (const entry of page) remember(entry)
+    return page
+  }
+}
+
+function pageOf(entries: ReadonlyMap<number, LogEntry>, { after, limit }: Parameters<Store['log']>[1]): LogEntry[] {
+  const page: LogEntry[] = []
+  while (page.length < limit) {
+    const entry = entries.get(after + page.length + 1)
+    if (entry === undefined) break
+    page.push(entry)
+  }
+  return page
+}
