@@ -58,18 +58,21 @@ const queries: Readonly<Record<QueryName | UnindexedQuery | UsageQuery, string>>
   unindexedFirstEntry: `${firstEntry} WHERE entry > ? AND documents.${ofDocument} ORDER BY entry LIMIT ?`,
 }
 
+/** `OR FAIL` spares a statement with triggers its own journal. After a failure the whole transaction is rolled back. */
 const others = {
   begin: 'BEGIN IMMEDIATE',
   commit: 'COMMIT',
   rollback: 'ROLLBACK',
-  saveCounters: 'UPDATE store SET transactions = ?, last_position = ?, indexed_to = ?',
+  saveCounters: 'UPDATE OR FAIL store SET transactions = ?, last_position = ?, indexed_to = ?',
 
   addTenant: 'INSERT OR IGNORE INTO tenants (name) VALUES (?)',
   tenant: 'SELECT tenant FROM tenants WHERE name = ?',
 
-  appendDocument: `UPDATE documents SET version = ?, checksum = checksum + ?
-    WHERE tenant = (SELECT tenant FROM tenants WHERE name = ?) AND id = ? AND version = ? AND deleted = 0 AND incarnation = ?
-    RETURNING document, tenant`,
+  // Two statements, because `RETURNING` makes SQLite open a temporary table each time.
+  appendable: `SELECT document, tenant FROM documents
+    WHERE tenant = (SELECT tenant FROM tenants WHERE name = ?) AND id = ?
+    AND version = ? AND deleted = 0 AND incarnation = ?`,
+  appendDocument: 'UPDATE OR FAIL documents SET version = ?, checksum = checksum + ? WHERE document = ?',
   addDocument: `INSERT INTO documents
     (version, deleted, snapshot_version, compacted_version, incarnation, attributes, checksum, document, tenant, id)
     VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,

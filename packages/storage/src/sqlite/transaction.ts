@@ -41,10 +41,12 @@ export class SqliteTransaction implements Transaction {
 
   append({ key, incarnation, expectedVersion, entries }: Commit): boolean {
     const { tenant, id } = key
-    const version = expectedVersion + entries.length
-    const { appendDocument: append } = this.#context.statements
-    const row = append.get(version, entries.length, toBytes(tenant), toBytes(id), expectedVersion, toBytes(incarnation))
-    this.#found(tenant, row as Numbers | undefined)
+    const { appendable, appendDocument } = this.#context.statements
+    const row = appendable.get(toBytes(tenant), toBytes(id), expectedVersion, toBytes(incarnation)) as
+      | Numbers
+      | undefined
+    this.#found(tenant, row)
+    if (row) appendDocument.run(expectedVersion + entries.length, entries.length, row.document)
     return row !== undefined
   }
 
