@@ -11,6 +11,7 @@ import { watchedStore } from '../damage/watched-store.ts'
 import type { DocumentService } from '../document-service.ts'
 import { Collections, type CollectionsOptions } from '../documents/collections.ts'
 import { Committer } from '../documents/commit.ts'
+import { commitPaces } from '../documents/commit-pace.ts'
 import { Compactor, type CompactorOptions } from '../documents/compactor.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { Directories, type DirectoriesOptions } from '../documents/directories.ts'
@@ -123,6 +124,7 @@ export function assemble(options: DocumentServiceOptions): Parts {
       previews,
       late: new ForwardedEdits(new LateChanges({ store, pasts, nowMs, onWarning }), { store, nowMs, onWarning }),
       commit: (key, write) => committer.commit(key, write),
+      paceOfDocument: commitPaces(store),
       isDraining: () => live.draining,
       remainsOf: async (key, copy) => ((await isLeftOut(store, key, copy)) ? () => true : keptVersions?.heldFor(key)),
     },

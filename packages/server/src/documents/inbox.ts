@@ -21,7 +21,7 @@ import { type Excess, sessionRefusalOf } from '../quotas/refusals.ts'
 import type { EditTracer } from '../tracing/edit-tracer.ts'
 import type { DocumentType } from '../types.ts'
 import { type AdmitOptions, admitAll, type Batch, type Decision } from './admit.ts'
-import { CommitPace } from './commit-pace.ts'
+import type { CommitPace } from './commit-pace.ts'
 import type { LoadedDocument } from './loaded-document.ts'
 import type { Commit, Outcome, WriteTask } from './outcome.ts'
 import type { Previews } from './previews.ts'
@@ -45,6 +45,7 @@ export interface InboxOptions {
   readonly quotas: Quotas | undefined
   readonly tracer: EditTracer | undefined
   readonly commit: Commit
+  readonly paceOfDocument: () => CommitPace
   readonly previews: Previews
   readonly late: Repairs
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
@@ -72,7 +73,7 @@ export class Inbox {
   readonly #document: InboxDocument
   readonly #options: InboxOptions
   readonly #batches: WaitingBatch[] = []
-  readonly #pace = new CommitPace()
+  readonly #pace: CommitPace
   /** Known after the first commit. */
   #type: DocumentType | undefined
   #changes = 0
@@ -86,6 +87,7 @@ export class Inbox {
   constructor(document: InboxDocument, options: InboxOptions) {
     this.#document = document
     this.#options = options
+    this.#pace = options.paceOfDocument()
   }
 
   /** Changes that wait to be stored. */
@@ -218,10 +220,10 @@ export class Inbox {
   async #storeAll(): Promise<void> {
     this.#isStoring = true
     while (this.#batches.length > 0) {
-      const pause = this.#pace.begin()
-      await this.#store(this.#take())
-      if (this.#batches.length === 0) this.#pace.idle()
+      const { pause } = this.#pace
       if (pause !== undefined && this.#changes < this.#options.limits.commitChangesMax) await pause
+      this.#pace.begin()
+      await this.#store(this.#take())
     }
     this.#isStoring = false
   }
@@ -240,6 +242,7 @@ export class Inbox {
 
   async #store(batches: readonly WaitingBatch[]): Promise<void> {
     const verdicts = await this.#verdictsOf(batches)
+    this.#pace.settled(batches.length)
     for (const [i, batch] of batches.entries()) this.#answer(batch, verdicts[i] as Verdict)
   }
 

@@ -48,8 +48,8 @@ export const serviceLimits = {
 
 export type ServiceLimits = { readonly [Name in keyof typeof serviceLimits]: number }
 
-/** Interval between the commits of a document while several clients write to it at once. A single writer never waits. */
-export const commitGatherMsMax = 5
+/** Interval between rounds of commits while several clients write at once. A single writer never waits. */
+export const commitGatherMsMax = 4
 /** Size of a snapshot and the changes after it from which they are compacted in a worker thread. */
 export const compactionThreadBytesMin = 16_384
 /** Log entries that a compaction reads at a time. Edits wait for one such page, about half a millisecond. */

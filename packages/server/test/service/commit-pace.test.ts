@@ -1,8 +1,8 @@
-/** Clients that write to one document at once share commits. The tests decide when a pause ends. */
+/** Clients that write at once share commits. The tests decide when a pause ends. */
 import { Doc, defineSchema, encodeBundle, HybridClock, text } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import { memoryStore } from '@joinery/storage/memory'
-import { sessionLimits } from '@joinery/sync'
+import { type Store, sessionLimits } from '@joinery/sync'
 import { expect, test, vi } from 'vitest'
 import { othersTurn } from '../../src/documents/others-turn.ts'
 import { NOW_MS, testService } from '../http/harness.ts'
@@ -15,15 +15,14 @@ vi.mock('node:timers/promises', async (original) => ({
 
 const schema = defineSchema({ body: text() })
 
-async function start() {
+async function start(store: Store = memoryStore()) {
   pauses.length = 0
-  const store = memoryStore()
   const service = testService(store)
-  async function writer(node: string) {
+  async function writer(node: string, id = 'd') {
     const principal = { tenant: 't', node }
     const actor = { id: newActor(node).id, clock: new HybridClock(() => NOW_MS) }
     const doc = new Doc({ actor, incarnation: 'life', schema })
-    const wanted = { id: 'd', type: 'doc', actor: actor.id, from: { by: 'nothing' } } as const
+    const wanted = { id, type: 'doc', actor: actor.id, from: { by: 'nothing' } } as const
     const { document } = await service.live.open(principal, wanted)
     const write = (length = 1) => {
       const payload = encodeBundle(Array.from({ length }, () => doc.change(({ body }) => body.insert(0, 'x'))!))
@@ -32,7 +31,7 @@ async function start() {
     return Object.assign(write, { feed: document.feed })
   }
   const stored = async () => (await store.head({ tenant: 't', id: 'd' }))?.version
-  return { service, stored, anna: await writer('anna'), ben: await writer('ben') }
+  return { service, stored, writer, anna: await writer('anna'), ben: await writer('ben') }
 }
 
 test('one writer, and writers who take turns, never wait', async () => {
@@ -56,6 +55,31 @@ test('edits during a pause share a commit, and nobody sees them before it', asyn
   expect([await stored(), anna.feed.head]).toEqual([2, 2])
   pauses.pop()?.()
   expect((await Promise.all(verdicts)).map(({ version }) => version)).toEqual([5, 5, 5])
+})
+
+test('documents share rounds, so two edits of one of them wait for one commit', async () => {
+  const store = memoryStore()
+  const { anna, ben, writer } = await start(store)
+  const cleo = await writer('cleo', 'other')
+  await Promise.all([anna(), ben()])
+  const commits = vi.spyOn(store, 'commit')
+  const verdicts = []
+  for (const write of [cleo, anna, cleo]) {
+    verdicts.push(write())
+    await othersTurn()
+  }
+  expect(commits).not.toHaveBeenCalled()
+  pauses.pop()?.()
+  expect((await Promise.all(verdicts)).map(({ version }) => version)).toEqual([2, 3, 2])
+  expect(commits).toHaveBeenCalledTimes(2)
+})
+
+test('on a store for several servers, a document does not wait for the rounds of another', async () => {
+  const { anna, ben, writer } = await start(Object.assign(memoryStore(), { watch: () => () => {} }))
+  const cleo = await writer('cleo', 'other')
+  await Promise.all([anna(), ben()])
+  expect(await cleo()).toMatchObject({ version: 1 })
+  expect(pauses).toHaveLength(1)
 })
 
 test('pauses end when one writer is left', async () => {
