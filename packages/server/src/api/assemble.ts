@@ -16,7 +16,7 @@ import { Compactor, type CompactorOptions } from '../documents/compactor.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { Directories, type DirectoriesOptions } from '../documents/directories.ts'
 import { type ServiceLimits, serviceLimits } from '../documents/limits.ts'
-import { DocumentLoader, type LoadedDocument } from '../documents/loaded-document.ts'
+import { DocumentLoader, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
 import { followOtherServers } from '../documents/other-servers.ts'
 import { PastStates } from '../documents/past-states.ts'
 import { Previews } from '../documents/previews.ts'
@@ -108,7 +108,7 @@ export function assemble(options: DocumentServiceOptions): Parts {
   })
   const presence = new Budget(sessions.presenceTotalBytesMax, sessions.presenceTenantBytesMax)
   const shared = { ...context, limits: sessions, scheduler, gate, transfers, presence, lease }
-  const newDocument = (incarnation = options.newIncarnation()): Doc => new Doc({ actor, incarnation })
+  const newDocument = (incarnation = options.newIncarnation()): Doc => new Doc({ actor, incarnation, ...RESIDENT })
   const previews = new Previews({
     newDocument,
     registry: { load: (key) => registry.load(key), locked: (key, task) => registry.locked(key, task) },

@@ -6,7 +6,7 @@ import { documentAttributes, grantsOf, loggedOperation, stateOf } from '../docum
 import type { Committer } from '../documents/commit.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
-import type { ExistingDocument, LoadedDocument } from '../documents/loaded-document.ts'
+import { type ExistingDocument, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
 import { newHead } from '../documents/outcome.ts'
 import type { PastStates } from '../documents/past-states.ts'
 import type { Previews } from '../documents/previews.ts'
@@ -236,7 +236,7 @@ export class Writer {
 
   #newDocument(): Doc {
     const { actor, newIncarnation } = this.#options
-    return new Doc({ actor, incarnation: newIncarnation() })
+    return new Doc({ actor, incarnation: newIncarnation(), ...RESIDENT })
   }
 }
 

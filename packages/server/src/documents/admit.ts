@@ -34,7 +34,7 @@ import type { DocumentType } from '../types.ts'
 import { Arrivals } from './arrivals.ts'
 import { type Arrived, documentAttributes, grantsOf, suspendedOf, writeEntryAttributes } from './attributes.ts'
 import { bindAuthor, checkAuthor, checkMigration } from './author.ts'
-import type { LoadedDocument } from './loaded-document.ts'
+import { type LoadedDocument, RESIDENT } from './loaded-document.ts'
 import type { Outcome } from './outcome.ts'
 import { hasWritten, isServerActor, type RecoveryTurn, recover } from './recovery.ts'
 import { successorOf } from './successor.ts'
@@ -135,7 +135,8 @@ export function admitAll(
 
 /** A lost document may have changes of this server's actor, which would refuse them as a fork of its own history. */
 function afterLoss(doc: Doc, lossAt: number | undefined): Doc {
-  return lossAt === undefined ? doc : new Doc({ actor: successorOf(doc.actor, lossAt), incarnation: doc.incarnation })
+  if (lossAt === undefined) return doc
+  return new Doc({ actor: successorOf(doc.actor, lossAt), incarnation: doc.incarnation, ...RESIDENT })
 }
 
 interface FirstChange {

@@ -13,6 +13,7 @@ import {
   SessionRefusal,
   type Store,
 } from '@joinery/sync'
+import { vectorCatchUpBytesMax } from './limits.ts'
 import type { FoundDocument, LoadedDocument } from './loaded-document.ts'
 import { isMigratedAgain } from './lost-migrations.ts'
 import { actorOf } from './session-refusal.ts'
@@ -159,7 +160,7 @@ export class CatchUps {
     if (order === 'equal' || order === 'before') return { payload: NOTHING, version, transfer: '' }
     // Without a name the transfer cannot be resumed: a version vector does not identify the payload.
     const payload = doc.changesSince(vector)
-    return payload && { payload, version, transfer: '' }
+    return payload && payload.length <= vectorCatchUpBytesMax ? { payload, version, transfer: '' } : undefined
   }
 
   /** The document, possibly without its last changes, at a later version than the client has. */

@@ -56,6 +56,12 @@ const TURN = 50
 /** Size of an empty document in memory. */
 export const EMPTY_BYTES = 2_000
 
+/**
+ * Options of a document that takes writes. Compactions shorten its log (`shorten-log.ts`). With the engine's usual
+ * limit, a busy document would encode a snapshot between two of them, in the middle of an edit.
+ */
+export const RESIDENT = { history: true } as const
+
 /** Reads earlier versions of documents. */
 export class PastLoader {
   readonly #store: Pick<Store, 'log' | 'snapshot'>
@@ -145,8 +151,8 @@ export class DocumentLoader extends PastLoader {
     for (const entry of log) noteArrival(arrivals, entry)
     const blocks = blocksOf(content)
     const { incarnation } = head
-    const actor = this.actors.of(head)
-    const doc = blocks.length === 0 ? new Doc({ actor, incarnation }) : Doc.load(blocks, { actor })
+    const options = { actor: this.actors.of(head), ...RESIDENT }
+    const doc = blocks.length === 0 ? new Doc({ incarnation, ...options }) : Doc.load(blocks, options)
     const bytes = blocks.reduce((sum, block) => sum + block.length, EMPTY_BYTES)
     return { head, doc, arrivals, bytes }
   }

@@ -47,8 +47,14 @@ test.each([OF_LIBRARY, 'cli/dist/compaction-worker.js'])('%s builds the same sna
 
 test('a small document stays on the main thread', async () => {
   const { job, log, thread, onMainThread } = await prepare(OF_LIBRARY, 10)
-  await thread.build(job, log)
+  await thread.build({ ...job, version: 100 }, log)
   expect(onMainThread).toHaveBeenCalledOnce()
+})
+
+test('a long log after a small snapshot goes to the thread', async () => {
+  const { job, log, expected, thread, onMainThread } = await prepare(OF_LIBRARY, 10)
+  expect(await thread.build(job, log)).toEqual(expected)
+  expect(onMainThread).not.toHaveBeenCalled()
 })
 
 test('errors keep their class, and later jobs still use a thread', async () => {
