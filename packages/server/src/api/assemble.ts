@@ -101,11 +101,8 @@ export function assemble(options: DocumentServiceOptions): Parts {
   const { pastBytesMax: bytesMax, residentIdleMsMax: idleMsMax } = limits
   const pastStates = new RecentlyUsed<LoadedDocument>({ bytesMax, idleMsMax, nowMs })
   const pasts = new PastStates(loader, pastStates)
-  const transfers = new TransferCache({
-    bytesMax: sessions.transferBytesMax,
-    idleMsMax: sessions.transferIdleMsMax,
-    nowMs: () => scheduler.nowMs(),
-  })
+  const transferLimits = { bytesMax: sessions.transferBytesMax, idleMsMax: sessions.transferIdleMsMax }
+  const transfers = new TransferCache({ ...transferLimits, nowMs: () => scheduler.nowMs() })
   const presence = new Budget(sessions.presenceTotalBytesMax, sessions.presenceTenantBytesMax)
   const shared = { ...context, limits: sessions, scheduler, gate, transfers, presence, lease }
   const newDocument = (incarnation = options.newIncarnation()): Doc => new Doc({ actor, incarnation, ...RESIDENT })

@@ -48,8 +48,8 @@ export class CommitPace {
 }
 
 /**
- * Returns a function that gives a document its pace. All documents share one, unless several servers can use the store:
- * such a store gathers for longer than a round, and waiting for both would only add delay.
+ * Returns a function that gives a document its pace. All share one, unless several servers can use the store: such a
+ * store gathers for longer than a round, and waiting for both would only add delay.
  */
 export function commitPaces(store: Pick<Store, 'watch'>): () => CommitPace {
   const shared = store.watch === undefined ? new CommitPace() : undefined

@@ -49,8 +49,8 @@ export const serviceLimits = {
 export type ServiceLimits = { readonly [Name in keyof typeof serviceLimits]: number }
 
 /** Interval between rounds of commits while several clients write at once. A single writer never waits. */
-export const commitGatherMsMax = 4
-/** Changes that a client is sent after its version vector. If it lacks more, it gets a snapshot, which can be resumed. */
+export const commitGatherMsMax = 5
+/** Changes that a client is sent after its version vector. If it lacks more, it gets a snapshot. */
 export const vectorCatchUpBytesMax = 4_194_304
 /** Size of a snapshot and the changes after it from which they are compacted in a worker thread. */
 export const compactionThreadBytesMin = 16_384

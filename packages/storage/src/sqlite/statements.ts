@@ -58,7 +58,7 @@ const queries: Readonly<Record<QueryName | UnindexedQuery | UsageQuery, string>>
   unindexedFirstEntry: `${firstEntry} WHERE entry > ? AND documents.${ofDocument} ORDER BY entry LIMIT ?`,
 }
 
-/** `OR FAIL` spares a statement with triggers its own journal. After a failure the whole transaction is rolled back. */
+/** `OR FAIL` spares a statement with triggers its own journal. A failure rolls back the whole transaction. */
 const others = {
   begin: 'BEGIN IMMEDIATE',
   commit: 'COMMIT',
