@@ -11,11 +11,12 @@ import { watchedStore } from '../damage/watched-store.ts'
 import type { DocumentService } from '../document-service.ts'
 import { Collections, type CollectionsOptions } from '../documents/collections.ts'
 import { Committer } from '../documents/commit.ts'
+import { commitPaces } from '../documents/commit-pace.ts'
 import { Compactor, type CompactorOptions } from '../documents/compactor.ts'
 import type { ServiceContext } from '../documents/context.ts'
 import { Directories, type DirectoriesOptions } from '../documents/directories.ts'
 import { type ServiceLimits, serviceLimits } from '../documents/limits.ts'
-import { DocumentLoader, type LoadedDocument } from '../documents/loaded-document.ts'
+import { DocumentLoader, type LoadedDocument, RESIDENT } from '../documents/loaded-document.ts'
 import { followOtherServers } from '../documents/other-servers.ts'
 import { PastStates } from '../documents/past-states.ts'
 import { Previews } from '../documents/previews.ts'
@@ -100,14 +101,11 @@ export function assemble(options: DocumentServiceOptions): Parts {
   const { pastBytesMax: bytesMax, residentIdleMsMax: idleMsMax } = limits
   const pastStates = new RecentlyUsed<LoadedDocument>({ bytesMax, idleMsMax, nowMs })
   const pasts = new PastStates(loader, pastStates)
-  const transfers = new TransferCache({
-    bytesMax: sessions.transferBytesMax,
-    idleMsMax: sessions.transferIdleMsMax,
-    nowMs: () => scheduler.nowMs(),
-  })
+  const transferLimits = { bytesMax: sessions.transferBytesMax, idleMsMax: sessions.transferIdleMsMax }
+  const transfers = new TransferCache({ ...transferLimits, nowMs: () => scheduler.nowMs() })
   const presence = new Budget(sessions.presenceTotalBytesMax, sessions.presenceTenantBytesMax)
   const shared = { ...context, limits: sessions, scheduler, gate, transfers, presence, lease }
-  const newDocument = (incarnation = options.newIncarnation()): Doc => new Doc({ actor, incarnation })
+  const newDocument = (incarnation = options.newIncarnation()): Doc => new Doc({ actor, incarnation, ...RESIDENT })
   const previews = new Previews({
     newDocument,
     registry: { load: (key) => registry.load(key), locked: (key, task) => registry.locked(key, task) },
@@ -123,6 +121,7 @@ export function assemble(options: DocumentServiceOptions): Parts {
       previews,
       late: new ForwardedEdits(new LateChanges({ store, pasts, nowMs, onWarning }), { store, nowMs, onWarning }),
       commit: (key, write) => committer.commit(key, write),
+      paceOfDocument: commitPaces(store),
       isDraining: () => live.draining,
       remainsOf: async (key, copy) => ((await isLeftOut(store, key, copy)) ? () => true : keptVersions?.heldFor(key)),
     },
