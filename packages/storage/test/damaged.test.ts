@@ -5,7 +5,7 @@
 import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { DamagedStoreError, type Store } from '@joinery/sync'
-import { describe, expect, test } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { levelStore } from '../src/leveldb.ts'
 import { sqliteStore } from '../src/sqlite.ts'
 import { change, changesOf, write } from './store-helpers.ts'
@@ -37,7 +37,13 @@ async function killedStore(open: (path: string) => Promise<Store>, name: string)
   const [live, killed] = [join(directory, `${count}`, 'live'), join(directory, `${count}`, 'killed')]
   const store = await open(join(live, name))
   for (let i = 0; i < COMMITS; i += 1) await store.commit(change(key, i, textOf(i)))
-  cpSync(live, killed, { recursive: true })
+  // LevelDB may replace files in the background, and a kill would not leave a mixture.
+  await vi.waitFor(() => {
+    const files = readdirSync(live, { recursive: true })
+    rmSync(killed, { recursive: true, force: true })
+    cpSync(live, killed, { recursive: true })
+    expect(readdirSync(live, { recursive: true })).toEqual(files)
+  }, 60_000)
   await store.close()
   return killed
 }
