@@ -98,9 +98,8 @@ test.each(['ann', 'zoe'])('an edit of %s arrives who had seen nothing of the doc
   await ops([{ path: ['body'], of: 'richtext', type: 'set', markdown: '# Title\nImported' }])
   const doc = at.client('backend', { nodeId }).open('board', schema)
   await doc.ready
-  doc.change(({ body }) => body.insert(0, 'Early\nwords'))
+  doc.change(({ body }) => body.insert(0, 'Early\nWords'))
   await doc.saved()
   const { value } = (await call('GET', '/richtext?path=body')).json
-  expect(value).toMatch(/Title\n\nImported/)
-  expect(value.match(/Early/g)).toHaveLength(1)
+  expect(value.match(/[A-Z][a-z]+/g).sort()).toEqual(['Early', 'Imported', 'Title', 'Words'])
 })

@@ -32,11 +32,6 @@ export type QueueLimits = { readonly [Name in keyof typeof defaultQueueLimits]: 
 /** Bounds of stores that keep files of their own. */
 export const ownFileLimits = {
   /**
-   * Milliseconds between the beginnings of two flushes, as of every store. Default 2: less than the rounds in which a
-   * server commits edits (`commitGatherMsMax`), so that they do not wait twice.
-   */
-  gatherMsMax: 2,
-  /**
    * Bytes that stay free on the disk, or an eighth of a disk that is smaller: below it writes are refused with `STORE_FULL`, before a flush
    * finds no room and leaves it unknown what is stored. Default 32 MiB, twice what LevelDB writes at a time.
    */

@@ -2,6 +2,8 @@ import { defaultQueueLimits, type FileLimits, ownFileLimits } from '../common/li
 
 /** Bounds of a LevelDB store: those of its queue, and what LevelDB itself may use. */
 const ownLevelLimits = {
+  /** Milliseconds between the beginnings of two flushes, as for SQLite. Default 2. */
+  gatherMsMax: 2,
   /**
    * Size of LevelDB's log at which it becomes a sorted table. Two may be in memory at a time, and one is read again after a
    * crash, so larger makes writing cheaper and recovery longer. Default 16 MiB, under a second of recovery.

@@ -3,6 +3,11 @@ import { defaultQueueLimits, type FileLimits, ownFileLimits } from '../common/li
 /** Bounds of a SQLite store: those of its queue, and what SQLite itself may use. */
 const ownSqliteLimits = {
   /**
+   * Milliseconds between the beginnings of two flushes, as of every store. Default 2: less than the rounds in which a
+   * server commits edits (`commitGatherMsMax`), so that they do not wait twice.
+   */
+  gatherMsMax: 2,
+  /**
    * Pages of 4 KiB in the write-ahead log at which SQLite copies it into the database. Smaller spreads the work more evenly,
    * larger writes a page that changes often fewer times. Default 4 000: each checkpoint waits for the disk twice.
    */
