@@ -48,6 +48,8 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   /** The store that last refused something for good. */
   #refusedIn = ''
   #attempts = 0
+  /** Whether the role changed while edits were under way, so that their refusal may be for the former one. */
+  #isRegranted = false
   #held: string | undefined
   #cancelAttempt: (() => void) | undefined
   #isReady = false
@@ -342,11 +344,13 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
 
   /** What was refused for want of permission, or of lost changes, is sent again once they may be there. */
   #permitted(access: AccessState): void {
-    const isBack = this.access?.lacking && !access.lacking
-    const isReadmitted = this.access?.role === 'none'
+    const former = this.access
+    const isBack = former?.lacking && !access.lacking
+    const isReadmitted = former?.role === 'none'
     if (isReadmitted) this.#attempts = 0
     this.#copy.permit(access)
     if (isBack || (this.refusal?.code === 'permission_denied' && (isReadmitted || mayWrite(access)))) this.#retrySoon()
+    else if (former && former !== this.access) this.#isRegranted = this.pending > 0 && mayWrite(access)
   }
 
   #retrySoon(): void {
@@ -372,8 +376,13 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   #react(state: ReplicaState<S>, refusal: SessionRefusal): void {
     const { remote } = state
     if (state !== this.state || this.#closed || remote?.refusal !== refusal) return
-    const isEvicted = refusal.code === 'permission_denied' && !remote.followable
-    if (isEvicted) {
+    const isDenied = refusal.code === 'permission_denied'
+    if (isDenied && remote.followable && this.#isRegranted) {
+      this.#isRegranted = false
+      this.#subscription.retry()
+      return
+    }
+    if (isDenied && !remote.followable) {
       // Without a role, this device cannot find out whether another store has what it has.
       const lacking = state.synced && !this.#subscription.isSameStore ? UNCONFIRMED : this.access?.lacking
       this.#copy.permit({ role: 'none', fields: [], reason: refusal.message, lacking })

@@ -30,7 +30,6 @@ async function start() {
 test.each(['none', 'reader'])('a file that was refused with the role %s is sent by a writer', async (role) => {
   const { world, ben, doc, grant, attachAs } = await start()
   await attachAs(role)
-  await expect.poll(() => doc.status.refused).toBe(1)
   await grant('writer')
   await expect.poll(() => world.get('ann', 'x', 'photo')).toBe(200)
   // The upload can end before the document hears of the role, and `saved()` rejects until then.

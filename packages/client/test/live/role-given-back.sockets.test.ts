@@ -1,7 +1,10 @@
 /** An open document in which the user has no role learns of one by itself. */
 import { defineSchema, orSet } from '@joinery/core'
 import { systemHost } from '@joinery/http-client/common'
+import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { WebSocket } from 'ws'
+import { decodeAnyServerFrame } from '../../../sync/src/session/frame-codec.ts'
 import { startPeople } from '../../../server/test/live/people.ts'
 import type { Client, OpenDoc } from '../../src/index.ts'
 import { startProxy } from '../support/proxy.ts'
@@ -80,6 +83,44 @@ it('keeps its edits refused as a reader, and sends them as a writer', async () =
   await until(() => doc.access.role === 'reader' && doc.status.refused === 2, 'refused as a reader')
   await grant('writer')
   await until(isSent(doc), 'sent')
+})
+
+/** Holds back the first refusal until the next role arrives, and delivers both in one task. */
+function delayingRefusal(first: 'refusal' | 'role', onHeld: () => void): OpenWebSocket {
+  let held: unknown[] | undefined
+  let isDone = false
+  class Delaying extends WebSocket {
+    override emit(event: string, ...args: unknown[]): boolean {
+      const kind = event === 'message' && !isDone && decodeAnyServerFrame(new Uint8Array(args[0] as ArrayBuffer)).kind
+      if (kind === 'refused') {
+        held = args
+        onHeld()
+        return true
+      }
+      if (kind !== 'access' || held === undefined) return super.emit(event, ...args)
+      isDone = true
+      return (first === 'role' ? [args, held] : [held, args]).every((each) => super.emit(event, ...each))
+    }
+  }
+  return (url) => new Delaying(url) as unknown as WebSocketLike
+}
+
+it.each(['refusal', 'role'] as const)('sends an edit whose refusal crosses a new role, the %s first', async (first) => {
+  const { at, line, grant, disconnect } = await start()
+  await grant('writer')
+  const onHeld = vi.fn()
+  const client = at.client('anna', { url: line.url, openSocket: delayingRefusal(first, onHeld), limits: NEVER })
+  const doc = client.open('doc', schema)
+  await doc.loaded
+  await disconnect(client)
+  doc.change((root) => root.tags.add('a'))
+  await grant('reader')
+  line.restore()
+  client.connectNow()
+  await until(() => onHeld.mock.calls.length > 0, 'refused')
+  await grant('writer')
+  await until(isSent(doc), 'sent')
+  expect(doc.status.refused).toBe(0)
 })
 
 it('waits twice as long each time, up to the limit', async () => {
