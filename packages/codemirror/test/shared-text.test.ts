@@ -1,9 +1,9 @@
 // @vitest-environment jsdom
-import { EditorState, type Extension } from '@codemirror/state'
-import { EditorView } from '@codemirror/view'
+import { EditorState, type Extension, StateEffect } from '@codemirror/state'
+import { EditorView, runScopeHandlers } from '@codemirror/view'
 import { actorId, Doc, defineSchema, HybridClock, replicaId, text } from '@joinery/core'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { sharedText } from '../src/index.ts'
+import { sharedText, undoKeys } from '../src/index.ts'
 
 function open(stored: string, initial: string, extension: Extension = []) {
   const actor = { id: actorId(replicaId('a'), new Uint8Array(12)), clock: new HybridClock(() => 1) }
@@ -24,6 +24,26 @@ test('a filter binds the user, and lets the changes of others pass', async () =>
   doc.change(({ notes }) => notes.delete(0, 2))
   view.dispatch({ changes: { from: 0, to: 1 } })
   expect(both()).toEqual(['tle\nbody', 'tle\nbody'])
+})
+
+test('the keys of undo and redo put the caret behind the change', () => {
+  const { doc, view } = open(
+    'hello world',
+    'hello world',
+    EditorView.scrollHandler.of(() => true),
+  )
+  view.dispatch({ effects: StateEffect.appendConfig.of(undoKeys(doc.undoManager())) })
+  const press = (key: string): [string, number] => {
+    view.dispatch({ selection: { anchor: 0 } })
+    runScopeHandlers(view, new KeyboardEvent('keydown', { key, ctrlKey: true }), 'editor')
+    return [`${view.state.doc}`, view.state.selection.main.head]
+  }
+  view.dispatch({ changes: { from: 3, to: 5 } })
+  expect([press('z'), press('z'), press('y')]).toEqual([
+    ['hello world', 5],
+    ['hello world', 0],
+    ['hel world', 3],
+  ])
 })
 
 test('an edit before the editor shows the text deletes none of it', async () => {

@@ -6,7 +6,7 @@ import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Text } from '../types/text.ts'
 import { addHidden, closeBlocks, endUnitAt, insertBeforeUnit } from './block-ends.ts'
-import { type Block, MARKER, unitsOf } from './blocks.ts'
+import { areBreaks, type Block, MARKER, unitsOf } from './blocks.ts'
 import { ContainerMatch } from './containers.ts'
 import { formatChanges, type Knows } from './format-changes.ts'
 import type { FormatWriter, Wanted } from './format-writer.ts'
@@ -334,9 +334,12 @@ export class BlockWriter {
       inserted = MARKER + inserted.slice(0, -1)
       at -= 1
     }
+    // A converted line break goes behind the former one, so that concurrent typing at the end of the line stays in it.
+    const skipped = count === 1 && areBreaks(present.charAt(start), inserted) ? 1 : 0
     const run = (): void => {
-      if (count > 0) this.#text.delete(at, count)
-      if (inserted !== '') typeAt(this.#index, this.#formats, at, inserted, { isReformatted: true })
+      if (count > skipped) this.#text.delete(at, count)
+      if (inserted !== '') typeAt(this.#index, this.#formats, at + skipped, inserted, { isReformatted: true })
+      if (skipped > 0) this.#text.delete(at, count)
       closeBlocks(this.#text, at, inserted)
       const border = inserted.indexOf(MARKER)
       if (border >= 0) this.#placeBeside(place, at + border, at + inserted.length)

@@ -54,6 +54,9 @@ const BREAK = '\u2028'
 export const toUnits = (text: string): string => text.replaceAll('\n', BREAK)
 export const fromUnits = (units: string): string => units.replaceAll(BREAK, '\n')
 
+/** Whether two stored texts are the two forms of a line break: that of code, and an embed. */
+export const areBreaks = (a: string, b: string): boolean => (a === BREAK && b === EMBED) || (a === EMBED && b === BREAK)
+
 /** Reads a head that anybody may have written; undefined for what is none. */
 export function readHead(value: JsonValue | undefined): Required<NodeHead> | undefined {
   const { type, attrs } = (value ?? {}) as { readonly type?: unknown; readonly attrs?: unknown }

@@ -1,6 +1,6 @@
 /** One editor and its rich text: decides when each side gets the changes of the other. */
 import type { RichText } from '@joinery/core'
-import { arrangedView, hasOnlySeed, settleTables } from '@joinery/core/internal'
+import { arrangedView, settleTables } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { Transaction } from 'prosemirror-state'
 import { ReplaceStep, Transform } from 'prosemirror-transform'
@@ -12,8 +12,10 @@ import { separatingWriter } from '../write/first-block.ts'
 import { isFormatting, reactionTo, withoutTrailingNode } from '../write/reaction.ts'
 import { Rebase } from '../write/rebase.ts'
 import { RetypedWords } from '../write/retyped.ts'
+import { Bookmarks } from './bookmarks.ts'
 import { Caret, moveCaret, placeCaretAtStart, textEnds } from './caret.ts'
 import { keepDragCurrent } from './drag.ts'
+import { PluginValues } from './plugin-values.ts'
 import { readCaret } from './read-caret.ts'
 import { bindingAfter, dispatchRemote, isUndoable, markHandled, nextBatch, unhandled } from './transactions.ts'
 
@@ -67,9 +69,9 @@ export class Attachment {
   /** The position of the caret before the next edit, if nothing was selected. */
   #formerCaret: number | undefined
   #retyped = new RetypedWords()
+  #values = new PluginValues()
+  #bookmarks = new Bookmarks()
   #hasShown = false
-  /** Whether the editor has values of plugins that were not stored, because the text may be replaced. */
-  #hasHeldValues = false
   #isWriting = false
   #isDue = false
   #isOver = false
@@ -83,7 +85,8 @@ export class Attachment {
     if (former && former.#source === source && former.binding.doc === view.state.doc) {
       this.#binding = former.binding
       this.#hasShown = former.#hasShown
-      this.#hasHeldValues = former.#hasHeldValues
+      this.#values = former.#values
+      this.#bookmarks = former.#bookmarks
       this.#retyped = former.#retyped
     }
     markHandled(unhandled(view.state))
@@ -119,7 +122,7 @@ export class Attachment {
     if (!this.#flush(view.composing)) return
     if (!view.composing) {
       this.#separateWords()
-      this.#releaseValues()
+      if (this.#source.isLoaded && this.#values.release(this.text)) this.#binding = Binding.of(this.#binding.doc)
     }
     const { text } = this
     const { tr: rendered, binding } = this.#binding.render(text)
@@ -136,30 +139,22 @@ export class Attachment {
       // Text that undo restores at the caret goes before it.
       if (!isOwn || tr.mapping.mapResult(state.selection.head).deletedAcross)
         this.#caret?.restore(state, tr, binding, text)
-      if (isOwn && view.hasFocus?.()) moveCaret(tr)
+      if (isOwn && view.hasFocus?.()) this.#followChange(tr, binding)
       else if (state.storedMarks) tr.setStoredMarks(state.storedMarks)
       keepDragCurrent(view, tr, () => dispatchRemote(view, tr, binding))
     }
   }
 
+  #followChange(tr: Transaction, binding: Binding): void {
+    const selection = this.#bookmarks.take(tr, binding, this.text)
+    this.#bookmarks.add(this.#caret?.bookmark)
+    if (selection) tr.setSelection(selection).scrollIntoView()
+    else moveCaret(tr)
+  }
+
   #separateWords(): void {
     for (const cursor of this.#retyped.takeCollisions(this.text))
       this.#changeAutomatically((text) => text.insert(text.resolveCursor(cursor), ' '))
-  }
-
-  /** Whether a plugin's values must not be stored. They would create the document, or overwrite those of the server. */
-  #holdsValues(): boolean {
-    const { text } = this
-    const isSeed = hasOnlySeed(text)
-    this.#hasHeldValues ||= isSeed
-    return isSeed || isBlank(text)
-  }
-
-  /** Makes the next rendering remove held values. Their plugins then set them again, and they are stored. */
-  #releaseValues(): void {
-    if (!this.#hasHeldValues || !this.#source.isLoaded || hasOnlySeed(this.text)) return
-    this.#hasHeldValues = false
-    this.#binding = Binding.of(this.#binding.doc)
   }
 
   #changeAutomatically(mutate: (text: RichText) => void): void {
@@ -268,7 +263,7 @@ export class Attachment {
     const former = this.#binding.layout
     const { layout, hasValues } = reactionTo(former, edit, arrangedView(text))
     this.#binding = this.#binding.withLayout(layout)
-    if (!hasValues || this.#view.editable === false || this.#holdsValues()) return
+    if (!hasValues || this.#view.editable === false || this.#values.hold(this.text)) return
     this.#changeAutomatically((stored) => {
       // Empty cells have only now been stored, and have ids.
       const { first, end, blocks } = reactionTo(former, edit, stored)
@@ -289,7 +284,8 @@ export class Attachment {
     const stays = isAutomatic && !missed.docChanged
     this.#binding = stays ? present.withLayout(present.layout.withDoc(edit.doc)) : Binding.of(edit.doc)
     if (!stays) this.#showSoon()
-    if (isAutomatic && (!this.#source.mayWrite || this.#holdsValues())) return
+    if (isAutomatic && (!this.#source.mayWrite || this.#values.hold(this.text))) return
+    if (undo) this.#bookmarks.add(this.#caret?.bookmark)
     try {
       const rebase = missed.docChanged ? this.#rebase(transforms, outdated, present) : undefined
       const ends = textEnds(this.#view.state).map((position) => rebase?.map(position) ?? position)
@@ -352,9 +348,6 @@ export class Attachment {
     }
   }
 }
-
-/** Such a text may only be waiting for the server. */
-const isBlank = (text: RichText): boolean => text.length === 0 && text.slice(0, 1)[0]?.type === 'paragraph'
 
 const inserts = ({ steps }: Transform): boolean =>
   steps.some((step) => step instanceof ReplaceStep && step.slice.size > 0)

@@ -5,6 +5,7 @@ import { type EditorState, Selection, TextSelection, type Transaction } from 'pr
 import { ReplaceStep } from 'prosemirror-transform'
 import type { Binding } from '../binding.ts'
 import type { Pin } from '../write/rebase.ts'
+import { type Bookmark, positionsOf } from './bookmarks.ts'
 
 /** Anchor and head, as positions of the text. */
 export type Ends = readonly (number | undefined)[]
@@ -22,12 +23,12 @@ export class Caret {
   }
 
   #positions(binding: Binding, text: RichText): Ends {
-    try {
-      return this.#cursors.map((cursor) => binding.positionOf(text, text.resolveCursor(cursor)))
-    } catch {
-      // The text was replaced by one that does not know the cursors. The steps map the selection instead.
-      return []
-    }
+    return positionsOf(this.#cursors, binding, text)
+  }
+
+  get bookmark(): Bookmark {
+    const { parent: block, depth } = this.#state.selection.$head
+    return { cursors: this.#cursors, block, depth }
   }
 
   /** Where the caret was in an outdated document, and where it is in the present one. */

@@ -2,19 +2,21 @@
 import type { RichText } from '@joinery/core'
 import { copySuggestions, pasteSuggestions } from '@joinery/core/internal'
 import { suggestions } from '@joinery/core/suggestions'
-import { Mapping } from 'prosemirror-transform'
+import type { Node } from 'prosemirror-model'
+import { Mapping, ReplaceStep } from 'prosemirror-transform'
 import type { Binding } from '../binding.ts'
 import type { Edit } from '../write/edit.ts'
 import { type EditorRange, excerptOf, storedUnits } from './excerpt.ts'
 
 /** Runs the write of an edit, and returns its result. */
 export function keepingSuggestions(edit: Edit, before: Binding, text: RichText, write: () => Binding): Binding {
-  const range = blocksAround(edit, before)
+  const lineBreak = convertedBreak(edit, before)
+  const range = lineBreak ?? blocksAround(edit, before)
   if (range === undefined || suggestions(text).all.length === 0) return write()
   const excerpt = excerptOf(before.doc.content, [range]).filter(({ isBorder }) => !isBorder)
   const parts = copySuggestions(text, storedUnits(excerpt, before, text))
   const after = write()
-  const mapping = new Mapping(edit.steps.map((step) => step.getMap()))
+  const mapping = new Mapping(lineBreak ? [] : edit.steps.map((step) => step.getMap()))
   const units: (number | undefined)[] = []
   for (const offset of parts.flatMap(({ offsets }) => offsets)) {
     const { pos, deleted } = mapping.mapResult((excerpt[offset] as EditorRange).from)
@@ -22,6 +24,16 @@ export function keepingSuggestions(edit: Edit, before: Binding, text: RichText, 
   }
   pasteSuggestions(text, parts, units)
   return after
+}
+
+const isBreak = (node?: Node | null): boolean => node?.text === '\n' || node?.type.spec.linebreakReplacement === true
+
+/** The line break that an edit replaces with another kind, as when a paragraph becomes a code block. */
+function convertedBreak({ steps: [step, next] }: Edit, { doc }: Binding): EditorRange | undefined {
+  if (!(step instanceof ReplaceStep) || next || step.to - step.from !== 1 || step.slice.size !== 1) return undefined
+  return [doc.slice(step.from, step.to), step.slice].every(({ content }) => isBreak(content.firstChild))
+    ? step
+    : undefined
 }
 
 /** The blocks that an edit changes; undefined if that is at most one text block. */

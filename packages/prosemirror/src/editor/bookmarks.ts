@@ -1,0 +1,58 @@
+/**
+ * The selections from before the user's edits, for undo and redo to return to. An editor cannot see the steps of undo,
+ * so it recognises a selection by its block, which is again as it was.
+ */
+import type { RichText } from '@joinery/core'
+import { resolveRestored } from '@joinery/core/internal'
+import type { Node } from 'prosemirror-model'
+import { TextSelection, type Transaction } from 'prosemirror-state'
+import type { Binding } from '../binding.ts'
+
+export interface Bookmark {
+  /** Anchor and head. */
+  readonly cursors: readonly string[]
+  /** The text block of the head. */
+  readonly block: Node
+  readonly depth: number
+}
+
+/** Each keystroke takes one. Undo of earlier edits puts the caret behind the change. */
+const BOOKMARKS_MAX = 300
+
+export class Bookmarks {
+  readonly #all: Bookmark[] = []
+
+  add(bookmark: Bookmark | undefined): void {
+    if (bookmark && this.#all.push(bookmark) > BOOKMARKS_MAX) this.#all.shift()
+  }
+
+  /** Removes and returns the latest selection that is in the changed range, and whose block the transaction restores. */
+  take({ before, doc }: Transaction, binding: Binding, text: RichText): TextSelection | undefined {
+    const ends = [before.content.findDiffStart(doc.content), before.content.findDiffEnd(doc.content)?.b].map(Number)
+    for (const [i, { cursors, block, depth }] of [...this.#all.entries()].reverse()) {
+      const [anchor, head] = positionsOf(cursors, binding, text, resolveRestored)
+      if (anchor === undefined || head === undefined) continue
+      const $head = doc.resolve(head)
+      const isInRange = $head.end() >= Math.min(...ends) && $head.start() <= Math.max(...ends)
+      if (!isInRange || $head.depth !== depth || !$head.parent.eq(block)) continue
+      this.#all.splice(i, 1)
+      return TextSelection.create(doc, anchor, head)
+    }
+    return undefined
+  }
+}
+
+/** Returns no positions if the text was replaced by one that does not know the cursors. */
+export function positionsOf(
+  cursors: readonly string[],
+  binding: Binding,
+  text: RichText,
+  resolve = (rich: RichText, cursor: string): number => rich.resolveCursor(cursor),
+): (number | undefined)[] {
+  try {
+    return cursors.map((cursor) => binding.positionOf(text, resolve(text, cursor)))
+  } catch {
+    // The caller maps the selection through the steps instead.
+    return []
+  }
+}
