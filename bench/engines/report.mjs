@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { markdown } from '../lib/format.mjs'
 import { readResults } from './results.mjs'
-import { failures, matrix, summary } from './tables.mjs'
+import { beside, failures, matrix, summary } from './tables.mjs'
 
 const FILE = new URL('../results/engines.md', import.meta.url)
 
@@ -26,6 +26,13 @@ const FAMILIES = [
   { title: 'Trees and JSON', admits: (name) => name.startsWith('tree:') || name.startsWith('json:') },
   { title: 'Weight of a minimal import', admits: (name) => name.startsWith('weight:') },
 ]
+
+const HEADLINE_CASES = ['text:automerge-paper', 'conc:friendsforever', 'micro:map', 'small']
+
+function headline({ cases }) {
+  const groups = HEADLINE_CASES.filter((name) => name in cases).map((name) => ({ name, ...cases[name] }))
+  return `## Beside Yjs\n\n${markdown(beside('yjs', groups))}`
+}
 
 function subjectsSection({ subjects }) {
   const yes = (value) => (value ? 'yes' : 'no')
@@ -72,6 +79,7 @@ export function writeReport() {
   const results = readResults()
   const sections = [
     INTRO,
+    headline(results),
     subjectsSection(results),
     runsSection(results),
     ...FAMILIES.map((family) => familySection(family, results)),

@@ -43,6 +43,19 @@ export function summary(groups) {
   return { head: ['case', 'metric', 'unit', OURS, ...before, 'best other', 'its', 'ratio', 'IQR', 'wall'], lines }
 }
 
+/** Ours beside one peer, one line per metric that both have. */
+export function beside(peer, groups) {
+  const lines = groups.flatMap(({ name, metrics, rows }) =>
+    metrics.flatMap((metric) => {
+      const theirs = rows.find((row) => nameOf(row.subject) === peer && row.metric === metric)
+      const ratio = theirs && ratioTo(rows, metric, theirs.subject)
+      if (ratio === undefined) return []
+      return [[name, metric, theirs.unit, cell(rows, OURS, metric), figure(theirs.value), times(ratio.value)]]
+    }),
+  )
+  return { head: ['case', 'metric', 'unit', OURS, peer, 'ratio'], lines }
+}
+
 /** One line per metric of cases, one column per subject. */
 export function matrix(groups) {
   const subjects = [...new Set(groups.flatMap(({ rows }) => rows.map(({ subject }) => subject)))]

@@ -4,7 +4,7 @@ import { figure, markdown } from '../lib/format.mjs'
 import { reachedAims } from './aims.mjs'
 import { cases } from './cases/index.mjs'
 import { readResults } from './results.mjs'
-import { failures, matrix } from './tables.mjs'
+import { beside, failures, matrix } from './tables.mjs'
 
 const FILE = new URL('../results/server.md', import.meta.url)
 
@@ -30,6 +30,16 @@ const TITLES = {
   reconnect: '2,000 clients of 1,000 documents connect at once after a restart',
   memory: 'Memory of the server: 400 clients, 200 documents',
   soak: 'Ten minutes at half the maximum: 200 documents, 2 clients each',
+}
+
+const HEADLINE_CASES = ['team', 'team-10x', 'pairs', 'pairs-10x', 'equal']
+
+function headline(results) {
+  const groups = HEADLINE_CASES.filter((name) => name in results.cases).map((name) => ({
+    ...results.cases[name],
+    name: TITLES[name],
+  }))
+  return `## Beside Yjs with Hocuspocus\n\n${markdown(beside('joinery-sqlite', groups))}`
 }
 
 function aimsSection(results) {
@@ -59,5 +69,5 @@ export function writeReport() {
   const results = readResults()
   const measured = cases.filter(({ name }) => results.cases[name] !== undefined)
   const sections = measured.map(({ name }) => caseSection(name, results.cases[name]))
-  writeFileSync(FILE, `${[INTRO, aimsSection(results), ...sections].join('\n\n')}\n`)
+  writeFileSync(FILE, `${[INTRO, headline(results), aimsSection(results), ...sections].join('\n\n')}\n`)
 }

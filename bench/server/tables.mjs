@@ -1,5 +1,6 @@
 /** Tables of results, as cells. */
 import { figure, plain, times } from '../lib/format.mjs'
+import { PEER } from './subjects.mjs'
 
 const nameOf = (subject) => subject.split(' ')[0]
 
@@ -13,6 +14,18 @@ function cell(rows, subject, metric) {
 function ratioCell(rows, subject, metric) {
   const ratio = rows.find((each) => each.subject === subject && each.metric === `ratio:${metric}`)
   return ratio === undefined ? '-' : times(ratio.value)
+}
+
+/** One of ours beside the peer, one line per metric that both have. */
+export function beside(subject, groups) {
+  const lines = groups.flatMap(({ name, metrics, rows }) =>
+    Object.entries(metrics).flatMap(([metric, { unit }]) => {
+      const ratio = rows.find((row) => row.subject === subject && row.metric === `ratio:${metric}`)
+      if (ratio === undefined) return []
+      return [[name, metric, unit, cell(rows, subject, metric), cell(rows, ratio.against, metric), times(ratio.value)]]
+    }),
+  )
+  return { head: ['case', 'metric', 'unit', subject, PEER, 'ratio'], lines }
 }
 
 /** One line per metric, one column per subject, and the ratio of each of ours to the peer's. */
