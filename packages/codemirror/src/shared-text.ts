@@ -3,14 +3,14 @@
 import {
   Annotation,
   ChangeSet,
-  type ChangeSpec,
   EditorState,
   type Extension,
   Facet,
+  type Text as Lines,
   Transaction,
 } from '@codemirror/state'
 import { type EditorView, logException, type PluginValue, ViewPlugin, type ViewUpdate } from '@codemirror/view'
-import { type Patch, type Text, textDifference } from '@joinery/core'
+import { type Patch, type Path, type Text, textDifference } from '@joinery/core'
 import { dropCurrentText } from './drop.ts'
 import { wholeLineEndings } from './line-endings.ts'
 
@@ -57,17 +57,25 @@ export function sharedText<R>(doc: BoundDocument<R>, select: (root: R) => Text):
   ]
 }
 
+/**
+ * Events can be older than the text: those of changes that arrive together follow the last change, and those of a change
+ * that a listener makes wait for their turn. So the editor either follows patches, or is compared with the text.
+ */
 class SharedText<R> implements PluginValue {
   readonly #view: EditorView
   readonly #doc: BoundDocument<R>
   readonly #read: () => Text | undefined
   readonly #end: () => void
   #isWriting = false
+  /** The number of events so far. */
+  #events = 0
   #isOver = false
   /** False until the editor shows the text, and after an edit that could not be stored. */
   #isCurrent = false
   /** Changes of the text that the editor does not show yet, because they would end a composition. */
   #deferred: ChangeSet | undefined
+  /** Set while events may be queued. `compare`: the editor may already have their patches. */
+  #turn: 'follow' | 'compare' | undefined
 
   constructor(view: EditorView, doc: BoundDocument<R>, read: () => Text | undefined) {
     this.#view = view
@@ -83,26 +91,39 @@ class SharedText<R> implements PluginValue {
     )
   }
 
-  /** @param patches of one change. Without those of the text, both sides are compared. */
+  /** @param patches of one change; none if the whole document is new. */
   #show(patches: readonly Patch[]): void {
+    this.#events += 1
     const text = this.#read()
-    if (text === undefined || this.#isWriting || this.#isOver) return
-    if (!this.#isCurrent) {
-      this.#compare(text)
-      return
-    }
-    const place = JSON.stringify(text.path())
-    const own = patches.filter(({ path }) => JSON.stringify(path) === place)
-    if (patches.length > 0 && own.length === 0) return
-    for (const patch of own) {
-      const change = changeOf(patch)
-      if (change === undefined) continue
-      const changes = ChangeSet.of(change, this.#length, '\n')
-      this.#deferred = this.#deferred?.compose(changes) ?? changes
-      this.catchUp()
-    }
-    // Also after the text was replaced as a whole, as by another key of a map.
-    if (this.#length !== text.length || own.length === 0) this.#compare(text)
+    if (text === undefined || this.#isWriting || this.#isOver || this.#turn === 'compare') return
+    const place = text.path()
+    // Those of a container around the text may have moved or replaced it.
+    const related = patches.filter(({ path }) => startsWith(place, path))
+    const isFollowed = this.#isCurrent && patches.length > 0 && related.every((patch) => this.#follow(patch, place))
+    this.#beginTurn(isFollowed ? 'follow' : 'compare')
+    if (isFollowed) this.catchUp()
+    else this.#compare()
+  }
+
+  /** Returns false for a patch that is no edit of the text that the editor has. */
+  #follow(patch: Patch, place: Path): boolean {
+    const change = patch.path.length === place.length ? changeOf(patch) : undefined
+    if (change === undefined || change.to > this.#length) return false
+    const changes = ChangeSet.of(change, this.#length, '\n')
+    this.#deferred = this.#deferred?.compose(changes) ?? changes
+    return true
+  }
+
+  /** All events have been delivered by the next microtask. */
+  #beginTurn(turn: 'follow' | 'compare'): void {
+    if (this.#turn === undefined) queueMicrotask(() => this.#endTurn())
+    if (this.#turn !== 'compare') this.#turn = turn
+  }
+
+  #endTurn(): void {
+    const turn = this.#turn
+    this.#turn = undefined
+    if (turn === 'compare' || this.#length !== this.#read()?.length) this.#compare()
   }
 
   get #length(): number {
@@ -115,28 +136,36 @@ class SharedText<R> implements PluginValue {
     const { from, to } = state.doc.lineAt(state.selection.main.head)
     if (!changes || this.#isOver || (compositionStarted && changes.touchesRange(from, to))) return
     this.#deferred = undefined
-    this.#dispatch(changes)
-  }
-
-  #compare(text: Text): void {
-    const [before, after] = [this.#view.state.doc.toString(), text.slice()]
-    this.#isCurrent = true
-    this.#deferred = undefined
-    if (before === after) return
-    const { start, end } = textDifference(before, after)
-    this.#dispatch({ from: start, to: before.length - end, insert: after.slice(start, after.length - end) })
-  }
-
-  #dispatch(changes: ChangeSpec): void {
     const annotations = [shown.of(true), Transaction.remote.of(true), Transaction.addToHistory.of(false)]
     // Filters are for the user's edits.
     this.#view.dispatch({ changes, annotations, filter: false })
+  }
+
+  #compare(): void {
+    const text = this.#read()
+    if (text === undefined || this.#isOver) return
+    this.#isCurrent = true
+    this.#deferred = this.#missing(this.#view.state.doc, text)
+    this.catchUp()
+  }
+
+  /** The changes that make some lines the text. */
+  #missing(lines: Lines, text: Text): ChangeSet | undefined {
+    const [before, after] = [lines.toString(), text.slice()]
+    if (before === after) return undefined
+    if (this.#deferred?.apply(lines).toString() === after) return this.#deferred
+    const { start, end } = textDifference(before, after)
+    const change = { from: start, to: before.length - end, insert: after.slice(start, after.length - end) }
+    return ChangeSet.of(change, before.length, '\n')
   }
 
   update({ docChanged, transactions, changes, startState }: ViewUpdate): void {
     const text = this.#read()
     if (!docChanged || text === undefined || transactions.some((tr) => tr.annotation(shown))) return
     this.#isCurrent ||= startState.doc.toString() === text.slice()
+    const mayLag = this.#turn !== undefined || (this.#deferred?.newLength ?? changes.length) !== text.length
+    if (this.#isCurrent && mayLag) this.#deferred = this.#missing(startState.doc, text)
+    const events = this.#events
     const edits = this.#deferred ? changes.map(this.#deferred, true) : changes
     this.#deferred = this.#deferred?.map(changes)
     this.#isWriting = true
@@ -150,13 +179,13 @@ class SharedText<R> implements PluginValue {
       })
     } catch (error) {
       this.#isCurrent = false
-      // The view is in the middle of an update.
-      queueMicrotask(() => this.#compare(text))
       // CodeMirror would turn off a plugin that throws, and later edits would not be stored.
       logException(startState, error)
     } finally {
       this.#isWriting = false
     }
+    // The edit was not stored, or its event is queued. The view is in the middle of an update, so it is compared later.
+    if (this.#events === events) this.#beginTurn('compare')
   }
 
   destroy(): void {
@@ -165,7 +194,9 @@ class SharedText<R> implements PluginValue {
   }
 }
 
-function changeOf(patch: Patch): ChangeSpec | undefined {
-  if (patch.type === 'insert') return { from: patch.index, insert: `${patch.value}` }
+const startsWith = (path: Path, prefix: Path): boolean => prefix.every((key, i) => key === path[i])
+
+function changeOf(patch: Patch): { from: number; to: number; insert?: string } | undefined {
+  if (patch.type === 'insert') return { from: patch.index, to: patch.index, insert: `${patch.value}` }
   return patch.type === 'delete' ? { from: patch.index, to: patch.index + patch.count } : undefined
 }
