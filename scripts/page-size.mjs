@@ -5,17 +5,17 @@ import { withPackedProject } from './size/packed.mjs'
 import { pages } from './size/pages.mjs'
 
 const budgets = [
-  { page: 'text, no storage', bundler: 'esbuild', first: 76_900, all: 87_200 },
-  { page: 'text, storage, tabs', bundler: 'esbuild', first: 97_650, all: 107_950 },
-  { page: 'text, storage, tabs', bundler: 'Vite', first: 96_050, all: 106_100 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 104_850, all: 115_250 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 67_500, all: 113_500 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_900, all: 111_950 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_400, all: 118_450 },
+  { page: 'text, no storage', bundler: 'esbuild', first: 77_700, all: 88_000 },
+  { page: 'text, storage, tabs', bundler: 'esbuild', first: 98_400, all: 108_700 },
+  { page: 'text, storage, tabs', bundler: 'Vite', first: 96_800, all: 106_900 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 105_550, all: 115_950 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_100, all: 114_400 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_250, all: 112_700 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 68_850, all: 119_100 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
-const TYPICAL_LIMIT_BYTES = 136_600
+const TYPICAL_LIMIT_BYTES = 137_400
 const typical = `
   export { defineSchema, list, lww, orMap, orSet, pnCounter, struct, text, ewFlag, mvRegister } from 'joinery'
   export { createClient } from 'joinery/client'

@@ -3,7 +3,7 @@
  * follows. So a file is neither sent nor saved while the document that this device has edited is missing there.
  */
 import type { ClientError } from '@joinery/http-client/common'
-import { unsentIn } from '../local/load.ts'
+import { unsentIn } from '../local/unsent.ts'
 import { usableStorage } from '../local/usable-storage.ts'
 import type { ClientParts } from '../parts.ts'
 import { openDocument } from './origin.ts'

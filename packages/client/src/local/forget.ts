@@ -6,20 +6,10 @@ import type { ForgetOptions } from '../client-types.ts'
 import type { ClientContext } from '../context.ts'
 import type { OpenStorage } from '../storage-provider.ts'
 import { type LoadedReplica, loadReplica } from './load.ts'
-import {
-  documentKey,
-  documentOf,
-  parkedPrefix,
-  readRecord,
-  recordName,
-  recordPrefix,
-  scopeOf,
-  scopePrefix,
-  undoName,
-  writeRecord,
-} from './records.ts'
+import { documentOf, recordPrefix, scopeOf, scopePrefix } from './record-listing.ts'
+import { documentKey, parkedPrefix, readRecord, recordName, undoName, writeRecord } from './records.ts'
 import { storeCode } from './storage-error.ts'
-import { endGeneration } from './stored-log.ts'
+import { endGeneration } from './stored-document.ts'
 
 /** Throws `CLIENT_DOCUMENT_OPEN`, `CLIENT_UNSENT`, and what the store throws. */
 export async function forgetDocument(

@@ -1,21 +1,18 @@
 /** Reads what the storage has of a document, and decides under which actor it is continued. */
 import { type ActorId, openChange } from '@joinery/core'
 import type { DocumentKey, LogEntry, Position } from '@joinery/sync'
-import { blocksOf, readConsistently, readLog } from '@joinery/sync/internal/device'
+import { blocksOf } from '@joinery/sync/internal/device'
 import type { ClientContext } from '../context.ts'
 import type { OpenStorage } from '../storage-provider.ts'
 import type { LogWriter } from './log-writer.ts'
 import {
-  allParkedPrefix,
   type DocRecord,
   documentKey,
-  documentOf,
   type ParkedEdit,
   parkedPrefix,
   readParked,
   readRecord,
   recordName,
-  recordPrefix,
 } from './records.ts'
 import type { LogStart } from './stored-document.ts'
 import { freeGeneration, OWN, readPosition, readStored } from './stored-log.ts'
@@ -105,28 +102,6 @@ export function isSynced({ log, parts, pending }: LoadedReplica): boolean {
   return parts.length > pending.length || log.record.stored > 0
 }
 
-/** Documents of which the server has not stored all that was changed here, as far as the storage knows; parked edits count. */
-export async function unsentIn({ store }: OpenStorage, { scope, writeAhead }: ClientContext): Promise<string[]> {
-  const found = new Set(writeAhead?.documents(scope))
-  for (const { name } of await store.values(allParkedPrefix(scope))) found.add(documentOf(name))
-  for (const { name, value } of await store.values(recordPrefix(scope))) {
-    const id = documentOf(name)
-    try {
-      const record = readRecord(value)
-      if (record.access?.lacking) found.add(id)
-      // Pending changes are never folded into the snapshot.
-      const log = await readConsistently(store, documentKey(scope, id, record.generation), async (head) =>
-        head.deleted ? [] : readLog(store, head, { after: head.snapshotVersion }),
-      )
-      if (log?.some((entry) => isPending(entry, record))) found.add(id)
-    } catch {
-      // An unreadable document may have unsent edits. Opening it reports the failure.
-      found.add(id)
-    }
-  }
-  return [...found]
-}
-
 /** The record as it goes on: under another actor where the storage may have lost or forked something. */
 function continued(found: DocRecord | undefined, epoch: string, drawn: ActorId, isOther: boolean): DocRecord {
   if (found === undefined) return { generation: 0, actor: drawn, epoch, stored: 0, former: [] }
@@ -137,7 +112,7 @@ function continued(found: DocRecord | undefined, epoch: string, drawn: ActorId, 
   return { ...found, actor: drawn, epoch, stored, former }
 }
 
-function isPending({ attributes, change }: LogEntry, record: DocRecord): boolean {
+export function isPending({ attributes, change }: LogEntry, record: DocRecord): boolean {
   if (attributes !== OWN) return false
   const { actor, first, length } = openChange(change).header
   const stored = actor === record.actor ? record.stored : record.former.find((each) => each.actor === actor)?.stored

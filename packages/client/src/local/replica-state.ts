@@ -50,7 +50,7 @@ export function showsOnlySeed(doc: Pick<SchemaDoc, 'version'>): boolean {
   return true
 }
 
-type Contents<S extends FieldSpecs> = Pick<ReplicaState<S>, 'doc' | 'pending'>
+export type Contents<S extends FieldSpecs> = Pick<ReplicaState<S>, 'doc' | 'pending'>
 
 /** The version that the server should have. */
 export function storedVersion<S extends FieldSpecs>({ doc, pending }: Contents<S>): VersionVector {
@@ -74,20 +74,4 @@ export function baseOf<S extends FieldSpecs>({ doc, pending }: Contents<S>): rea
     if (error instanceof CoreError) return undefined
     throw error
   }
-}
-
-/**
- * The same without as many of the changes as can be left out: the history may begin behind the first of them, where the storage does not know
- * yet that the server has those.
- */
-export function earliestBaseOf<S extends FieldSpecs>({ doc, pending }: Contents<S>): readonly Uint8Array[] {
-  const baseBehind = (count: number) => baseOf({ doc, pending: pending.slice(count) })
-  let base = baseBehind(0)
-  for (let [from, to] = [1, pending.length]; base === undefined && from <= to; ) {
-    const middle = (from + to) >> 1
-    if (baseBehind(middle) === undefined) from = middle + 1
-    else if (from === to) base = baseBehind(middle)
-    else to = middle
-  }
-  return base ?? []
 }

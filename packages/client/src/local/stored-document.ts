@@ -2,7 +2,9 @@
  * What the storage has of a document: a log in one generation, the record that names it, and parked edits. Its methods each do one step of
  * `LogWriter`, which repeats those that fail.
  */
+
 import type { DocumentKey, NewEntry, Position, Store } from '@joinery/sync'
+import { blocksOf, readLog } from '@joinery/sync/internal/device'
 import type { LiveLimits } from '../limits.ts'
 import type { LocalChange } from './pending-changes.ts'
 import {
@@ -15,7 +17,7 @@ import {
   recordName,
   writeRecord,
 } from './records.ts'
-import { endGeneration, findWritten, freeGeneration, OWN, readParts, writePosition } from './stored-log.ts'
+import { freeGeneration, OWN, readStored, writePosition } from './stored-log.ts'
 
 /** The document that is written, as it is at the moment. */
 export interface LogSource {
@@ -182,4 +184,43 @@ export class StoredDocument {
     const stored = this.isAhead ? { ...record, epoch: AHEAD_EPOCH } : record
     return this.store.setValue(recordName(this.#tenant, this.#id), writeRecord(stored))
   }
+}
+
+/** The document as it is in the storage now, as parts to load. */
+export async function readParts(store: Store, key: DocumentKey): Promise<Uint8Array[]> {
+  const stored = await readStored(store, key)
+  return stored === undefined ? [] : blocksOf(stored.content)
+}
+
+/**
+ * How many of these entries are stored, after a write that failed. Before them there may be others: what the tab before was writing when it
+ * ended, and this one did not see when it read.
+ */
+export async function findWritten(
+  store: Store,
+  key: DocumentKey,
+  version: number,
+  entries: readonly NewEntry[],
+): Promise<{ readonly written: number; readonly others: number }> {
+  const head = await store.head(key)
+  const found = (head && (await readLog(store, head, { after: version }))) ?? []
+  for (let written = Math.min(found.length, entries.length); written > 0; written -= 1) {
+    const last = found.slice(-written)
+    if (last.every(({ change }, i) => isSame(change, (entries[i] as NewEntry).change)))
+      return { written, others: found.length - written }
+  }
+  return { written: 0, others: found.length }
+}
+
+function isSame(a: Uint8Array, b: Uint8Array): boolean {
+  return a.length === b.length && a.every((byte, i) => byte === b[i])
+}
+
+/** Ends a generation that no record names any more, and frees its space. */
+export async function endGeneration(store: Store, key: DocumentKey): Promise<void> {
+  const head = await store.head(key)
+  if (head === undefined || head.deleted) return
+  const entries = [{ change: new Uint8Array(0), attributes: '' }]
+  const { version, incarnation } = head
+  await store.commit({ key, expectedVersion: version, kind: 'end', incarnation, entries })
 }

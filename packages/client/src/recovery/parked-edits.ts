@@ -4,8 +4,8 @@ import { toBase64 } from '@joinery/core/base64'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { countEdits, type LocalChange, splitSeed } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
-import { earliestBaseOf } from '../local/replica-state.ts'
 import { describeEdits, type Reason } from './describe-edits.ts'
+import { earliestBaseOf } from './earliest-base.ts'
 import { refusedError } from './refused-error.ts'
 
 export class ParkedEdits<S extends FieldSpecs> {

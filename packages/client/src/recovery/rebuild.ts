@@ -2,7 +2,8 @@
 import type { FieldSpecs } from '@joinery/core'
 import type { LocalCopy } from '../local/local-copy.ts'
 import { baseOf, type RebuiltState } from '../local/replica-state.ts'
-import { forIncarnation, retimed } from '../local/restamp.ts'
+import { forIncarnation } from '../local/restamp.ts'
+import { retimed } from '../local/retime.ts'
 
 /** Nothing, under another actor: dots that were used for dropped changes are not used again. */
 export function emptyState<S extends FieldSpecs>(copy: LocalCopy<S>): RebuiltState<S> {

@@ -3,7 +3,8 @@ import { CoreError, type FieldSpecs, type VersionVector } from '@joinery/core'
 import { partsAt } from '@joinery/core/internal'
 import { protocolVersions, type StoredThere, type SyncSession } from '@joinery/sync'
 import type { LocalCopy } from '../local/local-copy.ts'
-import { baseOf, earliestBaseOf, storedVersion } from '../local/replica-state.ts'
+import { baseOf, storedVersion } from '../local/replica-state.ts'
+import { earliestBaseOf } from './earliest-base.ts'
 
 type Copy<S extends FieldSpecs> = Pick<LocalCopy<S>, 'state' | 'access'>
 

@@ -9,7 +9,7 @@ import { LeaderElection } from '../../src/browser/leader-election.ts'
 import { drawActor, randomName } from '../../src/host.ts'
 import { localChange, nameOf } from '../../src/local/pending-changes.ts'
 import { forIncarnation } from '../../src/local/restamp.ts'
-import { findWritten } from '../../src/local/stored-log.ts'
+import { findWritten } from '../../src/local/stored-document.ts'
 import { webLocks } from '../support/locks.ts'
 
 const schema = defineSchema({ tags: orSet<string>() })

@@ -3,7 +3,8 @@ import { Doc, defineSchema, lww } from '@joinery/core'
 import { TestWall, testActor } from '@joinery/testing'
 import { expect, test } from 'vitest'
 import { type LocalChange, localChange } from '../../src/local/pending-changes.ts'
-import { forIncarnation, retimed } from '../../src/local/restamp.ts'
+import { forIncarnation } from '../../src/local/restamp.ts'
+import { retimed } from '../../src/local/retime.ts'
 
 const schema = defineSchema({ title: lww<string>() })
 

@@ -8,10 +8,12 @@ import type { StoreIdentity } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 import { newStoreId, type RandomBytes } from '../common/random.ts'
 import { storeFailure } from './failure.ts'
-import { markKey, type StoreName, storeNames } from './layout.ts'
+import { markKey } from './format.ts'
+import { type StoreName, storeNames } from './layout.ts'
 import { abortOnPageExit } from './page-exit.ts'
 import type { MarkRecord } from './records.ts'
-import { answered, completed } from './request.ts'
+import { answered } from './request.ts'
+import { completed } from './transaction-end.ts'
 
 export interface ConnectionOptions {
   readonly database: IDBDatabase

@@ -8,10 +8,11 @@
  */
 import { StoreError } from '@joinery/sync/internal/store'
 import { storeFailure } from './failure.ts'
-import { format, layOut, storeNames } from './layout.ts'
+import { format } from './format.ts'
+import { layOut, storeNames } from './layout.ts'
 import { migrateFrom1 } from './migrate-from-1.ts'
-import { abort } from './request.ts'
 import { afterRunning, timeoutError } from './timeout.ts'
+import { abort } from './transaction-end.ts'
 
 export const compressedFormat = 4
 

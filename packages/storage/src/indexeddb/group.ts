@@ -2,9 +2,9 @@ import { StoreError } from '@joinery/sync/internal/store'
 import type { Write } from '../common/adapter.ts'
 import { type Outcome, refused } from '../common/outcome.ts'
 import { type Connection, putMark } from './connection.ts'
-import { abort, completed } from './request.ts'
 import { timeoutError, withTimeout } from './timeout.ts'
 import { IndexedDbTransaction } from './transaction.ts'
+import { abort, completed } from './transaction-end.ts'
 
 type Writes = readonly Write<IndexedDbTransaction>[]
 

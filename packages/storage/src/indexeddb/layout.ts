@@ -1,8 +1,6 @@
 /** The object stores of the present format. */
+import { markKey } from './format.ts'
 import type { MarkRecord } from './records.ts'
-
-/** The version of the database. `database.ts` lists the formats. */
-export const format = 2
 
 /** Object stores, their keys and their indexes. `mark` and `values` have keys that are not in the values. */
 const layout: Readonly<Record<StoreName, Layout>> = {
@@ -18,9 +16,6 @@ const layout: Readonly<Record<StoreName, Layout>> = {
 export type StoreName = 'mark' | 'heads' | 'log' | 'snapshots' | 'receipts' | 'values'
 
 export const storeNames = Object.keys(layout) as StoreName[]
-
-/** The one key in `mark`. */
-export const markKey = 'store'
 
 interface Layout {
   readonly key?: string[]

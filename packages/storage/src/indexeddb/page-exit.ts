@@ -1,4 +1,4 @@
-import { abort } from './request.ts'
+import { abort } from './transaction-end.ts'
 
 /**
  * Aborts the running transactions when the user leaves the page. WebKit would leave them open, and all other pages would wait for them. The

@@ -5,8 +5,8 @@
  */
 import type { DocumentHead, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
-import { entryChecksum, headChecksum, receiptChecksum, snapshotChecksum, type Unchecked } from '../common/checksums.ts'
-import { type KeyText, toKey, toText } from './keys.ts'
+import type { Unchecked } from '../common/checksums.ts'
+import { type KeyText, toText } from './keys.ts'
 
 /** The mark of the store: whose it is, and how far its order of arrival has come. */
 export interface MarkRecord {
@@ -19,7 +19,7 @@ export interface MarkRecord {
   readonly leaseUntilMs: number
 }
 
-interface DocumentNames {
+export interface DocumentNames {
   readonly tenant: KeyText
   readonly id: KeyText
 }
@@ -42,82 +42,20 @@ export interface ReceiptRecord extends Omit<Unchecked<Receipt>, 'tenant' | 'scop
   readonly key: KeyText
 }
 
-export function headRecord(head: DocumentHead, tombstoneVersion: number): HeadRecord {
-  const { version, incarnation, attributes, snapshotVersion, compactedVersion } = head
-  return {
-    ...namesOf(head.key),
-    version,
-    incarnation,
-    attributes,
-    snapshotVersion,
-    compactedVersion,
-    tombstoneVersion,
-    checksum: headChecksum(head),
-    ...(!head.deleted && { living: 1 }),
-  }
-}
-
 export function headOf({ tenant, id, living, tombstoneVersion: _, ...rest }: HeadRecord): Unchecked<DocumentHead> {
   // Any script of the origin may write here. A head without a version would let a commit pass that must be refused.
   if (!(rest.version > 0)) throw new StoreError('STORE_IO', 'a document in the database is spoilt')
   return { key: { tenant: toText(tenant), id: toText(id) }, deleted: living === undefined, ...rest }
 }
 
-export function entryRecord(entry: LogEntry): EntryRecord {
-  const { key, version, position, incarnation, attributes, change } = entry
-  return {
-    ...namesOf(key),
-    version,
-    position,
-    incarnation,
-    attributes,
-    change: compact(change),
-    checksum: entryChecksum(entry),
-  }
-}
-
 export function entryOf({ tenant, id, ...rest }: EntryRecord): Unchecked<LogEntry> {
   return { key: { tenant: toText(tenant), id: toText(id) }, ...rest }
-}
-
-export function snapshotRecord(key: LogEntry['key'], snapshot: StoredSnapshot): SnapshotRecord {
-  const { version, incarnation, bytes, attributes } = snapshot
-  return {
-    ...namesOf(key),
-    version,
-    incarnation,
-    bytes: compact(bytes),
-    attributes,
-    checksum: snapshotChecksum(key, snapshot),
-  }
 }
 
 export function snapshotOf({ tenant: _, id: __, ...snapshot }: SnapshotRecord): Unchecked<StoredSnapshot> {
   return snapshot
 }
 
-export function receiptRecord(receipt: Receipt): ReceiptRecord {
-  const { tenant, scope, key, requestHash, answer, expiresAtMs } = receipt
-  return {
-    tenant: toKey(tenant),
-    scope: toKey(scope),
-    key: toKey(key),
-    requestHash,
-    answer,
-    checksum: receiptChecksum(receipt),
-    ...(expiresAtMs !== undefined && { expiresAtMs }),
-  }
-}
-
 export function receiptOf({ tenant, scope, key, ...rest }: ReceiptRecord): Unchecked<Receipt> {
   return { tenant: toText(tenant), scope: toText(scope), key: toText(key), ...rest }
-}
-
-function namesOf({ tenant, id }: LogEntry['key']): DocumentNames {
-  return { tenant: toKey(tenant), id: toKey(id) }
-}
-
-/** IndexedDB stores the whole buffer behind a view, however little of it the view shows. */
-function compact(bytes: Uint8Array): Uint8Array {
-  return bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes)
 }

@@ -3,7 +3,8 @@ import type { Transaction } from '../common/adapter.ts'
 import { positionTaken } from '../common/rules.ts'
 import { documentKey, toKey, versionsAfter } from './keys.ts'
 import type { StoreName } from './layout.ts'
-import { entryRecord, type HeadRecord, headOf, headRecord, receiptRecord, snapshotRecord } from './records.ts'
+import { entryRecord, headRecord, receiptRecord, snapshotRecord } from './make-records.ts'
+import { type HeadRecord, headOf } from './records.ts'
 import { answered } from './request.ts'
 
 interface Document {

@@ -1,0 +1,29 @@
+/** Finds the stored documents that have unsent edits, without opening them. */
+import { readConsistently, readLog } from '@joinery/sync/internal/device'
+import type { ClientContext } from '../context.ts'
+import type { OpenStorage } from '../storage-provider.ts'
+import { isPending } from './load.ts'
+import { allParkedPrefix, documentOf, recordPrefix } from './record-listing.ts'
+import { documentKey, readRecord } from './records.ts'
+
+/** Documents of which the server has not stored all that was changed here, as far as the storage knows; parked edits count. */
+export async function unsentIn({ store }: OpenStorage, { scope, writeAhead }: ClientContext): Promise<string[]> {
+  const found = new Set(writeAhead?.documents(scope))
+  for (const { name } of await store.values(allParkedPrefix(scope))) found.add(documentOf(name))
+  for (const { name, value } of await store.values(recordPrefix(scope))) {
+    const id = documentOf(name)
+    try {
+      const record = readRecord(value)
+      if (record.access?.lacking) found.add(id)
+      // Pending changes are never folded into the snapshot.
+      const log = await readConsistently(store, documentKey(scope, id, record.generation), async (head) =>
+        head.deleted ? [] : readLog(store, head, { after: head.snapshotVersion }),
+      )
+      if (log?.some((entry) => isPending(entry, record))) found.add(id)
+    } catch {
+      // An unreadable document may have unsent edits. Opening it reports the failure.
+      found.add(id)
+    }
+  }
+  return [...found]
+}

@@ -1,0 +1,114 @@
+// biome-ignore-all assist/source/organizeImports: bundlers keep this order, and gzip gains where similar code is close.
+export * as limits from './limits.ts'
+export { counterpart } from './document/address.ts'
+export { type JsonValue, normalizeJson, readJson, writeJson } from './codec/json.ts'
+export { compareUtf8, decodeUtf8, encodeUtf8 } from './codec/utf8.ts'
+export { isSameJson, textDifference } from './codec/difference.ts'
+export { type KnownChange, KnownChanges } from './document/known-changes.ts'
+export { editedPlace } from './document/edited-place.ts'
+export { GSet } from './types/g-set.ts'
+export { isMigrationActor, isReservedActor, isSeedActor } from './causality/reserved-actors.ts'
+export { isSnapshot, openSnapshot, type SnapshotHead } from './document/snapshot.ts'
+export { type CausalOrder, VersionVector } from './causality/version-vector.ts'
+export { CoreError, type CoreErrorCode } from './errors.ts'
+export { TwoPhaseSet } from './types/two-phase-set.ts'
+export { Container, type Place, type TypeTable } from './kernel/container.ts'
+export {
+  type Actor,
+  type ActorId,
+  actorId,
+  compareActorIds,
+  parseActorId,
+  type ReplicaId,
+  replicaId,
+  replicaOf,
+} from './causality/actor.ts'
+export { CausalContext } from './causality/causal-context.ts'
+export { encodeBundle, readBundle } from './document/bundle.ts'
+export { KIND_CHANGE } from './kernel/frame.ts'
+export { type TypeName, tags } from './types/tags.ts'
+export { Text } from './types/text.ts'
+export { Rga } from './types/rga.ts'
+export { OrSet } from './types/or-set.ts'
+export { MvRegister } from './types/mv-register.ts'
+export { EnableWinsFlag } from './types/enable-wins-flag.ts'
+export { LwwRegister } from './types/lww-register.ts'
+export { DisableWinsFlag } from './types/disable-wins-flag.ts'
+export { LamportClock } from './causality/lamport-clock.ts'
+export {
+  type Change,
+  type ChangeHeader,
+  type ChangeNote,
+  type Head,
+  openChange,
+  readChange,
+} from './document/change.ts'
+export { HybridClock, type HybridClockOptions } from './causality/hybrid-clock.ts'
+export { GCounter } from './types/g-counter.ts'
+export { BoundedCounter } from './types/bounded-counter.ts'
+export { PnCounter } from './types/pn-counter.ts'
+export { type NewNode, type NodeJson, type NodePlace, Tree } from './types/tree.ts'
+export { type KeyWrite, OrMap } from './types/or-map.ts'
+export { Reader } from './codec/reader.ts'
+export { allTypes, specOf } from './document/registry.ts'
+export { Struct } from './types/struct.ts'
+export {
+  boundedCounter,
+  defineSchema,
+  dwFlag,
+  ewFlag,
+  type FieldSpecs,
+  type Fields,
+  gCounter,
+  gSet,
+  type JsonOf,
+  list,
+  lww,
+  mvRegister,
+  orMap,
+  orSet,
+  pnCounter,
+  type RootFields,
+  type Schema,
+  type StructFields,
+  type StructSpec,
+  struct,
+  text,
+  tree,
+  twoPhaseSet,
+} from './document/schema.ts'
+export { type Edge, Graph, type GraphJson, type GraphOptions, type GraphTypes, graph } from './document/graph.ts'
+export { Writer } from './codec/writer.ts'
+export { Json, json } from './document/json-values.ts'
+export { richText } from './rich/spec.ts'
+export { typedIn } from './document/typing.ts'
+export { type RichMark, type RichNode, toTree } from './rich/tree.ts'
+export { type Restamp, restampChanges } from './document/restamp.ts'
+export { defineMigration, isMigration, type Migration, type MigrationStep } from './document/migration.ts'
+export { defineSeed, isSeed, type Seed } from './document/seed.ts'
+export { SchemaDoc } from './document/doc.ts'
+export { changedFields, type FieldName } from './document/change-fields.ts'
+export { type PlacedBlock, type RichDocument, RichText, type RichTextOptions } from './rich/rich-text.ts'
+export { Doc } from './document/full-doc.ts'
+
+export type { Dot } from './causality/dot.ts'
+export type { AddressedEffect } from './document/address.ts'
+export type { MissingRange } from './document/causal-buffer.ts'
+export type {
+  ApplyOptions,
+  ApplyResult,
+  ChangeOptions,
+  ChangeSeal,
+  DocEvent,
+  DocOptions,
+  NewDocOptions,
+  Observed,
+} from './document/doc-types.ts'
+export type { NoPromise } from './document/no-promise.ts'
+export type { ChainEntry } from './document/past.ts'
+export type { UndoManager, UndoManner, UndoOptions } from './document/undo-manager.ts'
+export type { Patch, Path } from './kernel/patch.ts'
+export type { HandleOf, Spec } from './kernel/spec.ts'
+export type { Stamp } from './kernel/writes.ts'
+export type { Attributes, Block, Marks, NodeHead, Run, Wrapper } from './rich/blocks.ts'
+export type * from './vue.ts'
