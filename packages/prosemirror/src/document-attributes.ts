@@ -3,6 +3,7 @@ import { isSameJson, type RichText } from '@joinery/core'
 import { documentAttributeKey } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { Transform } from 'prosemirror-transform'
+import { storedValue } from './write/stored-form.ts'
 
 export function renderAttributes(tr: Transform, text: RichText): void {
   for (const [name, spec] of Object.entries(tr.doc.type.spec.attrs ?? {})) {
@@ -13,7 +14,9 @@ export function renderAttributes(tr: Transform, text: RichText): void {
 }
 
 export function writeAttributes(before: Node, after: Node, text: RichText): void {
-  for (const [name, value] of Object.entries(after.attrs)) {
-    if (!isSameJson(before.attrs[name], value)) text.parts.containers.setLww(documentAttributeKey(name), value ?? null)
+  for (const name of Object.keys(after.attrs)) {
+    const value = storedValue(after.attrs[name])
+    if (!isSameJson(storedValue(before.attrs[name]), value))
+      text.parts.containers.setLww(documentAttributeKey(name), value)
   }
 }

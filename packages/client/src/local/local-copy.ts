@@ -108,8 +108,11 @@ export class LocalCopy<S extends FieldSpecs> {
   permit(access: AccessState): void {
     // Most documents forbid nothing, and say so over each connection.
     if (JSON.stringify(access) === JSON.stringify(this.#access)) return
+    const isNews = this.#access !== undefined || access.fields.length > 0 || !mayWrite(access)
     this.#access = access
     this.#log?.mark({ access })
+    // Otherwise a reload would bring back the former rights, and take edits that the server refuses.
+    if (isNews) void this.#log?.save()
     this.#options.onStatus()
   }
 

@@ -1,12 +1,14 @@
 /** An open document in which the user has no role learns of one by itself. */
 import { defineSchema, orSet } from '@joinery/core'
 import { systemHost } from '@joinery/http-client/common'
+import { memoryStore } from '@joinery/storage/memory'
 import type { OpenWebSocket, WebSocketLike } from '@joinery/transport/websocket'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { startPeople } from '../../../server/test/live/people.ts'
 import { decodeAnyServerFrame } from '../../../sync/src/session/frame-codec.ts'
 import type { Client, OpenDoc } from '../../src/index.ts'
+import { readRecord } from '../../src/local/records.ts'
 import { startProxy } from '../support/proxy.ts'
 import { newOrigin } from './origin.ts'
 import { until } from './support.ts'
@@ -121,6 +123,18 @@ it.each(['refusal', 'role'] as const)('sends an edit whose refusal crosses a new
   await grant('writer')
   await until(isSent(doc), 'sent')
   expect(doc.status.refused).toBe(0)
+})
+
+it('stores a new role at once', async () => {
+  const { at, grant } = await start()
+  await grant('writer')
+  const storage = memoryStore()
+  const doc = at.client('anna', { storage, limits: { markDelayMs: 3_600_000 } }).open('doc', schema)
+  await doc.loaded
+  await doc.durable()
+  await grant('reader')
+  const stored = async () => (await storage.values('client/doc/')).map(({ value }) => readRecord(value).access?.role)
+  await expect.poll(stored).toEqual(['reader'])
 })
 
 it('waits twice as long each time, up to the limit', async () => {

@@ -4,13 +4,29 @@ import { EMPTY_CONTAINER, headOfNode } from '@joinery/core/internal'
 import type { Mark, Node } from 'prosemirror-model'
 import { EMBED } from '../layout/units.ts'
 
-/** The attributes that differ from their defaults. */
+/**
+ * Parsers of HTML leave `NaN` and `undefined` where an attribute is missing, as in the column widths of a merged cell.
+ * These become what they are in JSON. Other values that are not JSON stay, and are refused when they are written.
+ */
+export function storedValue(value: unknown): JsonValue {
+  if (value === undefined || Number.isNaN(value)) return null
+  if (Array.isArray(value)) return Array.from(value, storedValue)
+  if (!isPlainObject(value)) return value as JsonValue
+  const members = Object.entries(value).filter(([, member]) => member !== undefined)
+  return Object.fromEntries(members.map(([name, member]) => [name, storedValue(member)]))
+}
+
+const isPlainObject = (value: unknown): value is object =>
+  value instanceof Object && Object.getPrototypeOf(value) === Object.prototype
+
+/** The attributes that differ from their defaults. `NaN` counts as the default. */
 export function attributesOf({ attrs, type }: Node | Mark): Attributes {
-  const set = Object.entries(attrs).filter(
-    ([name, value]) =>
-      value !== undefined && JSON.stringify(value) !== JSON.stringify(type.spec.attrs?.[name]?.default),
-  )
-  return Object.fromEntries(set)
+  const set = Object.entries(attrs).filter(([name, value]) => {
+    const usual = type.spec.attrs?.[name]?.default
+    const isMissing = value === undefined || (Number.isNaN(value) && usual !== undefined)
+    return !isMissing && JSON.stringify(value) !== JSON.stringify(usual)
+  })
+  return Object.fromEntries(set.map(([name, value]) => [name, storedValue(value)]))
 }
 
 function typeAndAttributes(item: Node | Mark): NodeHead {

@@ -216,6 +216,39 @@ describe('what the schema cannot show', () => {
 })
 
 describe('any schema', () => {
+  test('a pasted list whose start is not a number begins with 1', async () => {
+    const [a, b] = await pair([p('end')])
+    a.commands.insertContentAt(0, '<ol start="a"><li><p>one</p></li></ol>')
+    await exchange(a, b)
+    expect(contentOf(b)).toEqual([node('orderedList', node('listItem', p('one'))), p('end')])
+    expect(a.getJSON()).toEqual(b.getJSON())
+  })
+
+  test.each([
+    [
+      [Number.NaN, undefined, 80],
+      [null, null, 80],
+    ],
+    [{ width: Number.NaN, height: undefined }, { width: null }],
+  ])('the value %j of a node, a mark and the document is stored as JSON', async (value, stored) => {
+    const addAttributes = () => ({ value: { default: null } })
+    const extensions = [
+      Callout.extend({ addAttributes }),
+      Mark.create({ name: 'note', addAttributes, renderHTML: () => ['i', 0] }),
+    ]
+    const [a, b] = await pair([p('end')], withTop({ addAttributes }, ...extensions))
+    const text = a.schema.text('one', [a.schema.mark('note', { value })])
+    const callout = a.schema.node('callout', { value }, a.schema.node('paragraph', null, text))
+    a.view.dispatch(a.state.tr.insert(0, callout).setDocAttribute('value', value))
+    await exchange(a, b)
+    for (const { doc } of [a.state, b.state])
+      expect([doc, doc.child(0), doc.nodeAt(2)?.marks[0]].map((each) => each?.attrs.value)).toEqual([
+        stored,
+        stored,
+        stored,
+      ])
+  })
+
   const setup = withTop({ marks: 'link', addAttributes: () => ({ lang: { default: 'en' } }) }, Footnote, Callout, Image)
   const edits: Record<string, (editor: BoundEditor) => unknown> = {
     'an inline node with text': (a) => {
