@@ -10,9 +10,10 @@ import { pushTo } from '../lists.ts'
 import type { OrMap } from '../types/or-map.ts'
 import { MARKER, MARKER_BEFORE } from './blocks.ts'
 import type { Format } from './formats.ts'
+import { typeHistory } from './merge/empty-blocks.ts'
 import { isSource } from './merge/inherited.ts'
 import { historyOf, unchangedAttributes, type Value } from './merge/values.ts'
-import { INSIDE, isMark } from './names.ts'
+import { INSIDE, isMark, TYPE } from './names.ts'
 import type { RichIndex } from './rich-index.ts'
 import { coveredBy } from './runs.ts'
 import { tableHistory } from './tables/in-table.ts'
@@ -97,6 +98,8 @@ export class FormatWriter {
   }
 
   #historyOf(wanted: Wanted, overwritten: readonly Format[], key: string): Format['history'] {
+    if (wanted.name === TYPE && wanted.value !== null && wanted.from >= 0)
+      return typeHistory(this.#index.text.slice(wanted.from, wanted.to))
     if (wanted.name !== INSIDE) return historyOf(wanted, overwritten, this.#formats[$.place].site, authorOf(key))
     return tableHistory(this.#index.containers.around(wanted.value?.toString()), overwritten)
   }

@@ -3,6 +3,7 @@ import type { JsonValue } from '../codec/json.ts'
 import type { Text } from '../types/text.ts'
 import { type Attributes, PARAGRAPH, type Run } from './blocks.ts'
 import type { Format } from './formats.ts'
+import { overlooks } from './merge/empty-blocks.ts'
 import { BLOCK, INSIDE, MARKS, PLACE, REMOVED, TYPE } from './names.ts'
 import { runsOf } from './runs.ts'
 import { yieldsTo } from './tables/in-table.ts'
@@ -74,13 +75,13 @@ function headAt(
   home?: JsonValue,
 ): Pick<StoredBlock, 'type' | 'attrs' | 'inside' | 'place'> {
   const found: Record<string, JsonValue> = {}
-  let container: Format | undefined
+  const shown: Record<string, Format> = {}
   for (const format of formats) {
     const { name, value, from, to } = format
     if (from > marker || to <= marker) continue
-    if (name === INSIDE) {
-      if (yieldsTo(format, container)) continue
-      container = format
+    if (name === INSIDE || name === TYPE) {
+      if ((name === TYPE ? overlooks : yieldsTo)(format, shown[name])) continue
+      shown[name] = format
     }
     if (name !== PLACE && name !== MARKS && !name.startsWith(BLOCK)) continue
     if (value === null) delete found[name]

@@ -113,9 +113,10 @@ export class Suggestions {
     const { text, index } = this.#stored
     const ranges = this.#rangesOf(name)
     const blocks = block || inside ? index.blocks() : []
+    const retyped = block && retypedBy(blocks, ranges)
     for (const [i, { from, isLoose }] of blocks.entries()) {
       // Writing a loose block gives it a marker, without which it stays in the container that its deletion names.
-      if (covers(ranges, from - 1) && (block || isLoose))
+      if (retyped ? retyped.has(from) : isLoose && covers(ranges, from - 1))
         text.replace(
           i,
           i + 1,
@@ -151,9 +152,10 @@ export class Suggestions {
     const struck = joinRanges(parts.flatMap(({ name, ranges }) => (name[0] === STRUCK ? ranges : [])))
     const formatted = parts.filter(({ name }) => name[0] === FORMATTED)
     const changes = parts.flatMap(({ value }) => value.changes ?? [])
-    const blocks = text
-      .blocks()
-      .map((block) => formatted.reduce((changed, part) => this.#formatted(changed, part), block))
+    const present = text.blocks()
+    const retyped = formatted.map(({ value, ranges }) => value.block && retypedBy(present, ranges))
+    const blocks = present
+      .map((block) => formatted.reduce((changed, part, i) => this.#formatted(changed, part, retyped[i]), block))
       .map((block) => ({ ...block, inside: block.inside.map((each) => changes.reduce(changedContainer, each)) }))
     const cells = suggestedCells(this.#stored.index.suggested, STRUCK)
     return { type: 'doc', content: toTree(arrangedWithout(text.parts, this.#inOrder(blocks), struck, cells)) }
@@ -172,11 +174,11 @@ export class Suggestions {
   #formatted(
     block: PlacedBlock,
     { value: { mark, value = null, block: head, inside, was, changes }, ranges }: StoredPart,
+    retyped: ReadonlySet<number> | undefined,
   ): PlacedBlock {
-    let changed = block
+    let changed = head && retyped?.has(block.from) ? { ...block, ...acceptedHead(block, was, head) } : block
     for (const { start, end } of ranges) {
       const hasBorder = start < block.from && end >= block.from
-      if (head && hasBorder) changed = { ...changed, ...acceptedHead(changed, was, head) }
       if (inside && !changes && hasBorder) changed = { ...changed, inside: this.#stored.pathOf(inside) }
       if (mark !== undefined && start < block.to && end > block.from) {
         changed = { ...changed, runs: markRuns(changed, { start, end }, mark, { was, value }) }
@@ -184,6 +186,15 @@ export class Suggestions {
     }
     return changed
   }
+}
+
+/**
+ * Where the blocks begin that get a suggested type: the one that it was suggested for, and the parts that were split off
+ * that. An image or a code block that was inserted between these keeps its type.
+ */
+function retypedBy(blocks: readonly Pick<PlacedBlock, 'from' | 'type'>[], ranges: readonly Range[]): Set<number> {
+  const covered = blocks.filter(({ from }) => covers(ranges, from - 1)).sort((a, b) => a.from - b.from)
+  return new Set(covered.flatMap(({ from, type }) => (type === covered[0]?.type ? from : [])))
 }
 
 type Piece = Pick<SuggestedPart, 'from' | 'to' | 'text'>
