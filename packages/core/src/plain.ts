@@ -37,8 +37,7 @@ export function plainEffects({ bytes, payloadAt, header, actors }: Change): Plai
   // This site does not write, so its actor must differ from all in the change.
   const site = new Site({ id: PAST_ACTOR, clock: new HybridClock(() => 0) }, false)
   const indices = actors.map((id) => site.actors.intern(id))
-  const reader = new Reader(bytes)
-  reader.restart(bytes, payloadAt, bytes.length)
+  const reader = new Reader(bytes, payloadAt)
   const author = indices[0] as number
   const from = packDot(author, header.first)
   const claim = new Interval(from, from + header.length - 1)

@@ -228,3 +228,29 @@ test('have the same results as the general paths, byte for byte', () => {
     expect({ seed, seen: new Play(slow, seed).run().seen }).toEqual({ seed, seen: new Play(fast, seed).run().seen })
   }
 })
+
+/** What a replica makes of a typed character with each byte of its payload damaged. */
+function damagedTyping(core: Core): string[] {
+  const play = new Play(core, 0)
+  const author = play.open(0)
+  const changes = [...'typed text'].map((unit) => author.change(({ body }) => body.append(unit)) as Uint8Array)
+  const typed = changes.pop() as Uint8Array
+  const outcomes: string[] = []
+  for (let at = core.openChange(typed).payloadAt; at < typed.length; at += 1) {
+    for (const byte of [0, 1, 2, 5, 8, 128]) {
+      const doc = play.open(2, changes)
+      try {
+        doc.apply(typed.with(at, byte))
+        outcomes.push(doc.root.body.toString(), doc.versionHash())
+      } catch (error) {
+        if (!(error instanceof core.CoreError)) throw error
+        outcomes.push(error.code, hex(doc.snapshot()))
+      }
+    }
+  }
+  return outcomes
+}
+
+test('accept and refuse the same damaged characters as the general paths', () => {
+  expect(damagedTyping(fast)).toEqual(damagedTyping(slow))
+})

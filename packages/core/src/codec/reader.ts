@@ -14,6 +14,8 @@ export class Reader {
   declare bytes: Uint8Array
   declare at: number
   declare end: number
+  /** Errors count their position from here. */
+  #origin = 0
 
   constructor(bytes: Uint8Array, from = 0, to: number = bytes.length) {
     this.bytes = plainBytes(bytes)
@@ -21,8 +23,9 @@ export class Reader {
     this.end = to
   }
 
-  /** Begins to read something else. */
+  /** Begins to read another block. */
   restart(bytes: Uint8Array, from: number, to: number): void {
+    this.#origin = from
     this.bytes = bytes
     this.at = from
     this.end = to
@@ -34,12 +37,12 @@ export class Reader {
 
   /** @param what one of few messages that all decoders share. The error adds the position; `docs/protocol/format.md` has the format. */
   invalid(what: string): never {
-    return refuse('CORE_DECODE_INVALID', `${what} at byte ${this.at}`)
+    return refuse('CORE_DECODE_INVALID', `${what} at byte ${this.at - this.#origin}`)
   }
 
   #need(count: number): void {
     if (count > this.end - this.at) {
-      refuse('CORE_DECODE_TRUNCATED', `${count} bytes expected at byte ${this.at}`)
+      refuse('CORE_DECODE_TRUNCATED', `${count} bytes expected at byte ${this.at - this.#origin}`)
     }
   }
 
@@ -57,21 +60,24 @@ export class Reader {
 
   /** Reads the rest of an integer in halves of four bytes, as engines are faster with small integers. */
   #longVarint(first: number, max: number): number {
+    const { bytes, end } = this
+    let { at } = this
     let byte = first
-    let half = byte & 127
-    let low = 0
-    for (let count = 1; byte > 127; count += 1) {
-      byte = this.byte()
-      if (byte === 0 || count === 8) this.invalid('not canonical')
-      if (count === 4) {
-        low = half
-        half = 0
-      }
-      half |= (byte & 127) << (7 * (count & 3))
-      if (byte < 128 && count >= 4) half = half * 2 ** 28 + low
+    let low = byte & 127
+    let high = 0
+    let shift = 0
+    while (byte > 127 && at < end && shift < 56) {
+      byte = bytes[at++] as number
+      shift += 7
+      if (shift < 28) low |= (byte & 127) << shift
+      else high |= (byte & 127) << (shift - 28)
     }
-    if (half > max) this.invalid('out of range')
-    return half
+    this.at = at
+    if (byte === 0 || shift === 56) this.invalid('not canonical')
+    if (byte > 127) this.#need(1)
+    const value = high === 0 ? low : high * 2 ** 28 + low
+    if (value > max) this.invalid('out of range')
+    return value
   }
 
   /** A count of items of at least `bytesEach` bytes. Refuses more than the remaining bytes can hold. */

@@ -5,7 +5,6 @@ interface Viewed {
   readonly bytes: Uint8Array
   /** Kept, because engines do not inline its getter. */
   readonly buffer: ArrayBufferLike
-  readonly view: DataView
 }
 
 export class Slab {
@@ -28,22 +27,15 @@ export class Slab {
   renew(size: number): void {
     this.writer.bytes = new Uint8Array(size)
     this.writer.length = 0
+    // Neither view may keep the old buffer in memory.
+    this.writer.view()
     this.#viewed = undefined
-  }
-
-  /** A view of the whole buffer. */
-  view(): DataView {
-    return this.#current().view
   }
 
   /** A view of what was written from an offset on. */
   since(from: number): Uint8Array {
-    return new Uint8Array(this.#current().buffer, from, this.writer.length - from)
-  }
-
-  #current(): Viewed {
-    const { bytes } = this.writer
-    if (this.#viewed?.bytes !== bytes) this.#viewed = { bytes, buffer: bytes.buffer, view: new DataView(bytes.buffer) }
-    return this.#viewed
+    const { bytes, length } = this.writer
+    if (this.#viewed?.bytes !== bytes) this.#viewed = { bytes, buffer: bytes.buffer }
+    return new Uint8Array(this.#viewed.buffer, from, length - from)
   }
 }

@@ -3,6 +3,7 @@
  * declared where they are used: here and in `utf16.ts`.
  */
 import { refuse } from '../errors.ts'
+import { SHORT_UNITS_MAX } from './writer-sizes.ts'
 
 interface Utf8Decoder {
   decode(bytes: Uint8Array): string
@@ -52,19 +53,19 @@ export function toWellFormed(text: string): string {
 
 /** Writes well-formed text and returns the number of bytes. The caller has reserved 3 bytes per code unit. */
 export function writeUtf8(text: string, into: Uint8Array, at: number): number {
+  return writeShortAscii(text, into, at) ? text.length : encoder.encodeInto(text, into.subarray(at)).written
+}
+
+/** For short ASCII text, such as keys and ids, a loop is faster than the platform. Returns false for any other text. */
+export function writeShortAscii(text: string, into: Uint8Array, at: number): boolean {
   const units = text.length
-  // For short strings, such as keys and ids, a loop is faster than the platform call.
-  if (units < 64) {
-    let i = 0
-    while (i < units) {
-      const unit = text.charCodeAt(i)
-      if (unit > 127) break
-      into[at + i] = unit
-      i += 1
-    }
-    if (i === units) return units
+  if (units > SHORT_UNITS_MAX) return false
+  for (let i = 0; i < units; i += 1) {
+    const unit = text.charCodeAt(i)
+    if (unit > 127) return false
+    into[at + i] = unit
   }
-  return encoder.encodeInto(text, into.subarray(at)).written
+  return true
 }
 
 /** Well-formed text as bytes, also where the platform has no `TextEncoder`. */
@@ -94,7 +95,7 @@ export function readUtf8(bytes: Uint8Array, from: number, to: number): string {
     return decoder.decode(bytes.subarray(from, to))
   } catch {
     // The decoder's TypeError says no more than this refusal.
-    return refuse('CORE_DECODE_INVALID', `not UTF-8 at byte ${from}`)
+    return refuse('CORE_DECODE_INVALID', 'not UTF-8')
   }
 }
 

@@ -1,6 +1,8 @@
-/** The sizes of `writer.ts`. Bundlers inline constants only from modules without imports. */
+/** The sizes of `writer.ts` and `utf8.ts`. Bundlers inline constants only from modules without imports. */
 
 export const RESTING_MAX = 4
 export const RESTING_BYTES_MAX = 65_536
-/** From this length on the platform encodes text faster than a loop. */
+/** Up to this length a loop encodes text faster than the platform. */
+export const SHORT_UNITS_MAX = 63
+/** From this length on it pays to try ASCII before reserving three bytes per unit. */
 export const LONG_UNITS_MIN = 256

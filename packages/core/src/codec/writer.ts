@@ -3,7 +3,8 @@
  * equal bytes.
  */
 
-import { writeAscii, writeUtf8 } from './utf8.ts'
+import { writeAscii, writeShortAscii, writeUtf8 } from './utf8.ts'
+import { viewOf } from './words.ts'
 import { LONG_UNITS_MIN, RESTING_BYTES_MAX, RESTING_MAX } from './writer-sizes.ts'
 
 /** Writers to be reused: most blocks are small, and a new buffer would cost more than writing them. */
@@ -36,6 +37,8 @@ export function putVarint(bytes: Uint8Array, from: number, value: number): numbe
 export class Writer {
   declare bytes: Uint8Array
   length = 0
+  #viewed: Uint8Array | undefined
+  #view!: DataView
 
   /** An empty writer. `release` makes it available again. */
   static take(): Writer {
@@ -51,6 +54,15 @@ export class Writer {
 
   constructor(capacity = 64) {
     this.bytes = new Uint8Array(capacity)
+  }
+
+  /** A view of `bytes`, to read and write four of them at once. It is valid until the writer grows. @internal */
+  view(): DataView {
+    if (this.#viewed !== this.bytes) {
+      this.#viewed = this.bytes
+      this.#view = viewOf(this.bytes)
+    }
+    return this.#view
   }
 
   reserve(count: number): void {
@@ -96,6 +108,15 @@ export class Writer {
     const units = text.length
     if (units >= LONG_UNITS_MIN && this.#longAscii(text)) return
     this.reserve(units * 3 + 10)
+    const { bytes, length } = this
+    if (writeShortAscii(text, bytes, length + 1)) {
+      bytes[length] = units
+      this.length = length + 1 + units
+    } else this.#encoded(text, encode)
+  }
+
+  #encoded(text: string, encode: typeof writeUtf8): void {
+    const units = text.length
     // Most text is ASCII, so the length in code units is written first, and corrected if it was wrong.
     const start = this.length
     this.varint(units)

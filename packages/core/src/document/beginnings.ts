@@ -13,8 +13,8 @@ import { BEGINNING_BYTES_MAX, BEGINNINGS_MAX, REQUIRED_FEATURES } from './change
 
 export interface Beginning {
   readonly bytes: Uint8Array
-  /** The bytes in groups of four, from the end. The last two groups may overlap. */
-  readonly words: readonly number[]
+  /** The bytes in groups of eight, from the end, as floating-point numbers. The last two groups may overlap. */
+  readonly groups: readonly number[]
   readonly start: HashedStart
   readonly flags: number
   readonly incarnation: string
@@ -40,15 +40,22 @@ export function readBeginning(reader: Reader, view: DataView, known?: ActorTable
 
 function matches(beginning: Beginning | undefined, view: DataView, from: number, to: number): beginning is Beginning {
   if (!FAST_PATHS || beginning === undefined) return false
-  const { words, bytes } = beginning
+  const { groups, bytes } = beginning
   let at = from + bytes.length
   if (at > to) return false
-  const last = words.length - 1
+  const last = groups.length - 1
   for (let i = 0; i < last; i += 1) {
-    at -= 4
-    if (view.getInt32(at, true) !== words[i]) return false
+    at -= 8
+    if (view.getFloat64(at, true) !== groups[i]) return false
   }
-  return view.getInt32(from, true) === words[last]
+  return view.getFloat64(from, true) === groups[last]
+}
+
+function groupsOf(view: DataView, from: number, to: number): number[] {
+  const groups: number[] = []
+  // 0 and -0 are the only equal numbers with different bytes. NaN equals nothing, so such a beginning never matches.
+  for (let at = to; at > from; at -= 8) groups.push(view.getFloat64(Math.max(from, at - 8), true) || Number.NaN)
+  return groups
 }
 
 function lookUp(reader: Reader, view: DataView, known: ActorTable | undefined): Beginning {
@@ -68,9 +75,8 @@ function lookUp(reader: Reader, view: DataView, known: ActorTable | undefined): 
   const incarnation = reader.string(limits.incarnationBytesMax)
   const actors = readActors(reader, known)
   const author = actors[0] ?? reader.invalid('not canonical')
-  const words: number[] = []
-  for (let at = to; at > from; at -= 4) words.push(view.getInt32(Math.max(from, at - 4), true))
-  const beginning = { bytes: reader.bytes.slice(from, to), words, start, flags, incarnation, author, actors }
+  const groups = groupsOf(view, from, to)
+  const beginning = { bytes: reader.bytes.slice(from, to), groups, start, flags, incarnation, author, actors }
   if (byHash.size === BEGINNINGS_MAX) byHash.clear()
   if (to - from <= BEGINNING_BYTES_MAX) byHash.set(start.hash, beginning)
   return beginning

@@ -3,6 +3,8 @@
 /** Slabs grow with the document, up to a size that an application may keep in memory by holding a view. */
 export const SLAB_BYTES_MIN = 256
 export const SLAB_BYTES_MAX = 65_536
+/** A longer change that is received gets a buffer of its own, so that a refused one does not enlarge the slab. */
+export const STAGED_BYTES_MAX = 4096
 /** Room for so many entries at first: V8 keeps arrays up to 64 bytes on its heap, where they cost far less. */
 export const ENTRIES_MIN = 3
 export const ENTRIES_NEXT = 16

@@ -44,16 +44,22 @@ export class ChangeLog {
     return this.slab.begin(SLAB_BYTES_MAX)
   }
 
-  /** Appends a copy of the change that begins at an offset. Copying the few bytes before it saves a view. */
-  copy(bytes: Uint8Array, from: number, actor: number, last: number): void {
+  /**
+   * Copies bytes to where the next change begins, and returns that offset. They are overwritten unless `adopt` takes a
+   * change from them.
+   */
+  stage(bytes: Uint8Array): number {
     const at = this.begin()
     const { writer } = this.slab
-    writer.append(bytes)
-    this.adopt(writer.bytes, at + from, writer.length, actor, last)
+    writer.reserve(bytes.length)
+    writer.bytes.set(bytes, at)
+    return at
   }
 
-  /** Appends a part of a buffer that nothing writes to any more, without copying it. */
+  /** Appends a part of the slab, or of a buffer that nothing writes to any more, without copying it. */
   adopt(slab: Uint8Array, from: number, to: number, actor: number, last: number): void {
+    const { writer } = this.slab
+    if (slab === writer.bytes) writer.length = to
     const at = this.#count * ENTRY
     if (at === this.#entries.length) this.#grow()
     this.#count += 1
@@ -115,8 +121,9 @@ export class ChangeLog {
   /** Drops all but the first changes. */
   truncate(count: number): void {
     const entries = this.#entries
-    for (let at = count * ENTRY; at < this.#count * ENTRY; at += ENTRY)
-      this.#byteLength -= (entries[at + END] as number) - (entries[at + START] as number)
+    this.#byteLength = 0
+    for (let at = 0; at < count * ENTRY; at += ENTRY)
+      this.#byteLength += (entries[at + END] as number) - (entries[at + START] as number)
     this.#count = count
     this.slab.renew(SLAB_BYTES_MIN)
     // The slabs of dropped changes go, too: a sender of many refused bundles must not fill the memory.

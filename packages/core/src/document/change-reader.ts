@@ -1,7 +1,8 @@
 /** Reads and applies received changes, with the same objects for all of them. */
 import { packDot } from '../causality/dot.ts'
-import { borrowView, checksumOf } from '../codec/checksum.ts'
+import { checksumOf } from '../codec/checksum.ts'
 import { Reader } from '../codec/reader.ts'
+import { borrowView } from '../codec/words.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { Decoder } from '../kernel/codec.ts'
 import type { Container, ContainerSite } from '../kernel/container.ts'
@@ -20,10 +21,12 @@ export class ChangeReader {
   readonly #site: ContainerSite
   readonly #past: Past
   readonly #root: Container
-  readonly #reader = new Reader(NO_BYTES)
+  /** Has the bytes of the open change, and ends with it. */
+  readonly reader: Reader = new Reader(NO_BYTES)
   readonly #claim = new Interval(0, 0)
   readonly #input: Decoder<ContainerSite>
-  /** The beginning and the checksum of the open change. */
+  /** The offset, the beginning and the checksum of the open change. */
+  from = 0
   #beginning!: Beginning
   check = 0
   /** The beginning of the change that was applied last, while `#input` has its actors. */
@@ -33,14 +36,15 @@ export class ChangeReader {
     this.#site = site
     this.#past = past
     this.#root = root
-    this.#input = new Decoder(this.#reader, site, { actors: [SELF], claim: this.#claim, ownLast: 0 })
+    this.#input = new Decoder(this.reader, site, { actors: [SELF], claim: this.#claim, ownLast: 0 })
   }
 
   /** Reads the header of the change in `from..to`. Throws `CORE_DECODE_*`. @param view of the bytes. */
-  open(bytes: Uint8Array, from = 0, to: number = bytes.length, view: DataView = borrowView(bytes)): ChangeHeader {
-    const reader = this.#reader
+  open(bytes: Uint8Array, from: number, to: number, view: DataView): ChangeHeader {
+    const reader = this.reader
     reader.restart(bytes, from, to)
     const record = readRecord(reader, view, this.#site.actors)
+    this.from = from
     this.#beginning = record.beginning
     this.check = checksumOf(view, from, to, record.beginning.start)
     return readHeader(reader, record)
@@ -57,17 +61,17 @@ export class ChangeReader {
 
   /** Validates a change, which may be early, and applies nothing. Throws `CORE_DECODE_*`. */
   validate(bytes: Uint8Array): void {
-    this.#begin(this.open(bytes), false)
+    this.#begin(this.open(bytes, 0, bytes.length, borrowView(bytes)), false)
     this.#read()
   }
 
   /** Applies the open change, and returns the index of its author. Throws `CORE_DECODE_*`, with nothing changed. */
   perform(header: ChangeHeader): number {
     const input = this.#input
-    const { at } = this.#reader
+    const { at } = this.reader
     this.#begin(header, true)
     if (!FAST_PATHS || input.strangers !== undefined || !this.#root[$.joinPlain](input)) {
-      this.#reader.at = at
+      this.reader.at = at
       this.#read()()
     }
     this.#applied = this.#beginning
@@ -85,12 +89,13 @@ export class ChangeReader {
     const site = this.#site
     input.strangers = undefined
     if (this.#beginning !== this.#applied) this.#internActors(header)
+    input.first = header.first
     input.time = header.timeMicros
     input.ownLast = site.resuming ? Number.POSITIVE_INFINITY : site.last
     input.opaque = false
     input.isDue = isDue
     input.depth = 0
-    input.partEnd = this.#reader.end
+    input.partEnd = this.reader.end
     this.#claim.from = packDot(input.author as number, header.first)
     this.#claim.to = this.#claim.from + header.length - 1
   }
@@ -110,11 +115,16 @@ export class ChangeReader {
   /** Reads the payload. */
   #read(): Apply {
     const apply = this.#root[$.read](this.#input)
-    this.#reader.finish()
+    this.reader.finish()
     // Actors that nothing refers to would fill the limited table. Parts of unknown types may refer to them.
     const { strangers, opaque } = this.#input
-    if (strangers !== undefined && strangers.size > 0 && !opaque) this.#reader.invalid('not as announced')
+    if (strangers !== undefined && strangers.size > 0 && !opaque) this.reader.invalid('not as announced')
     return apply
+  }
+
+  /** Releases the bytes of the open change, which the log may drop. */
+  close(): void {
+    this.reader.bytes = NO_BYTES
   }
 
   /** Call this when actors of applied changes may be removed from the table. */

@@ -39,9 +39,6 @@ export function writeRecord(writer: Writer, { beginning, first, length, previous
   const { bytes } = writer
   bytes.set(beginning.bytes, writer.length)
   const at = putVarint(bytes, putVarint(bytes, writer.length + size, first), length)
-  bytes[at] = previous
-  bytes[at + 1] = previous >>> 8
-  bytes[at + 2] = previous >>> 16
-  bytes[at + 3] = previous >>> 24
+  writer.view().setUint32(at, previous, true)
   writer.length = putVarint(bytes, at + 4, timeMicros)
 }

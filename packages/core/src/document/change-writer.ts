@@ -1,7 +1,8 @@
 /** Encodes the change in progress at the end of the log. */
 import { parseActorId } from '../causality/actor.ts'
-import { borrowView, checksumOf } from '../codec/checksum.ts'
+import { checksumOf } from '../codec/checksum.ts'
 import { Reader } from '../codec/reader.ts'
+import { borrowView } from '../codec/words.ts'
 import { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
@@ -59,7 +60,7 @@ export class ChangeWriter {
     seal?.sign(bytes)
     log.adopt(writer.bytes, from, writer.length, SELF, site.last)
     if (!past.isOnlyHead(SELF)) past.followAll()
-    past.append(SELF, site.last, checksumOf(slab.view(), from, writer.length, start), site.time())
+    past.append(SELF, site.last, checksumOf(writer.view(), from, writer.length, start), site.time())
     return bytes
   }
 

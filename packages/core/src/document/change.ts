@@ -8,9 +8,10 @@
 
 import type { ActorId, ActorTable } from '../causality/actor.ts'
 import { readBlock, writeBlock } from '../codec/blocks.ts'
-import { borrowView, checksum32 } from '../codec/checksum.ts'
+import { checksum32 } from '../codec/checksum.ts'
 import { Reader } from '../codec/reader.ts'
 import { isWellFormed, takesMore } from '../codec/utf8.ts'
+import { borrowView } from '../codec/words.ts'
 import type { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import { checkMicros } from '../kernel/writes.ts'

@@ -3,13 +3,14 @@
  *
  *     [length]  time  [deps]  payload
  */
-import { borrowView, checksumOf } from '../codec/checksum.ts'
+import { checksumOf } from '../codec/checksum.ts'
 import { Reader } from '../codec/reader.ts'
+import { borrowView, readWords } from '../codec/words.ts'
 import type { Writer } from '../codec/writer.ts'
 import * as limits from '../limits.ts'
 import type { Beginning } from './beginnings.ts'
 import { type ChangeRecord, readRecord, writeRecord } from './change-record.ts'
-import { DEPS, LENGTH, PAYLOAD_BYTES_MAX } from './short-bundle-layout.ts'
+import { DEPS, EXPECTED_BYTES_MAX, LENGTH, PAYLOAD_BYTES_MAX } from './short-bundle-layout.ts'
 import { readPayload, writePayload } from './similar-payload.ts'
 
 /** What a channel remembers of a change. The objects are reused. */
@@ -25,8 +26,15 @@ export class RecentChange implements ChangeRecord {
   depsAt = 0
   payloadAt = 0
   check = 0
-  readonly payload: Uint8Array = new Uint8Array(PAYLOAD_BYTES_MAX)
+  /** The start of its payload. @internal */
+  readonly words: number[] = []
+  /** 0 for a payload that is too long to be referred to. */
   payloadSize = 0
+
+  /** @deprecated Not part of the public API. */
+  get payload(): Uint8Array {
+    return new Uint8Array(Int32Array.from(this.words).buffer)
+  }
 
   /** Takes the change in `from..to`. Throws `CORE_DECODE_*`. The last two parameters are released, and not needed. */
   read(bytes: Uint8Array, from?: number, to?: number, beginning?: object, view?: DataView): void
@@ -42,8 +50,15 @@ export class RecentChange implements ChangeRecord {
     this.depsAt = reader.at
     skipDeps(reader)
     this.payloadAt = reader.at
-    this.check = checksumOf(view, from, to, beginning.start)
-    keepPayload(this, reader.bytes, reader.at, to)
+    this.#keep(view, from, reader.at, to)
+  }
+
+  /** Keeps the checksum and the payload of the change in `from..to`. */
+  #keep(view: DataView, from: number, payloadAt: number, to: number): void {
+    const size = to - payloadAt
+    this.check = checksumOf(view, from, to, this.beginning.start)
+    this.payloadSize = size > PAYLOAD_BYTES_MAX ? 0 : size
+    readWords(view, payloadAt, payloadAt + Math.min(size, EXPECTED_BYTES_MAX), this.words)
   }
 
   /** Whether it is the next change of the author of another. */
@@ -62,11 +77,11 @@ export class RecentChange implements ChangeRecord {
     if (fields & LENGTH) writer.varint(this.length)
     writer.varint(this.timeMicros - last.timeMicros)
     if (fields & DEPS) writer.append(bytes.subarray(this.depsAt, payloadAt))
-    writePayload(writer, bytes, payloadAt, last)
+    writePayload(writer, bytes, payloadAt, this.words, last)
   }
 
   /**
-   * Takes what `shorten` wrote, up to the end of the reader, and writes the whole change. The caller sets `check`.
+   * Takes what `shorten` wrote, up to the end of the reader, and writes the whole change.
    * Throws `CORE_DECODE_*`. @internal
    */
   restore(reader: Reader, writer: Writer, fields: number, last: RecentChange, beginning: Beginning): void {
@@ -86,15 +101,8 @@ export class RecentChange implements ChangeRecord {
     } else writer.byte(0)
     this.payloadAt = writer.length - from
     readPayload(reader, writer, last)
-    keepPayload(this, writer.bytes, from + this.payloadAt, writer.length)
+    this.#keep(writer.view(), from, from + this.payloadAt, writer.length)
   }
-}
-
-function keepPayload(change: RecentChange, bytes: Uint8Array, from: number, to: number): void {
-  const { payload } = change
-  const size = to - from > PAYLOAD_BYTES_MAX ? 0 : to - from
-  for (let i = 0; i < size; i += 1) payload[i] = bytes[from + i] as number
-  change.payloadSize = size
 }
 
 function skipDeps(reader: Reader): void {

@@ -5,7 +5,6 @@
  *     flags  [last]  [table]  [length]  time  [deps]  payload
  */
 
-import { checksum32 } from '../codec/checksum.ts'
 import { readUint32, writeUint32 } from '../codec/numbers.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
@@ -86,9 +85,7 @@ export class KnownChanges<Place> {
     const last = flags & NEXT ? before : this.#byCheck.get(readUint32(reader) | 0)
     const table = flags & TABLE ? this.#byCheck.get(readUint32(reader) | 0) : last
     if (last === undefined || table === undefined) return undefined
-    const from = writer.length
     this.#spare.restore(reader, writer, flags, last.change, table.change.beginning)
-    this.#spare.check = checksum32(writer.bytes.subarray(from, writer.length))
     return this.#keepSpare(last.place)
   }
 }

@@ -2,12 +2,13 @@
  * The state of a document on this replica, and how changes from elsewhere enter it: at once, after the changes that they follow, or not at
  * all. `doc.ts` adds local changes and the interface that applications see.
  *
- * Nearly every change that arrives is the next one of its author and lacks nothing. `#applyNext` applies such a change
- * without looking at anything else. All others are checked first (`check-changes.ts`), and wait in `CausalBuffer` for what they follow.
+ * Nearly every change that arrives is the next one of its author and lacks nothing. Such a change is applied
+ * without looking at anything else. All others are checked first (`check-changes.ts`), and wait in `CausalBuffer` for
+ * what they follow.
  */
 import type { Actor } from '../causality/actor.ts'
-import { viewOf } from '../codec/checksum.ts'
 import { plainBytes } from '../codec/reader.ts'
+import { viewOf } from '../codec/words.ts'
 import { CoreError, refuse } from '../errors.ts'
 import { FAST_PATHS } from '../fast-paths.ts'
 import { reusedActor, unknownTypes } from '../kernel/codec.ts'
@@ -19,6 +20,7 @@ import { Struct } from '../types/struct.ts'
 import { boundsIn, bundleResult, changesIn, onlyChangeAt } from './bundle.ts'
 import { CausalBuffer } from './causal-buffer.ts'
 import { type Change, type ChangeHeader, lastOf, NO_HEADERS, openChange } from './change.ts'
+import { STAGED_BYTES_MAX } from './change-log-layout.ts'
 import { ChangeReader } from './change-reader.ts'
 import { checkChanges, forked, otherIncarnation } from './check-changes.ts'
 import type { ApplyOptions, ApplyResult } from './doc-types.ts'
@@ -63,7 +65,7 @@ export class Replica {
   }
 
   /** Made for the first change that arrives: a server holds many documents, and most change rarely. */
-  get #next(): ChangeReader {
+  #next(): ChangeReader {
     this.#reader ??= new ChangeReader(this.site, this.past, this.root)
     return this.#reader
   }
@@ -125,39 +127,45 @@ export class Replica {
       actors.truncate(Math.max(known, this.actorsKept))
       site.timeMax = Number.POSITIVE_INFINITY
       site.patches = undefined
+      this.#reader?.close()
       this.boundLog()
     }
   }
 
   /** Applies the change from an offset up to the end. */
   #applyOne(bytes: Uint8Array, from: number): ApplyResult {
-    const header = this.#applyNext(bytes, from, bytes.length)
-    if (header === undefined) return this.#applyAll([openChange(bytes.slice(from))])
+    const header = this.#openCopy(bytes, from)
+    if (!this.#isNext(header)) return this.#applyAll([openChange(bytes.slice(from))])
+    this.#perform(header)
     return { applied: [header], refused: NO_HEADERS, duplicates: 0, waiting: 0, changed: true }
   }
 
-  /**
-   * Applies the change in `from..to` if it is the next one of its author, and returns its header. Returns undefined for
-   * any other change, with nothing changed.
-   * @param owned a view of the bytes, if nothing else can write to them. Without it they must end with the change.
-   */
-  #applyNext(bytes: Uint8Array, from: number, to: number, owned?: DataView): ChangeHeader | undefined {
-    if (!FAST_PATHS || this.buffer.size > 0) return undefined
-    const next = this.#next
-    const header = next.open(bytes, from, to, owned)
-    if (!next.isNext(header, this.incarnation)) return undefined
-    this.#perform(header, bytes, from, to, owned !== undefined)
-    return header
+  /** Opens the change from an offset on, in a copy that the log can keep. Copying the bytes before it saves a view. */
+  #openCopy(bytes: Uint8Array, from: number): ChangeHeader {
+    const { length } = bytes
+    if (length > STAGED_BYTES_MAX) {
+      const copy = bytes.slice()
+      return this.#next().open(copy, from, length, viewOf(copy))
+    }
+    const { log } = this.history
+    const { writer } = log.slab
+    const at = log.stage(bytes)
+    return this.#next().open(writer.bytes, at + from, at + length, writer.view())
+  }
+
+  /** Whether the open change can be applied without further checks. */
+  #isNext(header: ChangeHeader): boolean {
+    return FAST_PATHS && this.buffer.size === 0 && this.#next().isNext(header, this.incarnation)
   }
 
   #applyChange(bytes: Uint8Array): void {
-    this.#perform(this.#next.open(bytes), bytes, 0, bytes.length, false)
+    this.#perform(this.#openCopy(bytes, 0))
   }
 
   /** Applies the open change, and adds it to the log and the past. */
-  #perform(header: ChangeHeader, bytes: Uint8Array, from: number, to: number, isOwned: boolean): void {
+  #perform(header: ChangeHeader): void {
     const { site, past, events } = this
-    const next = this.#next
+    const next = this.#next()
     const { log } = this.history
     const patches = events.record(site)
     const actor = next.perform(header)
@@ -167,8 +175,9 @@ export class Replica {
     if (header.deps.length > 0) for (const dep of header.deps) past.follow(site.actors.intern(dep.actor), dep.counter)
     this.actorsKept = site.actors.ids.length
     const last = lastOf(header)
-    if (isOwned) log.adopt(bytes, from, to, actor, last)
-    else log.copy(bytes, from, actor, last)
+    const { bytes, end: to } = next.reader
+    const { from } = next
+    log.adopt(bytes, from, to, actor, last)
     past.append(actor, last, next.check, header.timeMicros)
     if (events.heard) events.emit({ origin: 'remote', header, bytes: bytes.slice(from, to), patches })
   }
@@ -188,8 +197,11 @@ export class Replica {
     events.hold()
     try {
       const view = viewOf(bundle)
-      while (at < bounds.length && this.#applyNext(bundle, bounds[at] as number, bounds[at + 1] as number, view))
-        at += 2
+      for (; at < bounds.length; at += 2) {
+        const header = this.#next().open(bundle, bounds[at] as number, bounds[at + 1] as number, view)
+        if (!this.#isNext(header)) break
+        this.#perform(header)
+      }
       if (at > 0 && at < bounds.length) log.cutLast(bundle, bounds[at - 1] as number)
       const rest = at < bounds.length ? this.#applyAll(changesIn(bundle, bounds, at)) : this.#nothing()
       events.release()
@@ -197,7 +209,7 @@ export class Replica {
     } catch (error) {
       events.drop()
       if (log.count > from) {
-        this.#next.forget()
+        this.#next().forget()
         this.rollBack(from, made)
         this.actorsKept = actorsKept
         this.opaque = opaque
@@ -216,7 +228,7 @@ export class Replica {
       past,
       logged: (actor, last) => this.history.log.find(site.actors.find(actor) ?? NO_ACTOR, last),
       buffer,
-      read: (change) => this.#next.validate(change.bytes),
+      read: (change) => this.#next().validate(change.bytes),
     })
     this.incarnation ||= changes[0]?.header.incarnation ?? ''
     // The times of these changes are checked now, and those of waiting changes were when they arrived.

@@ -9,7 +9,7 @@ export const TABLE = 2
 export const LENGTH = 4
 export const DEPS = 8
 
-export const SLAB_BYTES = 4096
+export const SLAB_BYTES = 16_384
 
 /** What stands before a bundle, and before each of its changes. */
 export const PREFIX_BYTES_MAX = 8
@@ -18,3 +18,5 @@ export const PREFIX_BYTES_MAX = 8
 export const REACH_MAX = 16
 /** Longer payloads are not kept. */
 export const PAYLOAD_BYTES_MAX = 64
+/** The payload that is expected after one of these: its dot may be longer. */
+export const EXPECTED_BYTES_MAX = 72

@@ -9,7 +9,6 @@
  */
 
 import type { ActorId } from '../causality/actor.ts'
-import { checksumOf } from '../codec/checksum.ts'
 import { plainBytes, Reader } from '../codec/reader.ts'
 import { Slab } from '../codec/slab.ts'
 import { Writer } from '../codec/writer.ts'
@@ -38,6 +37,9 @@ export interface ShortBundle {
   readonly authors: readonly ActorId[]
 }
 
+/** All writers write here, and return a copy. */
+const shortBundles = /* @__PURE__ */ new Writer(0)
+
 export class ShortBundleWriter {
   readonly #recent = new RecentChanges()
   #next = 0
@@ -49,7 +51,8 @@ export class ShortBundleWriter {
   write(changes: readonly Uint8Array[], number: number = this.#next): ShortBundle {
     const size = changes.reduce((sum, { length }) => sum + length + PREFIX_BYTES_MAX, PREFIX_BYTES_MAX)
     if (size > limits.shortBundleBytesMax) return { bytes: encodeBundle(changes), needs: number, authors: [] }
-    const writer = Writer.take()
+    const writer = shortBundles
+    writer.length = 0
     writer.byte(KIND_SHORT_BUNDLE)
     writer.varint(changes.length)
     let needs = number
@@ -65,17 +68,16 @@ export class ShortBundleWriter {
       if (!authors.includes(author)) authors = added(authors, author)
     }
     this.#next = number + changes.length
-    const bytes = writer.finish()
-    writer.release()
-    return { bytes, needs, authors }
+    return { bytes: writer.finish(), needs, authors }
   }
 
   /** Returns the earliest change that it refers to; undefined if it is written whole. */
   #write(writer: Writer, bytes: Uint8Array, number: number): RecentChange | undefined {
     const recent = this.#recent
     const change = recent.add(number, bytes)
-    const table = recent.lastLike(change.beginning, number)
-    const last = table && recent.lastOf(table.beginning.author, number)
+    const { beginning } = change
+    const last = recent.lastOf(beginning.author, number)
+    const table = last?.beginning === beginning ? last : recent.lastLike(beginning, number)
     if (table === undefined || last === undefined || !change.follows(last)) {
       writer.byte(WHOLE)
       writer.append(bytes)
@@ -148,10 +150,8 @@ export class ShortBundleReader {
     if (flags & ~(TABLE | LENGTH | DEPS)) reader.invalid('unknown features')
     const last = this.#back(reader, number)
     const { beginning } = flags & TABLE ? this.#back(reader, number) : last
-    const from = writer.length
     const change = this.#recent.vacate(number)
     change.restore(reader, writer, flags, last, beginning)
-    change.check = checksumOf(restoredBundles.view(), from, writer.length, beginning.start)
     change.number = number
   }
 

@@ -17,15 +17,17 @@ type Chain = ReturnType<SchemaDoc['chain']>
 export function trimLog(doc: SchemaDoc, snapshot: Uint8Array, chain: Chain): number | undefined {
   const replica = doc[$.replica]
   const { history } = replica
+  const { log } = history
   const { actors } = replica.site
   const version = new VersionVector(chain.map(({ actor, counter }) => [actor, counter]))
   if (history.baseVersion.compare(version) !== 'before' || !isLogged(replica, chain)) return undefined
-  const later = history.log.select((actor, last) => last > version.get(actors.id(actor)))
+  const later = log.select((actor, last) => last > version.get(actors.id(actor)))
   history.restart(snapshot)
   history.baseVersion = version
   for (const change of later) {
     const { header } = openChange(change)
-    history.log.copy(change, 0, actors.intern(header.actor), lastOf(header))
+    const from = log.stage(change)
+    log.adopt(log.slab.writer.bytes, from, from + change.length, actors.intern(header.actor), lastOf(header))
   }
   return later.reduce((sum, { length }) => sum + length, 0)
 }

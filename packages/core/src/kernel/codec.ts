@@ -104,6 +104,8 @@ export class Decoder<S extends Site = Site> implements Frame {
    * checked without that, and again when it is applied.
    */
   isDue = false
+  /** The first counter of the change. @internal */
+  first = 0
   /** Actors in the table of this block that were unknown before, and that its content has not referred to yet. */
   strangers: Set<number> | undefined
   /** Whether a part was skipped because this build does not know its type. */

@@ -8,6 +8,8 @@
  */
 
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
+import type { Reader } from '../codec/reader.ts'
+import { putVarint } from '../codec/writer.ts'
 import * as limits from '../limits.ts'
 import { RunColumns } from '../sequence/run-columns.ts'
 import type { Placement, VisibleRun } from '../sequence/sequence.ts'
@@ -32,6 +34,9 @@ export interface Run extends Ids {
 
 /** An id and its parent. */
 type PlacedId = Pick<VisibleRun, 'actor' | 'counter' | 'parentActor' | 'parentCounter' | 'side'>
+
+/** The size of what `writeTyped` writes, without the counter. */
+const TYPED_BYTES = 9
 
 export const ROOT: Placement = { parentActor: -1, parentCounter: 0, side: 1 }
 
@@ -106,26 +111,35 @@ export function writeSingle(out: Encoder, run: VisibleRun): void {
   writer.byte(0)
 }
 
-/** Writes the columns of one id of the author that is the right child of its previous id, as when text is typed. */
-export function writeNextId({ writer }: Encoder, counter: number): void {
-  writer.byte(1)
-  writer.byte(0)
-  writer.byte(1)
-  writer.varint(counter - 1)
-  writer.byte(0)
-  writer.byte(4 + RIGHT)
-  writer.byte(0)
+/**
+ * Writes an ASCII unit with the columns of its id, which is the right child of the author's previous id, as when text
+ * is typed.
+ */
+export function writeTyped({ writer }: Encoder, unit: number, counter: number): void {
+  writer.reserve(TYPED_BYTES + 8)
+  const { bytes, length: at } = writer
+  bytes[at] = 2
+  bytes[at + 1] = 1
+  bytes[at + 2] = unit
+  bytes[at + 3] = 1
+  bytes[at + 4] = 0
+  bytes[at + 5] = 1
+  const end = putVarint(bytes, at + 6, counter - 1)
+  bytes[end] = 0
+  bytes[end + 1] = 4 + RIGHT
+  bytes[end + 2] = 0
+  writer.length = end + 3
 }
 
-/**
- * Reads what `writeNextId` writes, and answers the counter of the id; 0 for any other columns.
- */
-export function readNextId(input: Decoder): number {
-  const { reader } = input
-  if (reader.byte() !== 1 || reader.byte() !== 0 || reader.byte() !== 1) return 0
-  const counter = reader.varint(limits.dotCounterMax) + 1
-  if (reader.byte() !== 0 || reader.byte() !== 4 + RIGHT || reader.byte() !== 0) return 0
-  return input.claim.has(packDot(input.author as number, counter)) ? counter : 0
+/** Returns the unit of a block that has only what `writeTyped` writes for a counter; -1 for any other block. */
+export function readTyped(reader: Reader, counter: number): number {
+  const { bytes, at, end } = reader
+  if (end - at <= TYPED_BYTES + 2 || bytes[at] !== 2 || bytes[at + 1] !== 1) return -1
+  if (bytes[at + 3] !== 1 || bytes[at + 4] !== 0 || bytes[at + 5] !== 1) return -1
+  reader.at = at + 6
+  if (reader.varint() !== counter - 1 || reader.at !== end - 5) return -1
+  if (bytes[end - 5] !== 0 || bytes[end - 4] !== 4 + RIGHT || bytes[end - 3] !== 0) return -1
+  return bytes[end - 2] === 0 && bytes[end - 1] === 0 ? (bytes[at + 2] as number) : -1
 }
 
 /** Reads the columns of one visible run with `shown` ids; answers undefined, with nothing read, for any others. */

@@ -105,6 +105,7 @@ export class Sequence {
 
   /** Local insert: the ids counter..counter+count-1 get the positions from `position` on. */
   insert(position: number, actor: number, counter: number, count: number): void {
+    if (position === this.#start + this.#spans.weight(this.#row) && this.extend(actor, counter, count) >= 0) return
     this.#checkRange(position, 0)
     if (position > 0) this.#seek(position - 1)
     else this.#moveTo(ROOT, 0)
@@ -146,19 +147,19 @@ export class Sequence {
   }
 
   /**
-   * Adds an id if it continues the span at the cursor, as when text is typed. Answers its position; -1, with nothing changed, for any other
-   * id.
+   * Adds ids if they continue the span at the cursor, as when text is typed. Returns their position; -1, with nothing
+   * changed, for any other ids.
    */
-  extend(actor: number, counter: number): number {
+  extend(actor: number, counter: number, count = 1): number {
     const spans = this.#spans
     const row = this.#row
     const weight = spans.weight(row)
     const goesOn = spans.actor(row) === actor && spans.counter(row) + weight === counter
     if (!FAST_PATHS || weight === 0 || !goesOn || spans.cells[row + CHILDREN + RIGHT] !== ROOT) return -1
-    this.#admit(counter, 1, false)
-    spans.cells[row + COUNT]! += 1
-    this.#tree.order.add(row, 1)
-    this.#idCount += 1
+    this.#admit(counter, count, false)
+    spans.cells[row + COUNT] = weight + count
+    this.#tree.order.add(row, count)
+    this.#idCount += count
     return this.#start + weight
   }
 

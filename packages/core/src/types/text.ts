@@ -21,7 +21,7 @@ import * as $ from '../kernel/members.ts'
 import { Ordered } from '../kernel/ordered.ts'
 import type { Source } from '../kernel/pending-runs.ts'
 import type { Restored } from '../kernel/restored.ts'
-import { readNextId, writeNextId } from '../kernel/runs.ts'
+import { readTyped, writeTyped } from '../kernel/runs.ts'
 import { SELF } from '../kernel/site.ts'
 import { UnitBuffer } from '../kernel/unit-buffer.ts'
 import type { Sequence } from '../sequence/sequence.ts'
@@ -136,7 +136,7 @@ export class Text extends Ordered<string> {
   }
 
   /** The units, to be edited. */
-  get #units(): UnitBuffer {
+  #units(): UnitBuffer {
     this.#edited ??= new UnitBuffer(this.#wholeText() ?? '')
     return this.#edited
   }
@@ -220,7 +220,7 @@ export class Text extends Ordered<string> {
       const inserted = content.slice(offset, offset + count)
       this.#whole = whole === '' ? inserted : whole.slice(0, position) + inserted + whole.slice(position)
     } else {
-      this.#units.insert(position, content, offset, count)
+      this.#units().insert(position, content, offset, count)
       this.#whole = undefined
     }
     this.#observer?.inserted(position, content.slice(offset, offset + count))
@@ -248,7 +248,7 @@ export class Text extends Ordered<string> {
     const whole = this.#editedString()
     if (whole !== undefined) this.#whole = whole.slice(0, position) + whole.slice(position + count)
     else {
-      this.#units.delete(position, count)
+      this.#units().delete(position, count)
       this.#whole = undefined
     }
   }
@@ -293,21 +293,15 @@ export class Text extends Ordered<string> {
     const position = this[$.sequence].typedAt(SELF, counter)
     const unit = position < 0 || this.#edited === undefined ? 128 : this.#edited.unit(position)
     if (unit > 127) return false
-    const { writer } = out
-    writer.byte(2)
-    writer.byte(1)
-    writer.byte(unit)
-    writeNextId(out, counter)
+    writeTyped(out, unit, counter)
     return true
   }
 
   /** @internal */
   protected override [$.joinTyped](input: Decoder): boolean {
-    const { reader } = input
-    if (reader.byte() !== 2 || reader.byte() !== 1) return false
-    const unit = reader.byte()
-    const counter = readNextId(input)
-    if (unit > 127 || counter === 0 || !reader.endsInZeros(this[$.emptyTail])) return false
+    const counter = input.first
+    const unit = readTyped(input.reader, counter)
+    if (unit < 0 || unit > 127) return false
     const position = this[$.sequence].extend(input.author as number, counter)
     if (position < 0) return false
     this[$.insertContent](position, String.fromCharCode(unit), 0, 1)

@@ -30,6 +30,16 @@ test.each(['a', 'ab', 'abc', 'abcd'])('damage in any byte of a cached beginning 
   expect(reader.apply(change).changed).toBe(true)
 })
 
+test('a beginning with eight zeros is not taken for one that has the bytes of minus zero there', () => {
+  const doc = new Doc({ schema, incarnation: '\0'.repeat(16), actor: testActor('author') })
+  const change = edit(doc)
+  const from = change.indexOf(16) + 1
+  for (let at = from; at < from + 16; at += 1) {
+    expect(openChange(change).header.incarnation).toBe(doc.incarnation)
+    expect(refusal(() => openChange(change.slice().fill(128, at, at + 1)))?.code).toBe('CORE_DECODE_INVALID')
+  }
+})
+
 test('a channel stays short after the cache was emptied', () => {
   const [author, writer] = [open('author'), new ShortBundleWriter()]
   const first = edit(author)

@@ -2,8 +2,10 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { expect, test } from 'vitest'
+import { STAGED_BYTES_MAX } from '../../src/document/change-log-layout.ts'
 import { CoreError, Doc, defineSchema, encodeBundle, OrSet, orSet, readChange, text } from '../../src/index.ts'
 import { testActor } from '../fuzz/actors.ts'
+import { hex, refusal } from '../fuzz/harness.ts'
 
 const schema = defineSchema({ body: text(), tags: orSet<string>() })
 const open = (name: string) => new Doc({ schema, incarnation: 'first', actor: testActor(name) })
@@ -89,6 +91,23 @@ test('bundles that are refused half-way, which are not kept', async () => {
   }
   await expect.poll(more, { timeout: 20_000 }).toBeLessThan(2 * bundle.length)
   expect(doc.root.body.toString()).toBe('word 0')
+})
+
+test.each([1, 300, 2 * STAGED_BYTES_MAX])('refused and known changes of %i units leave the log as it is', (units) => {
+  const [author, doc] = [open('a'), open('c')]
+  const logged: Uint8Array[] = []
+  for (let i = 0; i < 20; i += 1) {
+    const change = author.change(({ body }) => body.insert(0, 'x'.repeat(units))) as Uint8Array
+    const damaged = change.slice().fill(99, -1)
+    // The position is that in the change, wherever the log has put it.
+    const { message } = refusal(() => open('d').apply(damaged)) as CoreError
+    expect(refusal(() => doc.apply(damaged))?.message).toBe(message)
+    logged.push(doc.change(({ tags }) => tags.add(`tag ${i}`)) as Uint8Array, change)
+    doc.apply(i % 2 === 0 ? change : encodeBundle([change]))
+    expect(doc.apply(change).duplicates).toBe(1)
+  }
+  expect(hex(doc.changesSince(open('d').version()) as Uint8Array)).toBe(hex(encodeBundle(logged)))
+  expect(Doc.load(logged, { schema, actor: testActor('d') }).versionHash()).toBe(doc.versionHash())
 })
 
 test('states of stand-alone values', () => {
