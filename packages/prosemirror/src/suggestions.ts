@@ -100,6 +100,14 @@ export function suggestionsPlugin<R>(
   })
 }
 
+/**
+ * After a suggested edit, the editor shows it as made until the next microtask. Call this between two commands that run
+ * in one task, so that the second sees the text as it is stored. Do not call it while the view is being updated.
+ */
+export function flushSuggestion(view: EditorView): void {
+  attached.get(view)?.show()
+}
+
 /** Writes suggestions, and remembers why it did not. */
 function writer(view: EditorView, text: RichText, by: string): Suggester {
   return (edit, present, before) => {

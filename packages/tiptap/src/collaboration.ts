@@ -1,6 +1,6 @@
 /** The extension, and the types of its commands. */
-import { type CaretUser, cursorsPlugin, richTextPlugin } from '@joinery/prosemirror'
-import { suggestionsPlugin } from '@joinery/prosemirror/suggestions'
+import { type CaretUser, cursorsPlugin, isRemoteTransaction, richTextPlugin } from '@joinery/prosemirror'
+import { flushSuggestion, isSuggesting, suggestionsPlugin } from '@joinery/prosemirror/suggestions'
 import { Extension } from '@tiptap/core'
 import { commentCommands } from './comments/commands.ts'
 import { CommentMark } from './comments/mark.ts'
@@ -100,6 +100,12 @@ export const Collaboration: Extension<CollaborationOptions, CollaborationStorage
       ...(user ? [cursorsPlugin(doc.presence, user)] : []),
       ...(options.comments ? [commentsPlugin(options)] : []),
     ]
+  },
+  dispatchTransaction({ transaction, next }) {
+    next(transaction)
+    const { editor } = this
+    if (!transaction.docChanged || isRemoteTransaction(transaction) || editor.isDestroyed) return
+    if (isSuggesting(editor.state)) flushSuggestion(editor.view)
   },
   onTransaction({ transaction }) {
     runEffects(transaction, this.options)

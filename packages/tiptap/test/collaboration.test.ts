@@ -126,6 +126,42 @@ test.each(['toggleBulletList', 'toggleBlockquote', 'toggleCodeBlock'] as const)(
   },
 )
 
+describe('commands in one task', () => {
+  test('do not store what the one before only suggested', async () => {
+    const { ada, ben, sync } = await pair()
+    ada.chain().setSuggesting(true).setTextSelection(rangeOf(ada, 'noon').to).run()
+    ada.commands.setHeading({ level: 1 })
+    ada.commands.setSuggesting(false)
+    ada.commands.updateAttributes('heading', { level: 2 })
+    await sync()
+    expect(ben.state.doc.child(0).type.name).toBe('paragraph')
+    expect(shownSuggestions(ben.state)).toHaveLength(1)
+  })
+
+  test('suggest the same as commands with pauses', async () => {
+    const suggested = async (pause?: () => Promise<void>): Promise<string> => {
+      const { ada, ben, sync } = await pair()
+      ada.chain().setSuggesting(true).setTextSelection(rangeOf(ada, 'noon').to).run()
+      const steps = [
+        () => ada.commands.toggleBulletList(),
+        () => ada.commands.toggleOrderedList(),
+        () => ada.commands.insertContent('!'),
+        () => ada.commands.enter(),
+        () => ada.commands.insertContent('two'),
+      ]
+      for (const step of steps) {
+        step()
+        if (pause) await pause()
+      }
+      await sync()
+      ben.commands.acceptAllSuggestions()
+      await sync()
+      return `${ben.state.doc}`
+    }
+    expect(await suggested()).toBe(await suggested(settled))
+  })
+})
+
 describe('a comment', () => {
   test('is answered, resolved and restored', async () => {
     const { ada, ben, sync } = await pair()
