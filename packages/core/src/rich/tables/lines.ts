@@ -2,7 +2,7 @@
 import type { OrMap } from '../../types/or-map.ts'
 import { PARAGRAPH, type Wrapper } from '../blocks.ts'
 import { type Area, type ByAxis, byAxis, type Cell, COLUMNS, type Grid, ROWS } from './grid.ts'
-import { deletedKey, type Label, labelOf, type Names, rankOf, sortLines } from './labels.ts'
+import { deletedKey, type Label, labelKey, labelOf, type Names, rankOf, readLabel, sortLines } from './labels.ts'
 
 export interface Claim {
   readonly cell: Cell
@@ -16,6 +16,8 @@ export interface Lines {
   readonly claims: readonly Claim[]
 }
 
+type IsLive = (line: string) => boolean
+
 export const isEmpty = ({ blocks, wrapper }: Cell): boolean =>
   blocks.length === 1 &&
   blocks.every(
@@ -25,11 +27,11 @@ export const isEmpty = ({ blocks, wrapper }: Cell): boolean =>
 
 /** A deleted line stays if a cell with content has no other. */
 export function shownLines(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>): Lines {
-  const isLive = (key: string): boolean => !map.getLww(key) && !deleted?.has(key)
-  const { labels, rows, rank } = completeLabels(map, grid)
+  const isLive = (line: string): boolean => !map.getLww(deletedKey(grid, line)) && !deleted?.has(deletedKey(grid, line))
+  const { labels, rows, rank } = completeLabels(map, grid, isLive)
   const shown = byAxis((axis) => {
     const all = sortLines(labels, axis, rank).filter((line) => axis === COLUMNS || rows.has(line))
-    const live = new Set(all.filter((line) => isLive(deletedKey(grid, line))))
+    const live = new Set(all.filter(isLive))
     for (const [i, { [axis]: lines }] of labels.entries()) {
       if (!isEmpty(grid.cells[i] as Cell) && !lines.some((line) => live.has(line))) live.add(lines[0] as string)
     }
@@ -46,19 +48,33 @@ export function shownLines(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>
   }
 }
 
+/** A cell that is split into a line which another person deletes goes to the line that the deletion has left it. */
+function liveLabel(map: OrMap, cell: Cell, isLive: IsLive): Label | undefined {
+  const label = labelOf(map, cell)
+  if (!label) return undefined
+  return byAxis((axis) => {
+    if (label[axis].some(isLive)) return label[axis]
+    const others = map.writes(labelKey(cell.wrapper)).flatMap(({ value }) => readLabel(value)?.[axis] ?? [])
+    const line = others.find(isLive)
+    return line === undefined ? label[axis] : [line]
+  })
+}
+
 /** A row without valid labels follows the one stored before it, and its cells fill the columns from the left. */
-function completeLabels(map: OrMap, grid: Grid) {
+function completeLabels(map: OrMap, grid: Grid, isLive: IsLive) {
   const ranks = new Map<string, number>()
   const rank = (line: string): number => ranks.get(line) ?? rankOf(map, grid, line)
   const invent = (line: string, value: number): string => {
     ranks.set(line, value)
     return line
   }
-  const stored = grid.rows.map(({ cells }) => cells.map((cell) => labelOf(map, cell)))
+  const stored = grid.rows.map(({ cells }) => cells.map((cell) => liveLabel(map, cell, isLive)))
   const rows = new Map<string, Wrapper>()
   let previous = -Number.MAX_VALUE
   for (const [i, { wrapper }] of grid.rows.entries()) {
-    const own = stored[i]?.find(Boolean)?.[ROWS][0]
+    // The deletion of a row moves the merged cells that begin in it down, and a concurrent label still begins above.
+    const firsts = (stored[i] ?? []).flatMap((label) => label?.[ROWS][0] ?? [])
+    const own = firsts.find(isLive) ?? firsts[0]
     const line = own === undefined || rows.has(own) ? invent(`row ${i}`, previous) : own
     rows.set(line, wrapper)
     previous = rank(line)
@@ -74,7 +90,7 @@ function completeLabels(map: OrMap, grid: Grid) {
   )
   const lines: Label = [[...rows.keys()], columns]
   const labels = grid.rows.flatMap(({ cells }, i) =>
-    stored[i]?.every((label) => label?.[ROWS][0] === lines[ROWS][i])
+    stored[i]?.every((label) => label?.[ROWS].includes(lines[ROWS][i] as string))
       ? (stored[i] as Label[])
       : cells.map(({ start, span }) => labelIn(lines, { start: [i, start[COLUMNS]], span })),
   )
