@@ -44,6 +44,10 @@ export function textOf(options: CollaborationOptions): RichText {
 export const mayEdit = ({ isEditable }: Editor, options: CollaborationOptions): boolean =>
   isEditable && documentOf(options).access?.mayWrite(textOf(options).parts.text.path()) !== false
 
+/** Whether comments are enabled, and the user's role allows them. */
+export const mayComment = (options: CollaborationOptions): boolean =>
+  options.comments !== undefined && documentOf(options).access?.mayWrite(threadsOf(options).path()) !== false
+
 export function threadsOf(options: CollaborationOptions): CommentThreads {
   const threads = options.comments && find(options, options.comments)
   if (threads instanceof Tree) return threads

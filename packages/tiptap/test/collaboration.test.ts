@@ -267,6 +267,18 @@ describe('a comment', () => {
     expect(errors).toMatchObject([{ code: 'CLIENT_READ_ONLY' }])
   })
 
+  test('cannot be added, answered or resolved by a user who may not write the threads', async () => {
+    const { ada, sync } = await pair()
+    comment(ada, 'noon', 'Too late?')
+    await sync()
+    const { id } = shownComments(ada.state)[0] as { id: string }
+    ada.commands.setTextSelection(rangeOf(ada, 'Sail'))
+    const possible = () => [ada.can().addComment(''), ada.can().replyToComment(id, ''), ada.can().resolveComment(id)]
+    expect(possible()).toEqual([true, true, true])
+    Object.assign(ada.document, { access: { mayWrite: ([field]: string[] = []) => field !== 'comments' } })
+    expect(possible()).toEqual([false, false, false])
+  })
+
   test('overlaps a concurrent one', async () => {
     const { ada, ben, sync } = await pair()
     comment(ada, 'at noon', 'When?')

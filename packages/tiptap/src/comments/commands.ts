@@ -3,7 +3,7 @@ import { type CaretUser, selectedText } from '@joinery/prosemirror'
 import type { Editor, RawCommands } from '@tiptap/core'
 import type { Selection } from '@tiptap/pm/state'
 import { afterDispatch, changeAsStep } from '../effects.ts'
-import { ANONYMOUS, type CollaborationOptions, documentOf, mayEdit, textOf, threadsOf } from '../options.ts'
+import { ANONYMOUS, type CollaborationOptions, documentOf, mayComment, mayEdit, textOf, threadsOf } from '../options.ts'
 import { shownComments } from './plugin.ts'
 import type { ShownComment } from './shown.ts'
 
@@ -11,19 +11,20 @@ type NewComment = Omit<ShownComment, 'id'>
 
 export function commentCommands(options: CollaborationOptions, user: CaretUser | undefined): Partial<RawCommands> {
   const signed = (text: string): NewComment => ({ text, author: user?.name ?? ANONYMOUS, atMs: Date.now() })
+  const mayChange = (editor: Editor, id: string): boolean => hasThread(editor, id) && mayComment(options)
   return {
     addComment: (text) => (props) => {
       const { tr, view, editor } = props
-      if (options.comments === undefined || !hasInline(tr.selection) || selectedText(view) === undefined) return false
+      if (!hasInline(tr.selection) || selectedText(view) === undefined || !mayComment(options)) return false
       // Later commands of the chain may edit, or select something else.
       const [bookmark, steps] = [tr.selection.getBookmark(), tr.steps.length]
       const selection = (): Selection => bookmark.map(tr.mapping.slice(steps)).resolve(view.state.doc)
       return afterDispatch(props, () => startThread(editor, options, signed(text), selection()))
     },
     replyToComment: (id, text) => (props) =>
-      hasThread(props.editor, id) && afterDispatch(props, () => reply(options, id, signed(text))),
+      mayChange(props.editor, id) && afterDispatch(props, () => reply(options, id, signed(text))),
     resolveComment: (id) => (props) =>
-      mayEdit(props.editor, options) && hasThread(props.editor, id) && afterDispatch(props, () => resolve(options, id)),
+      mayEdit(props.editor, options) && mayChange(props.editor, id) && afterDispatch(props, () => resolve(options, id)),
   }
 }
 

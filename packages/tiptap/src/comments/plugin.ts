@@ -39,7 +39,7 @@ function follow(view: EditorView, options: CollaborationOptions): PluginView {
     isStale = true
     queueMicrotask(() => {
       // Browsers end a composition when the text around it is drawn again.
-      if (!isStale || view.isDestroyed || view.composing || doc.isReady === false) return
+      if (!isStale || view.isDestroyed || (view.composing && view.editable) || doc.isReady === false) return
       isStale = false
       refresh(view, options)
     })
