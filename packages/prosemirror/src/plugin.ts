@@ -2,6 +2,7 @@
 import type { Path, RichText } from '@joinery/core'
 import { Plugin } from 'prosemirror-state'
 import { Attachment, attached, type Source } from './editor/attachment.ts'
+import { beginComposition, endComposition, ignoreExit } from './editor/composition.ts'
 import { isRemoteTransaction, key, transactionLog, unhandled } from './editor/transactions.ts'
 import { keepsText } from './write/reaction.ts'
 
@@ -27,9 +28,6 @@ export interface RichTextPluginOptions {
    */
   readonly separateStarts?: boolean
 }
-
-/** ProseMirror reads the page 20 ms after the end of a composition. */
-const COMPOSED_MS = 50
 
 /**
  * Shows a rich text in an editor, and stores the user's edits in it. Leave out `prosemirror-history`: the document's
@@ -89,12 +87,16 @@ export function richTextPlugin<R>(
         update: () => attachment.update(),
         destroy() {
           unsubscribe()
+          ignoreExit(view)
           attachment.destroy()
         },
       }
     },
     props: {
-      handleDOMEvents: { compositionend: (view) => void setTimeout(() => attached.get(view)?.show(), COMPOSED_MS) },
+      handleDOMEvents: {
+        compositionstart: (view) => beginComposition(view, () => attached.get(view)?.writeWaiting()),
+        compositionend: (view) => endComposition(view, () => attached.get(view)?.show()),
+      },
     },
   })
 }

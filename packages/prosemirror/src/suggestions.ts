@@ -4,6 +4,7 @@ import { suggestions } from '@joinery/core/suggestions'
 import { type Command, type EditorState, Plugin, PluginKey } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
 import { aroundEdits, attached, Refusal, type Suggester, suggesting } from './editor/attachment.ts'
+import { isComposing } from './editor/composition.ts'
 import type { BoundDocument } from './plugin.ts'
 import { copyWithout, pasteWithSuggestions, plainText } from './suggestions/clipboard.ts'
 import type { SuggestionLook, SuggestionView } from './suggestions/decorations.ts'
@@ -124,7 +125,7 @@ function writer(view: EditorView, text: RichText, by: string): Suggester {
 function refresh(view: EditorView, look: SuggestionLook): void {
   const editor = attached.get(view)
   // Browsers give up a composition when the text around it changes.
-  if (view.isDestroyed || view.composing || !editor?.isReady) return
+  if (view.isDestroyed || isComposing(view) || !editor?.isReady) return
   const { text, binding } = editor
   const before = key.getState(view.state)?.drawing ?? NOTHING_DRAWN
   const positionOf = (unit: number): number | undefined => binding.positionOf(text, unit)

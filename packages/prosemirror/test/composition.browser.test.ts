@@ -84,4 +84,36 @@ describe.each(['Chromium', 'Firefox'])('in %s', (browser) => {
       await expect.poll(everywhere).toEqual([wanted, wanted, wanted])
     })
   })
+
+  /** Leaves "한" composed, and held back by an edit in its paragraph. */
+  async function composeBesideOther() {
+    const other = await openWithOther(page)
+    await page.compose('하')
+    await expect.poll(() => other.root.body.toString()).toBe('one 하two\nnext')
+    other.change(({ body }) => body.insert(0, 'X'))
+    await expect.poll(() => page.run('doc.root.body.toString()')).toBe('Xone 하two\nnext')
+    await page.compose('한')
+    await expect.poll(() => page.run(SHOWN)).toBe('one 한two\nnext')
+    return other
+  }
+
+  test('a composition is stored when the user leaves the page', async () => {
+    const other = await composeBesideOther()
+    await page.goto(host.pages.url)
+    await expect.poll(() => other.root.body.toString()).toBe('Xone 한two\nnext')
+  })
+
+  test('an editor that becomes read-only during a composition goes on showing edits', async () => {
+    const other = await composeBesideOther()
+    await page.run('view.setProps({ editable: () => false })')
+    await expect.poll(() => other.root.body.toString()).toBe('Xone 한two\nnext')
+    for (const [editable, letter] of [
+      [false, 'Y'],
+      [true, 'Z'],
+    ] as const) {
+      await page.run(`view.setProps({ editable: () => ${editable} })`)
+      other.change(({ body }) => body.insert(0, letter))
+      await expect.poll(() => page.run(DRAWN)).toBe(other.root.body.toString())
+    }
+  })
 })

@@ -14,6 +14,7 @@ import { Rebase } from '../write/rebase.ts'
 import { RetypedWords } from '../write/retyped.ts'
 import { Bookmarks } from './bookmarks.ts'
 import { Caret, moveCaret, placeCaretAtStart, textEnds } from './caret.ts'
+import { isComposing } from './composition.ts'
 import { keepDragCurrent } from './drag.ts'
 import { PluginValues } from './plugin-values.ts'
 import { readCaret } from './read-caret.ts'
@@ -119,8 +120,9 @@ export class Attachment {
     const view = this.#view
     if (this.#isWriting || !this.isReady) return
     readCaret(view)
-    if (!this.#flush(view.composing)) return
-    if (!view.composing) {
+    const composing = isComposing(view)
+    if (!this.#flush(composing)) return
+    if (!composing) {
       this.#separateWords()
       if (this.#source.isLoaded && this.#values.release(this.text)) this.#binding = Binding.of(this.#binding.doc)
     }
@@ -131,7 +133,7 @@ export class Attachment {
     if (!rendered.docChanged) {
       this.#binding = binding
       this.#rememberCaret()
-    } else if (!view.composing || !touchesCaretBlock(view, rendered)) {
+    } else if (!composing || !touchesCaretBlock(view, rendered)) {
       const { state } = view
       const { tr } = state
       for (const step of rendered.steps) tr.step(step)
@@ -177,7 +179,7 @@ export class Attachment {
 
   /** The state of the view has changed. */
   update(): void {
-    const { state, composing } = this.#view
+    const { state } = this.#view
     if (this.#isWriting) return
     if (!this.isReady) {
       markHandled(unhandled(state))
@@ -185,7 +187,7 @@ export class Attachment {
       return
     }
     const isEdited = state.doc !== this.#binding.doc
-    if (!this.#flush(composing)) return
+    if (!this.#flush(isComposing(this.#view))) return
     if (!isEdited) {
       if (this.#binding.render(this.text).tr.docChanged) this.#showSoon()
       else this.#rememberCaret()
@@ -193,8 +195,13 @@ export class Attachment {
     this.#formerCaret = state.selection.empty ? state.selection.head : undefined
   }
 
-  destroy(): void {
+  /** Stores the edits that wait for the end of a composition. */
+  writeWaiting(): void {
     if (this.isReady && !this.#isWriting && unhandled(this.#view.state).length > 0) this.#flush(false)
+  }
+
+  destroy(): void {
+    this.writeWaiting()
     this.#isOver = true
   }
 
@@ -205,7 +212,7 @@ export class Attachment {
   }
 
   /** Handles the transactions that the view shows. Returns false if some wait for the end of a composition. */
-  #flush(isComposing: boolean): boolean {
+  #flush(composing: boolean): boolean {
     const view = this.#view
     while (view.state.doc !== this.#binding.doc) {
       const batch = nextBatch(view.state)
@@ -216,7 +223,7 @@ export class Attachment {
         continue
       }
       const rendering = this.#binding.render(this.text)
-      if (isComposing && rendering.tr.docChanged) return false
+      if (composing && rendering.tr.docChanged) return false
       if (first?.before === this.#binding.doc) {
         const present = rendering.tr.docChanged ? this.#withCaretBlock(rendering) : rendering
         markHandled(batch)

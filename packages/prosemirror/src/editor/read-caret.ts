@@ -1,11 +1,12 @@
 /** The browser tells editors a little later that the user has moved the caret. Until then, an update of the editor would put it back. */
 import { TextSelection } from 'prosemirror-state'
 import type { EditorView } from 'prosemirror-view'
+import { isComposing } from './composition.ts'
 
 /** Makes the editor select what the user has selected in the page. Call it before an update that is due to others. */
 export function readCaret(view: EditorView): void {
   const { state, root } = view
-  if (!(state.selection instanceof TextSelection) || view.composing || !view.hasFocus?.()) return
+  if (!(state.selection instanceof TextSelection) || isComposing(view) || !view.hasFocus?.()) return
   const { anchorNode, anchorOffset, focusNode, focusOffset } = (root as Document).getSelection?.() ?? {}
   if (!anchorNode || !focusNode || !view.dom.contains(anchorNode) || !view.dom.contains(focusNode)) return
   const [anchor, head] = [view.posAtDOM(anchorNode, anchorOffset ?? 0), view.posAtDOM(focusNode, focusOffset ?? 0)]
