@@ -53,4 +53,9 @@ const rulesOf = ({ nodes }: Schema): NonNullable<ReplaceOptions['schema']> => ({
   hasAttribute: (type, name) => !nodes[type] || name in (nodes[type].spec.attrs ?? {}),
   isAtom: (type) => nodes[type]?.isLeaf ?? false,
   canBegin: (container, type) => !nodes[type] || nodes[container]?.contentMatch.matchType(nodes[type]) !== null,
+  canContain(container, type) {
+    const [first, child] = [nodes[container]?.contentMatch, nodes[type]]
+    if (!first || !child) return true
+    return [first, first.defaultType && first.matchType(first.defaultType)].some((match) => match?.matchType(child))
+  },
 })

@@ -80,23 +80,38 @@ test.each<Case>([
   ['a list', ['numbers', 'tab']],
   ['a list', ['tab', 'enter', 'type']],
   ['the middle of an item', ['numbers', 'enter']],
+  ['a paragraph', ['bullets', 'image']],
+  ['a paragraph', ['tasks', 'image']],
+  ['a paragraph', ['tasks', 'table']],
+  ['a list', ['tab', 'tab']],
+  ['a list', ['tab', 'h1']],
+  ['a list', ['h1', 'bullets']],
 ])('in %s, accepting %j gives the same as editing directly', async (place, steps) => {
   const sequence = { ...places[place], steps }
   expect(await suggestAndAccept(sequence)).toEqual({ accepted: await editDirectly(sequence) })
 })
 
 test.each<Case>([
-  ['a list', ['h1', 'numbers']],
+  ['a list', ['tasks', 'rule']],
   ['an empty text', ['image', 'type']],
   ['an empty text', ['table', 'table']],
   ['a quote', ['details', 'h2']],
   ['an empty first line', ['delete', 'image']],
   ['a paragraph', ['details', 'unwrapDetails']],
   ['a paragraph', ['quote', 'table', 'addRow']],
-  ['a list', ['tab', 'shiftTab']],
 ])('in %s, the last of %j is refused, and the others stay suggested', async (place, steps) => {
   const accepted = await editDirectly({ ...places[place], steps: steps.slice(0, -1) })
   expect(await suggestAndAccept({ ...places[place], steps })).toEqual({ accepted, refusedAt: steps.length - 1 })
+})
+
+test.each<Case>([
+  ['a list', ['h1', 'numbers']],
+  ['a list', ['tab', 'shiftTab']],
+  ['a list', ['shiftTab', 'tab']],
+  ['a paragraph', ['bullets', 'quote']],
+])('in %s, the last of %j replaces the first', async (place, steps) => {
+  const accepted = await editDirectly({ ...places[place], steps: steps.slice(-1) })
+  expect(await suggestAndAccept({ ...places[place], steps })).toEqual({ accepted })
 })
 
 test('an inline node that is suggested for deletion is not changed again', async () => {

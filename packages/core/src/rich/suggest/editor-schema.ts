@@ -6,6 +6,13 @@ export interface EditorSchema {
   isAtom(type: string): boolean
   /** Whether a container can begin with a type of blocks. */
   canBegin(container: string, type: string): boolean
+  /** Whether a container can have a node as its first or second child. */
+  canContain(container: string, type: string): boolean
 }
 
-export const ANY_SCHEMA: EditorSchema = { hasAttribute: () => true, isAtom: () => false, canBegin: () => true }
+export const ANY_SCHEMA: EditorSchema = {
+  hasAttribute: () => true,
+  isAtom: () => false,
+  canBegin: () => true,
+  canContain: () => true,
+}

@@ -9,6 +9,7 @@ import { cellsAround, isTable } from '../tables/grid.ts'
 import type { Change, NamedBlock } from './change.ts'
 import { hasChanges, withChanges } from './container-changes.ts'
 import { isItem, isSamePath, type NamedWrapper } from './containers.ts'
+import type { EditorSchema } from './editor-schema.ts'
 import { isMove, type OwnFormatting } from './own-formatting.ts'
 
 type Path = readonly NamedWrapper[]
@@ -42,14 +43,15 @@ export function destinationsOf(
   { pairs, units, at }: Change,
   wanted: readonly NamedBlock[],
   before: PlacedBlock | undefined,
+  schema: EditorSchema,
 ): (Destination | undefined)[] | undefined {
   const present = new Map(pairs.map(({ index, block }) => [index, block]))
   const destinations: (Destination | undefined)[] = []
   const renew = renewing(own)
   let previous: Destination = before ? suggestedFor(own, before) : { shown: [], accepted: [] }
   let split = previous
-  const behind = pairs[at + 1]
-  const following = behind && suggestedFor(own, behind.block)
+  const next = pairs[at + 1]
+  const following = next && suggestedFor(own, next.block)
   for (const [i, shall] of wanted.entries()) {
     const block = present.get(i)
     const stays = block !== undefined && isSamePath(block.inside, shall.inside)
@@ -57,11 +59,11 @@ export function destinationsOf(
     if (!block && previous.shown.length > shall.inside.length && isSamePath(split.shown, shall.inside)) previous = split
     if (!block && following && sharedDepth(following.shown, shall.inside) > sharedDepth(previous.shown, shall.inside))
       previous = following
-    const next = block
+    const destination = block
       ? ofPresentBlock(own, block, shall.inside, previous)
-      : ofNewBlock(own, shall.inside, previous, units === MARKER)
-    if (!next) return undefined
-    previous = stays ? next : renew(next)
+      : ofNewBlock(own, shall, previous, units === MARKER, schema)
+    if (!destination) return undefined
+    previous = stays ? destination : renew(destination)
     if (block) split = previous
     destinations.push(stays ? undefined : previous)
   }
@@ -106,20 +108,32 @@ function ofPresentBlock(
   return retyped && { shown, accepted: withChanges(block.inside, retyped, changes) }
 }
 
-/** A new block follows the one before it. In a suggested list, a split begins another item. */
-function ofNewBlock(own: OwnFormatting, shown: Path, previous: Destination, isSplit: boolean): Destination | undefined {
-  const { shown: from, accepted: to, id } = previous
-  const depth = sharedDepth(from, shown)
+/** A new block follows the one before it, unless the container that is suggested for that cannot have it. */
+function ofNewBlock(
+  own: OwnFormatting,
+  { type, inside: shown }: NamedBlock,
+  previous: Destination,
+  isSplit: boolean,
+  schema: EditorSchema,
+): Destination | undefined {
+  const depth = sharedDepth(previous.shown, shown)
   if (addsCellToIncompleteTable(own, shown, depth)) return undefined
+  const accepted = behind(own, shown, previous, isSplit && !schema.isAtom(type))
+  const types = [...accepted.map((wrapper) => wrapper.type), type]
+  const fits = accepted.every((wrapper, i) => schema.canContain(wrapper.type, types[i + 1] as string))
+  return fits ? { shown, accepted, id: previous.id } : { shown, accepted: shown }
+}
+
+/** The containers of a block behind another. In a suggested list, a split begins another item. */
+function behind(own: OwnFormatting, shown: Path, previous: Destination, isSplit: boolean): Path {
+  const { shown: from, accepted: to } = previous
+  const depth = sharedDepth(from, shown)
   const isSibling = from.length === shown.length && depth >= from.length - (isItem(from.at(-1)) ? 1 : 0)
-  if (from.length === to.length || !isSibling) {
-    const accepted = depth === from.length ? [...to, ...shown.slice(depth)] : translated(previous, shown)
-    return accepted && { shown, accepted, id }
-  }
+  if (from.length === to.length || !isSibling)
+    return depth === from.length ? [...to, ...shown.slice(depth)] : translated(previous, shown)
   const last = to.at(-1)
   const isNewItem = depth < from.length || (!isItem(from.at(-1)) && isSplit)
-  const item = last && isItem(last) && isNewItem && { ref: own.newId(), type: last.type, attrs: {} }
-  return { shown, accepted: item ? [...to.slice(0, -1), item] : to, id }
+  return last && isItem(last) && isNewItem ? [...to.slice(0, -1), { ref: own.newId(), type: last.type, attrs: {} }] : to
 }
 
 /** A table lacks the cells of blocks that are only suggested to be in it. Editors show empty ones in their place. */
@@ -131,14 +145,14 @@ function addsCellToIncompleteTable(own: OwnFormatting, path: Path, shared: numbe
   })
 }
 
-/** A path with the suggested containers in place of those that it shares with another block. */
-function translated({ shown: from, accepted: to }: Destination, path: Path): Path | undefined {
+/** A path with the suggested containers in place of those that it shares with another block, if they correspond. */
+function translated({ shown: from, accepted: to }: Destination, path: Path): Path {
   const depth = sharedDepth(from, path)
   if (depth <= sharedDepth(from, to)) return path
   const added = to.length - from.length
   if (added !== 0) {
     const isCarried = depth + added > 0 && hasSameTypes(from.slice(depth - 1), to.slice(depth - 1 + added))
-    return isCarried ? [...to.slice(0, depth + added), ...path.slice(depth)] : undefined
+    return isCarried ? [...to.slice(0, depth + added), ...path.slice(depth)] : path
   }
   // A new item or level of a list is of the suggested kind, too.
   const inner = path.slice(depth).map((wrapper) => {
@@ -164,15 +178,14 @@ function keepingTypes({ shown: from, accepted: to }: Destination, shown: Path, p
   })
 }
 
-/** For a block that is already suggested to be in more or fewer containers. */
+/** For a block that is already suggested to be in more or fewer containers. Of two moves that do not add up, the later one holds. */
 function afterMove({ shown: from, accepted: to }: Destination, path: Path): Path | undefined {
   const areWrapped = [to, path].every((each) => sharedDepth(from, each) === from.length)
   if (path.slice(from.length).some(isTable) && areWrapped) return undefined
-  if (hasSameTypes(to, path)) return isIndentation(from, path) ? undefined : path
-  if (!areWrapped) return undefined
+  if (hasSameTypes(to, path) || !areWrapped) return path
   if (!isItem(to.at(-1))) return [...to, ...path.slice(from.length)]
   // Another kind of list replaces the suggested one.
-  return isItem(path.at(-1)) ? [...to.slice(0, -2), ...path.slice(from.length)] : undefined
+  return isItem(path.at(-1)) ? [...to.slice(0, -2), ...path.slice(from.length)] : path
 }
 
 function hasOneParentEach(paths: readonly Path[]): boolean {

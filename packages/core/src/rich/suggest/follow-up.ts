@@ -6,7 +6,7 @@ import { isSameJson } from '../../codec/difference.ts'
 import { isSameHead, type NodeHead, type Wrapper } from '../blocks.ts'
 import { membersOf } from '../merge/attributes.ts'
 import { MARKS } from '../names.ts'
-import type { PlacedBlock } from '../rich-text.ts'
+import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
 import { joinRanges } from '../suggested.ts'
 import { acceptedValue } from './accepted.ts'
@@ -53,13 +53,18 @@ export function keepOnlyLater(
   later: 'type' | 'move',
   options: ReplaceOptions,
 ): void {
-  const { by, own } = writers
-  const item = own.at(block, isMove)?.value.inside?.at(-1)
+  const { text, by, own } = writers
+  const item = (own.at(block, isMove)?.value.inside ?? block.inside).at(-1)
   const { type } = suggestedHead(own, block) ?? block
-  if (!item || !isItem(item) || isItem(block.inside.at(-1)) || options.schema?.canBegin(item.type, type) !== false)
-    return
+  if (!item || !isItem(item) || options.schema?.canBegin(item.type, type) !== false) return
+  if (type === block.type || continuesItem(text, block)) return
   if (later === 'type') own.takeBack(withBorder(block), isMove)
   else by.setBlocks(block.from, block.from, headWithoutType(own, block, options))
+}
+
+function continuesItem(text: RichText, { from, inside }: PlacedBlock): boolean {
+  const [item, at] = [inside.at(-1), text.blockAt(from)]
+  return isItem(item) && at > 0 && text.slice(at - 1, at)[0]?.inside[inside.length - 1]?.ref === item?.ref
 }
 
 /** What remains of the suggestion for a block without its type, such as the alignment. */
@@ -109,6 +114,7 @@ export function withdrawRepeated(
     by.setBlocks(block.from, block.from, headWithoutType(own, block, options))
     keepOnlyLater(writers, block, 'type', options)
   }
+  for (const { block } of moved) keepOnlyLater(writers, block, 'move', options)
   return true
 }
 

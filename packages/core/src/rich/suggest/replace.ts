@@ -72,7 +72,8 @@ export function suggestBlocks(
   if (obstacle) return refusal(obstacle)
   const named = withNamedContainers(text, change, wanted)
   if (withdrawRepeated(writers, change, named, options)) return { caret: undefined }
-  const destinations = destinationsOf(own, change, named, text.slice(Math.max(0, first - 1), first)[0])
+  const [before] = text.slice(Math.max(0, first - 1), first)
+  const destinations = destinationsOf(own, change, named, before, options.schema ?? ANY_SCHEMA)
   if (!destinations) return refusal(TO_BE_SETTLED)
   return write(writers, change, { named, destinations }, options)
 }
