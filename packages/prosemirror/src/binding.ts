@@ -16,7 +16,7 @@ import { Layout } from './layout/layout.ts'
 import { updateAround } from './render/around.ts'
 import { applyUpdate, type Update, updateAll, updateLeaf } from './render/render.ts'
 import type { Edit, Replacement } from './write/edit.ts'
-import { planAround } from './write/plan.ts'
+import { type Lineage, planAround } from './write/plan.ts'
 import { type RetypedWords, replacedLength, wordEditOf } from './write/retyped.ts'
 import { UserEdit } from './write/user-edit.ts'
 
@@ -26,6 +26,7 @@ export type BlockWriter = (
   end: number,
   blocks: readonly Block[],
   options: Required<PlannedWrite>,
+  replacement: Replacement & Lineage,
 ) => void
 
 /** The steps that bring a document up to date, and the binding of their result. */
@@ -142,7 +143,7 @@ export class Binding {
     const at = userEdit.position === undefined ? undefined : this.unitAt(text, userEdit.position)
     if (first < end || blocks.length > 0)
       editTables(text, present, blocks, () =>
-        writer(first, end, blocks, { at, plan, namesContainers: true, knows: userEdit.knownTypes() }),
+        writer(first, end, blocks, { at, plan, namesContainers: true, knows: userEdit.knownTypes() }, replacement),
       )
     retyped?.note(text, word, at)
     return new Binding(layout, this.#shown && withUnknown(this.#shown, replacement))

@@ -79,6 +79,17 @@ export const headOf = ({ type, attrs = {} }: NodeHead): NodeHead =>
 /** The stored text of a block. */
 export const unitsOf = ({ runs }: Pick<Block, 'runs'>): string => runs.map(({ text }) => toUnits(text)).join('')
 
+export function sliceRuns(runs: readonly Run[], from: number, to: number = Number.POSITIVE_INFINITY): Run[] {
+  const found: Run[] = []
+  let at = 0
+  for (const run of runs) {
+    const text = run.text.slice(Math.max(0, from - at), Math.max(0, to - at))
+    if (text !== '') found.push({ ...run, text })
+    at += run.text.length
+  }
+  return found
+}
+
 export function isSameHead(a: NodeHead, b: NodeHead): boolean {
   return a.type === b.type && isSameJson(a.attrs ?? {}, b.attrs ?? {})
 }

@@ -5,6 +5,7 @@ import type { Schema } from 'prosemirror-model'
 import type { Binding } from '../binding.ts'
 
 import type { Edit } from '../write/edit.ts'
+import { cutsOf } from './cuts.ts'
 import { guard } from './guard.ts'
 
 interface Suggested {
@@ -26,8 +27,12 @@ export function suggestEdit(text: RichText, by: string, edit: Edit, present: Bin
   const editor = { caret: carets.before, schema: rulesOf(edit.doc.type.schema) }
   const findFault = guard(text, edit, present)
   let replaced: Replaced = { caret: undefined }
-  const binding = present.write(edit, text, (first, end, blocks, options) => {
-    replaced = suggest(text, { by, atMs: Date.now() }).replace(first, end, blocks, { ...options, ...editor })
+  const binding = present.write(edit, text, (first, end, blocks, options, edited) => {
+    const cuts = cutsOf(edit, present.layout, text.slice(first, end), edited)
+    const place = carets.after <= edit.doc.content.size ? edited.layout.placeAt(carets.after) : undefined
+    const caretAfter = place && { ...place, block: place.block - first }
+    const suggesting = suggest(text, { by, atMs: Date.now() })
+    replaced = suggesting.replace(first, end, blocks, { ...options, ...editor, cuts, caretAfter })
   })
 
   return {
@@ -40,6 +45,7 @@ export function suggestEdit(text: RichText, by: string, edit: Edit, present: Bin
 /** The editor's caret does not count what is only suggested for deletion. */
 function caretAfter(replaced: Replaced, text: RichText, { layout }: Binding, position: number): number | undefined {
   const { caret, hidden, hiddenBlocks = [] } = replaced
+  if (replaced.isDivided) return caret
   if (hiddenBlocks.length === 0 && hidden?.from === hidden?.to) return undefined
   const place = position <= layout.doc.content.size ? layout.placeAt(position) : undefined
   if (!place || (hidden && place.block <= text.blockAt(hidden.from))) return caret

@@ -3,7 +3,7 @@
  * difference between the last two is applied, so whatever the editor cannot show is kept.
  */
 import { type Attributes, isSameJson, type JsonValue, type NodeHead, type Run, textDifference } from '@joinery/core'
-import { isObject, nodeOfHead } from '@joinery/core/internal'
+import { isObject, nodeOfHead, sliceRuns } from '@joinery/core/internal'
 import type { Node, Schema } from 'prosemirror-model'
 import { headOf } from './stored-form.ts'
 
@@ -70,17 +70,6 @@ export interface FormerRuns {
 }
 
 const textOf = (runs: readonly Run[]): string => runs.map(({ text }) => text).join('')
-
-export function sliceRuns(runs: readonly Run[], from: number, to: number = Number.POSITIVE_INFINITY): Run[] {
-  const found: Run[] = []
-  let at = 0
-  for (const run of runs) {
-    const text = run.text.slice(Math.max(0, from - at), Math.max(0, to - at))
-    if (text !== '') found.push({ ...run, text })
-    at += run.text.length
-  }
-  return found
-}
 
 /**
  * @param head the leaf whose beginning this one has. @param tail the one whose end it has.

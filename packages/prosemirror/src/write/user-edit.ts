@@ -1,7 +1,7 @@
 /** The stored blocks with a user's edit applied to them. */
 
 import type { Block, NodeHead, RichText, Run } from '@joinery/core'
-import { firstWhere, isSameHead } from '@joinery/core/internal'
+import { firstWhere, isSameHead, sliceRuns } from '@joinery/core/internal'
 import { ReplaceStep } from 'prosemirror-transform'
 import type { Layout, LeafStart } from '../layout/layout.ts'
 import type { Leaf } from '../layout/leaves.ts'
@@ -9,7 +9,7 @@ import { unitsBefore } from '../layout/units.ts'
 import { isTable } from '../render/tables.ts'
 import { Containers, chainOf, type Link } from './containers.ts'
 import { Comparison, type Edit, type Replacement } from './edit.ts'
-import { type FormerRuns, mergeHead, mergeRuns, sliceRuns } from './merge.ts'
+import { type FormerRuns, mergeHead, mergeRuns } from './merge.ts'
 import { isEmptyCell } from './origins.ts'
 import type { Kept, Lineage } from './plan.ts'
 import { headOf, runOf } from './stored-form.ts'

@@ -10,6 +10,7 @@ import { ANY_SCHEMA, type EditorSchema } from './editor-schema.ts'
 import { keepOnlyLater, suggestedHead, suggestHead, suggestMark, withdrawRepeated } from './follow-up.ts'
 import { type Destination, destinationsOf, TO_BE_SETTLED } from './follow-up-paths.ts'
 import { isMove, type OwnFormatting } from './own-formatting.ts'
+import type { Cut, Place } from './pieces.ts'
 import { withBorder } from './ranges.ts'
 import type { Suggesting } from './suggesting.ts'
 
@@ -27,6 +28,10 @@ export interface ReplaceOptions {
   readonly caret?: number | undefined
   /** Whether the editor knows a type of nodes or marks. What it cannot show is not missing there. */
   readonly knows: (type: string) => boolean
+  /** Where the edit can be divided. Without them, all from its first change to its last is replaced. */
+  readonly cuts?: readonly Cut[]
+  /** Where the caret is in the wanted blocks, for an edit that is divided. */
+  readonly caretAfter?: Place | undefined
   /** Without it, everything is allowed. */
   readonly schema?: EditorSchema
 }
@@ -38,6 +43,8 @@ export interface Replaced {
   readonly hidden?: { readonly from: number; readonly to: number }
   /** The numbers of the blocks that are in the text and not in the editor, in order. */
   readonly hiddenBlocks?: readonly number[]
+  /** Whether several places were suggested. Then `caret` is `caretAfter` as an index of the stored text. */
+  readonly isDivided?: boolean
   /** Why nothing was suggested. */
   readonly refused?: string
 }

@@ -17,8 +17,9 @@ import { suggestCells } from './cells.ts'
 import { containerChanges, suggestContainerChanges } from './container-changes.ts'
 import { isSamePath, type NamedWrapper, nameContainers } from './containers.ts'
 import { isMove, OwnFormatting } from './own-formatting.ts'
+import { suggestPieces } from './pieces.ts'
 import { cut, isWithin, without } from './ranges.ts'
-import { type Replaced, type ReplaceOptions, suggestBlocks } from './replace.ts'
+import type { Replaced, ReplaceOptions } from './replace.ts'
 import { type StoredPart, StoredSuggestions, type SuggestionValue } from './stored.ts'
 
 /** Who suggests something, and when. */
@@ -41,9 +42,12 @@ export class Suggesting {
   readonly #own: OwnFormatting
   /** Of the public methods. The private ones take indices of the stored text. */
   readonly #positions: Positions
+  /** Returns the id for text that adjoins no suggestion of the same person. */
+  readonly #newId: () => string
 
   /** Use `suggest(text, author)`. @internal */
-  constructor(text: RichText, { by, atMs }: Suggester) {
+  constructor(text: RichText, { by, atMs }: Suggester, newId: () => string = () => text.parts.newId()) {
+    this.#newId = newId
     this.#stored = new StoredSuggestions(text)
     this.#author = { by, atMs }
     this.#own = new OwnFormatting(this.#stored, this.#author)
@@ -172,7 +176,10 @@ export class Suggesting {
     if (this.#inStored.#changeContainers(first, end, wanted)) return { caret: undefined }
     const positions = this.#positions
     const [at, caret] = [options.at, options.caret].map((each) => (each === undefined ? each : positions.stored(each)))
-    const done = suggestBlocks({ text: this.#text, by: this.#inStored, own: this.#own }, [first, end], wanted, {
+    // The places of one edit, such as both ends of a move, are accepted or rejected together.
+    let id: string | undefined
+    const by = new Suggesting(this.#text, this.#author, () => (id ??= this.#newId()))
+    const done = suggestPieces({ text: this.#text, by, own: this.#own }, [first, end], wanted, {
       ...options,
       at,
       caret,
@@ -249,7 +256,7 @@ export class Suggesting {
         : name[0] !== FORMATTED && ranges.some(isBeside),
     )
     if (found && !this.#isSettled(kind + found.id, from, to)) return found
-    return { id: this.#text.parts.newId(), value: this.#author }
+    return { id: this.#newId(), value: this.#author }
   }
 
   /** Whether a part of a range was taken out of a suggestion, which cannot be changed. */

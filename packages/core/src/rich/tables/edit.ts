@@ -11,7 +11,8 @@ import { arrangementOf } from './view.ts'
 
 const NO_LINES: Label = [[], []]
 
-function outlineOf(blocks: readonly Block[]): string {
+/** Differs if cells were added, deleted, moved or resized. */
+export function outlineOf(blocks: readonly Block[]): string {
   return [...new Set(blocks.flatMap(cellsAround).map((cell) => `${cell.ref} ${spanOf(cell)}`))].join()
 }
 
