@@ -8,7 +8,7 @@ import { LIST, TABLE } from './block-kinds.ts'
 import { type FlatText, type Line, NONE, range } from './flat-text.ts'
 import { LINE, outlineOf, type Part, shortNames } from './outline.ts'
 import { byName, Pairs } from './siblings.ts'
-import { pairCells } from './tables.ts'
+import { pairCells, pairTables } from './tables.ts'
 
 /** Lines of both texts that stand in the same place. */
 type Gap = readonly [from: readonly Line[], to: readonly Line[]]
@@ -98,7 +98,7 @@ class Matcher {
       Part[],
       Part[],
     ]
-    for (const [i, k] of new Pairs(leftA, leftB).complete().all) this.#pair(leftA[i] as Part, leftB[k] as Part)
+    for (const [i, k] of pairTables(leftA, leftB)) this.#pair(leftA[i] as Part, leftB[k] as Part)
     for (const table of b) {
       const old = this.#partners.get(table)
       if (old !== undefined) for (const [from, to] of pairCells(old, table)) this.#alignLines([from.lines, to.lines])

@@ -59,6 +59,9 @@ function tokensOf(flat: FlatText, line: Line): Token[] {
   })
 }
 
+const tokenized = (flat: FlatText, lines: readonly Line[]): Tokenized[] =>
+  lines.map((line) => ({ line, tokens: tokensOf(flat, line) }))
+
 /** Equal for lines with the same type and content. */
 export function keyOf(flat: FlatText, { block, start, end }: Line): string {
   const embeds = block.runs.flatMap(({ embed }) => (embed === undefined ? [] : [embed.type, embed.attrs?.src]))
@@ -140,10 +143,15 @@ export class Aligner {
     for (const { a, b } of gapsOf(from, to, pairs)) this.pairEdited(a, b)
   }
 
+  /** Pairs lines that have the same words, and of which some may have been joined. */
+  pairJoined(from: readonly Line[], to: readonly Line[]): void {
+    if (from.length <= to.length) this.pairInOrder(from, to)
+    else this.#pairLines(tokenized(this.#before, from), tokenized(this.#after, to))
+  }
+
   pairEdited(from: readonly Line[], to: readonly Line[]): void {
     if (from.length === 0 || to.length === 0) return
-    const a = from.map((line) => ({ line, tokens: tokensOf(this.#before, line) }))
-    const b = to.map((line) => ({ line, tokens: tokensOf(this.#after, line) }))
+    const [a, b] = [tokenized(this.#before, from), tokenized(this.#after, to)]
     const isAlike = ([i, k]: Pair): boolean => !isSplit(a[i], b.slice(k, k + 2)) && !isSplit(b[k], a.slice(i, i + 2))
     for (const { next, ...gap } of gapsOf(a, b, commonPairs(a.map(endsOf), b.map(endsOf)).filter(isAlike))) {
       this.#pairLines(gap.a, gap.b)

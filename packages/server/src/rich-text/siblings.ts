@@ -64,7 +64,8 @@ export class Pairs<T extends Sibling> {
     })).filter(({ a, b }) => a.length > 0 && b.length > 0)
   }
 
-  #inGaps(pairing: Pairing<T>): this {
+  /** Adds the pairs that are found within each gap. */
+  inGaps(pairing: Pairing<T>): this {
     for (const { a, b } of this.gaps()) {
       const found = pairing(
         a.map((i) => this.#a[i] as T),
@@ -86,9 +87,9 @@ export class Pairs<T extends Sibling> {
     const isMovable = (sibling: T): boolean => canDiffer(sibling) || sibling.label !== undefined
     return this.add(byName<T>((sibling) => (isMovable(sibling) ? sibling.key : undefined))(this.#a, this.#b))
       .add(byName<T>(({ label }) => label)(this.#a, this.#b))
-      .#inGaps(equalOnes)
-      .#inGaps((a, b) => byOwnClues(a.map(cluesOf), b.map(cluesOf)))
-      .#inGaps((a, b) => byPlace(a, b, (one, other) => one.kind === other.kind && mayBe(cluesOf(one), cluesOf(other))))
+      .inGaps(equalOnes)
+      .inGaps((a, b) => byOwnClues(a.map(cluesOf), b.map(cluesOf)))
+      .inGaps((a, b) => byPlace(a, b, (one, other) => one.kind === other.kind && mayBe(cluesOf(one), cluesOf(other))))
   }
 }
 

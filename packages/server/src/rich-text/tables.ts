@@ -6,6 +6,16 @@ import { byName, byPlace, inOrder, Pairs, type Sibling } from './siblings.ts'
 type Cells = readonly Part[]
 type Grid = readonly Cells[]
 
+/** A table, a row or a column. */
+interface Group extends Sibling {
+  readonly cells: Cells
+}
+
+export function pairTables(a: readonly Part[], b: readonly Part[]): Pair[] {
+  const groupOf = (table: Part): Group => ({ ...table, cells: table.children.flatMap(cellsOf) })
+  return pairGroups(a.map(groupOf), b.map(groupOf)).all
+}
+
 export function pairCells(from: Part, to: Part): (readonly [Part, Part])[] {
   const [a, b] = [from.children.map(cellsOf), to.children.map(cellsOf)]
   const columns = isRegular(a) && isRegular(b) ? pairColumns(a, b) : undefined
@@ -22,6 +32,19 @@ export function pairCells(from: Part, to: Part): (readonly [Part, Part])[] {
   })
 }
 
+const pairGroups = (a: readonly Group[], b: readonly Group[]): Pairs<Group> =>
+  new Pairs(a, b).complete().inGaps((old, groups) => byPlace(old, groups, isContinued))
+
+/** Whether cells have changed only at the end of their text. That leaves no clue in a number or a short word. */
+function isContinued({ cells: old }: Group, { cells }: Group): boolean {
+  const fits = (one: Part, other: Part): boolean =>
+    one.key === other.key || beginsWith(one, other) || beginsWith(other, one)
+  return old.length === cells.length && cells.every((cell, i) => fits(old[i] as Part, cell))
+}
+
+const textOf = ({ lines }: Part): string => lines.flatMap(({ block }) => block.runs.map(({ text }) => text)).join('')
+const beginsWith = (cell: Part, start: Part): boolean => textOf(start) !== '' && textOf(cell).startsWith(textOf(start))
+
 const cellsOf = (row: Part): Cells => (row.children.length > 0 ? row.children : [row])
 /** Where cells are merged, the place of a cell in its row does not say its column. */
 const isRegular = (grid: Grid): boolean => grid.every((row) => row.length === grid[0]?.length)
@@ -32,15 +55,16 @@ const wordsOf = (cells: Cells): string[] => wordsIn(cells.flatMap(({ lines }) =>
 function pairColumns(a: Grid, b: Grid): Pair[] {
   const [old, columns] = [a, b].map((grid) =>
     columnsOf(grid).map(
-      (cells): Sibling => ({
+      (cells): Group => ({
+        cells,
         kind: 'column',
         key: keyOf(cells),
         label: cells[0]?.label,
         clues: () => [`body ${keyOf(cells.slice(1))}`, ...wordsOf(cells)],
       }),
     ),
-  ) as [Sibling[], Sibling[]]
-  const { all } = new Pairs(old, columns).complete()
+  ) as [Group[], Group[]]
+  const { all } = pairGroups(old, columns)
   return all.length > 0 ? all : byPlace(old, columns)
 }
 
@@ -48,11 +72,17 @@ function pairRows(a: Grid, b: Grid): Pair[] {
   const names = namingColumn(a, b)
   const [old, rows] = [a, b].map((grid) =>
     grid.map(
-      (cells): Sibling => ({ kind: 'row', key: keyOf(cells), label: cells[names]?.label, clues: () => wordsOf(cells) }),
+      (cells): Group => ({
+        cells,
+        kind: 'row',
+        key: keyOf(cells),
+        label: cells[names]?.label,
+        clues: () => wordsOf(cells),
+      }),
     ),
-  ) as [Sibling[], Sibling[]]
+  ) as [Group[], Group[]]
   // The head stays the head, whatever it says.
-  return new Pairs(old, rows).complete().add([[0, 0]]).all
+  return pairGroups(old, rows).add([[0, 0]]).all
 }
 
 /** Of the columns that have no value twice, the one in which the most values stay; -1 if there is none. */

@@ -2,7 +2,8 @@
 
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { arrangedView } from '@joinery/core/internal'
-import { type Alignment, align } from './align.ts'
+import type { Alignment } from './align.ts'
+import { alignShown } from './align-shown.ts'
 import { alignStructure } from './align-structure.ts'
 import { emptyCells } from './empty-cells.ts'
 import { FlatText, type Line, NONE } from './flat-text.ts'
@@ -30,7 +31,7 @@ export class Versions {
     this.base = base === current ? this.current : new FlatText(base ? shownBlocks(base) : [])
     this.shown = new FlatText(shown)
     this.sent = new FlatText(sent)
-    this.#shownInBase = align(this.base, this.shown, () => true).origins
+    this.#shownInBase = alignShown(this.base, this.shown)
     this.#edit = alignStructure(
       this.shown,
       this.sent,

@@ -2,6 +2,7 @@
 import type { Wrapper } from '@joinery/core'
 import { mergeHead } from './attributes.ts'
 import { type FlatText, type Line, NONE } from './flat-text.ts'
+import { replacedParts } from './replaced-cells.ts'
 import type { Versions } from './versions.ts'
 
 type Path = readonly Wrapper[]
@@ -9,7 +10,10 @@ type Path = readonly Wrapper[]
 export class Wrappers {
   /** The wrapper of `shown` for each of `sent`, by `ref`. */
   readonly #shown: Map<unknown, Wrapper>
-  /** The stored wrapper, with the author's changes, for each of `sent` that has one, and for its own `ref`. */
+  /**
+   * The stored wrapper, with the author's changes, for each of `sent` that has one, and for its own `ref`. A new part
+   * of a table has a copy of the one that it replaces.
+   */
   readonly #merged = new Map<unknown, Wrapper>()
   /** The ids of stored wrappers that the author saw. */
   readonly #visible: Set<unknown>
@@ -33,6 +37,10 @@ export class Wrappers {
       const merged = mergeHead(was, wrapper, now)
       this.#merged.set(wrapper.ref, merged)
       if (merged !== now) this.#merged.set(now.ref, merged)
+    }
+    for (const [was, part] of replacedParts(shown, sent, this.#shown)) {
+      const now = this.#paths.get(stored.get(was.ref)?.ref)?.at(-1)
+      if (now !== undefined) this.#merged.set(part.ref, { ...mergeHead(was, part, now), ref: part.ref })
     }
   }
 
