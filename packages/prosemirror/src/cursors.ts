@@ -72,7 +72,11 @@ function decorations(view: EditorView, presence: CaretPresence): Decoration[] {
   const editor = attached.get(view)
   if (!editor?.isReady) return []
   const { text, binding } = editor
-  const carets = caretsOf(presence, (cursor) => binding.positionOf(text, text.resolveCursor(cursor)))
+  const carets = caretsOf(presence, (cursor) => {
+    const position = binding.positionOf(text, text.resolveCursor(cursor))
+    // During a composition, the view can have edits that the binding does not know yet.
+    return position === undefined || position > view.state.doc.content.size ? undefined : position
+  })
   return carets.flatMap(({ session, anchor, head, ...user }) => {
     const key = `${session} ${user.name} ${user.color}`
     const side = 10 * widgetSide(view.state.doc, head)

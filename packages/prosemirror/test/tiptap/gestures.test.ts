@@ -5,6 +5,7 @@ import type { Editor } from '@tiptap/core'
 import { TableKit } from '@tiptap/extension-table'
 import { NodeSelection } from 'prosemirror-state'
 import { expect, test } from 'vitest'
+import { cursorsPlugin } from '../../src/index.ts'
 import { outline } from '../merging/edits.ts'
 import { behind, exchange, node, p, pair, table, type } from './editors.ts'
 
@@ -32,6 +33,30 @@ test.each<[string, typeof grid, (editor: Editor) => unknown, string]>([
   ada.view.dispatch(ada.state.tr.insertText('日本', behind(ada, 'here'), behind(ada, 'ほ')))
   await exchange(ada, ben)
   expect([ada, ben].map(({ state }) => outline(state.doc))).toEqual([expected, expected])
+})
+
+test('a caret behind the end of a composition that waits to be stored is drawn later', async () => {
+  const [ada, ben] = await pair([p('one')])
+  const others = new Map()
+  let notify = (): void => {}
+  const subscribe = (listener: () => void) => {
+    notify = listener
+    return () => {}
+  }
+  ada.registerPlugin(cursorsPlugin({ others, subscribe, set: () => {} }, { name: 'Ada', color: 'red' }))
+  Object.defineProperty(ada.view, 'composing', { value: true, configurable: true })
+  type(ada, 'nihao', 'one')
+  await exchange(ada, ben)
+  type(ben, '!', 'nihao')
+  await exchange(ada, ben)
+  const cursor = ben.shared.root.body.cursorAt('onenihao!'.length, 'former')
+  others.set('ben', { state: { name: 'Ben', anchor: cursor, head: cursor } })
+  ada.view.dispatch(ada.state.tr.insertText('你好', behind(ada, 'one'), behind(ada, 'nihao')))
+  notify()
+  Reflect.deleteProperty(ada.view, 'composing')
+  type(ada, '?', 'one')
+  await exchange(ada, ben)
+  expect(ada.view.dom.textContent).toBe('one?你好!Ben')
 })
 
 function dragSelection({ view }: Editor) {
