@@ -2,6 +2,7 @@
 
 import { isObject } from '../codec/json-shapes.ts'
 import { pushTo } from '../lists.ts'
+import { firstWhere } from '../search.ts'
 import type { Block, Run } from './blocks.ts'
 import type { FormatIndex } from './format-index.ts'
 import type { Format } from './formats.ts'
@@ -39,13 +40,26 @@ export function suggestedCells(formats: readonly Format[], kind: string): Range[
 
 /** Where formats of one name show. What was cleared stays so, also if somebody extends the suggestion at the same time. */
 export function rangesOf(formats: readonly Format[]): Range[] {
-  const borders = [...new Set(formats.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
-  const ranges = borders.slice(0, -1).flatMap((start, i): Range[] => {
-    const end = borders[i + 1] as number
-    const here = formats.filter(({ from, to }) => from <= start && to >= end)
-    return here.length === 0 || here.some(({ value }) => value === null) ? [] : [{ start, end }]
-  })
-  return joinRanges(ranges)
+  const joined = (isCleared: boolean): Range[] =>
+    joinRanges(
+      formats.flatMap(({ value, from, to }) =>
+        (value === null) === isCleared && from < to ? { start: from, end: to } : [],
+      ),
+    )
+  const cleared = joined(true)
+  return joined(false).flatMap((range) => without(range, cleared))
+}
+
+/** The parts of a range that are in none of others, which are in order and do not overlap. */
+export function without({ start, end }: Range, others: readonly Range[]): Range[] {
+  const left: Range[] = []
+  let at = start
+  for (let i = firstWhere(others.length, (k) => (others[k] as Range).end > start); at < end; i += 1) {
+    const other = others[i] ?? { start: end, end }
+    if (other.start > at) left.push({ start: at, end: Math.min(other.start, end) })
+    at = other.end
+  }
+  return left
 }
 
 /** The same in order, with those that touch each other as one. */

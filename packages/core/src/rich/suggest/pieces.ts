@@ -4,11 +4,11 @@ import { type Block, MARKER, sliceRuns, unitsOf } from '../blocks.ts'
 import { STRUCK } from '../names.ts'
 import { RichIndex } from '../rich-index.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
-import { suggestedRanges } from '../suggested.ts'
+import { suggestedRanges, without } from '../suggested.ts'
 import { outlineOf } from '../tables/edit.ts'
 import { isTable } from '../tables/grid.ts'
 import { nameContainers } from './containers.ts'
-import { cut, without } from './ranges.ts'
+import { cut } from './ranges.ts'
 import { type Replaced, type ReplaceOptions, suggestBlocks, type Writers } from './replace.ts'
 
 /** Counts from the first of the edited blocks. The offset 0 is before the block, and before its type. */

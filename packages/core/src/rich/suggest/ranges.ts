@@ -16,14 +16,3 @@ export function cut(ranges: readonly Range[], { start, end }: Range): Range[] {
     .map((range) => ({ start: Math.max(start, range.start), end: Math.min(end, range.end) }))
     .filter((part) => part.start < part.end)
 }
-
-/** The parts of a range that are in none of others, which are in order. */
-export function without({ start, end }: Range, others: readonly Range[]): Range[] {
-  const left: Range[] = []
-  let at = start
-  for (const other of cut(others, { start, end })) {
-    if (other.start > at) left.push({ start: at, end: other.start })
-    at = Math.max(at, other.end)
-  }
-  return at < end ? [...left, { start: at, end }] : left
-}

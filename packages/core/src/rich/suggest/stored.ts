@@ -14,7 +14,7 @@ import { type NodeHead, readHead, type Wrapper } from '../blocks.ts'
 import { FormatWriter } from '../format-writer.ts'
 import type { Format } from '../formats.ts'
 import { homeOf } from '../gaps.ts'
-import { FORMATTED, INSIDE, REMOVED } from '../names.ts'
+import { FORMATTED, INSERTED, INSIDE, REMOVED, STRUCK } from '../names.ts'
 import { RichIndex } from '../rich-index.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
@@ -75,6 +75,12 @@ export class StoredSuggestions {
       return ranges.length === 0 || !value ? [] : [{ name, id: name.slice(1).split('/')[0] as string, value, ranges }]
     })
     return parts.sort(byPlace)
+  }
+
+  /** The insertions and deletions in and beside a range. Their ranges are only complete there. */
+  textAround({ start, end }: Range): StoredPart[] {
+    const near = this.index.formats.over(start - 1, end + 1)
+    return this.parts(near.filter(({ name }) => name[0] === INSERTED || name[0] === STRUCK))
   }
 
   /** Says that a part of a suggestion is settled. Text that its author adds to it at the same time is not. */

@@ -10,7 +10,7 @@ import { FORMATTED, INSERTED, STRUCK } from '../names.ts'
 import type { Positions } from '../positions.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
-import { joinRanges } from '../suggested.ts'
+import { joinRanges, without } from '../suggested.ts'
 import { typeAt } from '../type-at.ts'
 import { headJson, markValues } from './accepted.ts'
 import { suggestCells } from './cells.ts'
@@ -18,7 +18,7 @@ import { containerChanges, suggestContainerChanges } from './container-changes.t
 import { isSamePath, type NamedWrapper, nameContainers } from './containers.ts'
 import { isMove, OwnFormatting } from './own-formatting.ts'
 import { suggestPieces } from './pieces.ts'
-import { cut, isWithin, without } from './ranges.ts'
+import { cut, isWithin } from './ranges.ts'
 import type { Replaced, ReplaceOptions } from './replace.ts'
 import { type StoredPart, StoredSuggestions, type SuggestionValue } from './stored.ts'
 
@@ -75,7 +75,7 @@ export class Suggesting {
     const name = INSERTED + id
     const to = position + text.length
     typeAt(index, writer, position, text, { suggestion: name })
-    const isInside = this.#mine().some(
+    const isInside = this.#mine({ start: position, end: to }).some(
       (part) => part.name === name && isWithin({ start: position, end: to }, part.ranges),
     )
     if (!isInside) this.#stored.write(name, value, position, to)
@@ -95,8 +95,8 @@ export class Suggesting {
 
   /** Answers how many units it has deleted at once. */
   #delete(all: Range): number {
-    const own = cut(this.#inserted(), all)
-    const struck = this.#stored.parts().flatMap(({ name, ranges }) => (name[0] === STRUCK ? ranges : []))
+    const own = cut(this.#inserted(all), all)
+    const struck = this.#stored.textAround(all).flatMap(({ name, ranges }) => (name[0] === STRUCK ? ranges : []))
     const rest = without(all, joinRanges([...own, ...struck]))
     const [first, last] = [rest[0], rest.at(-1)]
     if (first && last) {
@@ -114,7 +114,7 @@ export class Suggesting {
   }
 
   #mark(all: Range, name: string, value: JsonValue): void {
-    const own = cut(this.#inserted(), all)
+    const own = cut(this.#inserted(all), all)
     this.#own.takeBack(all, ({ mark }) => mark === name)
     for (const { start, end } of own) this.#text.mark(start, end, name, value)
     for (const range of without(all, own)) {
@@ -211,7 +211,7 @@ export class Suggesting {
   #setBlock(block: PlacedBlock, { type, attrs = {} }: NodeHead): void {
     const marker = { start: block.from - 1, end: block.from }
     this.#own.takeBack({ ...marker, end: block.to }, (value) => value.block !== undefined)
-    if (isWithin(marker, this.#inserted())) {
+    if (isWithin(marker, this.#inserted(marker))) {
       this.#text.setBlocks(block.from, block.from, { type, attrs })
       return
     }
@@ -229,20 +229,20 @@ export class Suggesting {
     }
   }
 
-  /** What this person suggests. */
-  #mine(): StoredPart[] {
-    return this.#stored.parts().filter(({ value }) => value.by === this.#author.by)
+  /** The text that this person suggests to insert or delete in and beside a range. */
+  #mine(range: Range): StoredPart[] {
+    return this.#stored.textAround(range).filter(({ value }) => value.by === this.#author.by)
   }
 
-  /** Text that this person suggests to insert. */
-  #inserted(): Range[] {
-    return joinRanges(this.#mine().flatMap(({ name, ranges }) => (name[0] === INSERTED ? ranges : [])))
+  #inserted(range: Range): Range[] {
+    return joinRanges(this.#mine(range).flatMap(({ name, ranges }) => (name[0] === INSERTED ? ranges : [])))
   }
 
   /** Whether the same person suggested to insert the border before a block. */
   hasInserted(block: Pick<PlacedBlock, 'from'>): boolean {
     const end = this.#positions.stored(block.from)
-    return isWithin({ start: end - 1, end }, this.#inserted())
+    const border = { start: end - 1, end }
+    return isWithin(border, this.#inserted(border))
   }
 
   /** The own suggestion that touches a range, or a new one: what one person changes at one place is accepted or rejected together. */
@@ -250,10 +250,8 @@ export class Suggesting {
     const isBeside = ({ start, end }: Range): boolean => start <= to && end >= from
     // Only what is typed in suggested cells belongs to them.
     const isInCell = ({ start, end }: Range): boolean => start < from && end >= to
-    const found = this.#mine().find(({ name, value, ranges }) =>
-      value.cells
-        ? name[0] === INSERTED && kind === INSERTED && ranges.some(isInCell)
-        : name[0] !== FORMATTED && ranges.some(isBeside),
+    const found = this.#mine({ start: from, end: to }).find(({ name, value, ranges }) =>
+      value.cells ? name[0] === INSERTED && kind === INSERTED && ranges.some(isInCell) : ranges.some(isBeside),
     )
     if (found && !this.#isSettled(kind + found.id, from, to)) return found
     return { id: this.#newId(), value: this.#author }
