@@ -1,6 +1,6 @@
-/** Undo of a document by keys. It takes back only what was done on this device, and never what others have written. */
+/** Undo of a document by keys, and by the browser's menus. It takes back only what was done on this device, and never what others have written. */
 import { type Extension, Prec, StateField } from '@codemirror/state'
-import { type KeyBinding, keymap } from '@codemirror/view'
+import { EditorView, type KeyBinding, keymap } from '@codemirror/view'
 
 /** What the keys need of a document: `doc.undo` of the client, or an undo manager. */
 export interface UndoSteps {
@@ -41,5 +41,13 @@ export function undoKeys(steps: UndoSteps): Extension {
       { key: 'Mod-y', mac: 'Mod-Shift-z', ...redo },
       { linux: 'Ctrl-Shift-z', ...redo },
     ]),
+    EditorView.domEventHandlers({
+      // The browser's own undo counts positions, so it would delete what others have typed.
+      beforeinput({ inputType }, view) {
+        const command = { historyUndo: undo, historyRedo: redo }[inputType]
+        command?.run?.(view)
+        return command !== undefined
+      },
+    }),
   ])
 }

@@ -67,3 +67,15 @@ test('a text with carriage returns has the same positions on both sides', async 
   await type(ben, 'End', '!')
   await shows(ann, 'one\r\ntwo!')
 })
+
+test('Undo of the browser’s menu takes back only own text', async () => {
+  await type(ann, 'End', '')
+  await ann.keyboard.insertText('one')
+  await shows(ben, 'one')
+  await type(ben, 'Home', 'XY')
+  await shows(ann, 'XYone')
+  await ann.bringToFront()
+  const session = await host.browser.context.newCDPSession(ann)
+  await session.send('Input.dispatchKeyEvent', { type: 'keyDown', commands: ['undo'] })
+  await shows(ben, 'XY')
+})

@@ -4,6 +4,7 @@ import { Plugin } from 'prosemirror-state'
 import { Attachment, attached, type Source } from './editor/attachment.ts'
 import { beginComposition, endComposition, ignoreExit } from './editor/composition.ts'
 import { isRemoteTransaction, key, transactionLog, unhandled } from './editor/transactions.ts'
+import { handleNativeUndo, type UndoSteps } from './undo.ts'
 import { keepsText } from './write/reaction.ts'
 
 /** What the plugin needs of a document. `R` is its root. */
@@ -12,6 +13,8 @@ export interface BoundDocument<R> {
   readonly ready?: Promise<void>
   readonly isReady?: boolean
   readonly loaded?: Promise<void>
+  /** What Undo and Redo of the browser's menus run. */
+  readonly undo?: UndoSteps
   readonly access?: { mayWrite(path?: Path): boolean }
   change(mutate: (root: R) => void, options?: { readonly undo?: boolean }): unknown
   subscribe(listener: (event: { readonly origin: string }) => void): () => void
@@ -94,6 +97,7 @@ export function richTextPlugin<R>(
     },
     props: {
       handleDOMEvents: {
+        beforeinput: (view, event) => doc.undo && handleNativeUndo(view, event, doc.undo),
         compositionstart: (view) => beginComposition(view, () => attached.get(view)?.writeWaiting()),
         compositionend: (view) => endComposition(view, () => attached.get(view)?.show()),
       },

@@ -100,6 +100,19 @@ test('undo takes back only what the same person did', async () => {
   await shows(ben, 'P(one two)')
 })
 
+test('Undo of the browser’s menu takes back only own text', async () => {
+  await click(ada, 'end')
+  await ada.keyboard.insertText('one')
+  await shows(ben, 'P(one)')
+  await click(ben, 'start')
+  await ben.keyboard.type('XY')
+  await shows(ada, 'P(XYone)')
+  await ada.bringToFront()
+  const session = await host.browser.context.newCDPSession(ada)
+  await session.send('Input.dispatchKeyEvent', { type: 'keyDown', commands: ['undo'] })
+  await shows(ben, 'P(XY)')
+})
+
 test('others see the caret with its name', async () => {
   await click(ada, 'end')
   await ada.keyboard.type('caret')

@@ -8,7 +8,7 @@ import { commentsPlugin } from './comments/plugin.ts'
 import { runEffects } from './effects.ts'
 import { ANONYMOUS, type CollaborationOptions, documentOf, textOf, threadsOf } from './options.ts'
 import { suggestionCommands } from './suggestions.ts'
-import { nativeUndoPlugin, undoCommands, undoKeys } from './undo.ts'
+import { undoCommands, undoKeys } from './undo.ts'
 
 export interface CollaborationCommands<Result> {
   /** Reverts the last step made on this device. Edits by others stay. */
@@ -90,13 +90,12 @@ export const Collaboration: Extension<CollaborationOptions, CollaborationStorage
   },
   addKeyboardShortcuts: () => undoKeys,
   addProseMirrorPlugins() {
-    const { options, editor } = this
+    const { options } = this
     const { user } = this.storage
     const doc = documentOf(options)
     return [
       richTextPlugin(doc, () => textOf(options), { ...options, checkAccess: true, separateStarts: true }),
       suggestionsPlugin(doc, { by: user?.name ?? ANONYMOUS, ...options.suggestions }),
-      nativeUndoPlugin(editor),
       ...(user ? [cursorsPlugin(doc.presence, user)] : []),
       ...(options.comments ? [commentsPlugin(options)] : []),
     ]

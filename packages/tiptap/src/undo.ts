@@ -1,6 +1,5 @@
 /** The document's undo in place of TipTap's own, which StarterKit includes by default. */
-import { type Editor, Extension, type KeyboardShortcutCommand } from '@tiptap/core'
-import { Plugin } from '@tiptap/pm/state'
+import { Extension, type KeyboardShortcutCommand } from '@tiptap/core'
 import { afterDispatch } from './effects.ts'
 import { type CollaborationOptions, documentOf } from './options.ts'
 
@@ -23,20 +22,3 @@ const undo: KeyboardShortcutCommand = ({ editor }) => editor.commands.undo()
 const redo: KeyboardShortcutCommand = ({ editor }) => editor.commands.redo()
 
 export const undoKeys: Record<string, KeyboardShortcutCommand> = { 'Mod-z': undo, 'Mod-y': redo, 'Shift-Mod-z': redo }
-
-/** Handles Undo and Redo of the browser's menus and gestures. */
-export function nativeUndoPlugin(editor: Editor): Plugin {
-  return new Plugin({
-    props: {
-      handleDOMEvents: {
-        beforeinput(_, event) {
-          const command = { historyUndo: undo, historyRedo: redo }[event.inputType]
-          if (command === undefined) return false
-          event.preventDefault()
-          command({ editor })
-          return true
-        },
-      },
-    },
-  })
-}
