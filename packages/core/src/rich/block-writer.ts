@@ -18,8 +18,8 @@ import { addSlot } from './places.ts'
 import type { RichIndex } from './rich-index.ts'
 import { deletesFirst, type StoredBlock } from './stored-blocks.ts'
 import type { JoinedBlock } from './tables/place-cells.ts'
-import { deleteCellsOnUndo } from './tables/undo.ts'
 import { insertUnits, typeAt } from './type-at.ts'
+import { deleteBlocksOnUndo } from './undone-blocks.ts'
 
 export interface WriteOptions {
   /** Where the text was changed first, if that is known: of two equal characters side by side, either may be the new one. */
@@ -89,7 +89,7 @@ export class BlockWriter {
       const blocks = this.#index.blocks(first, first + wanted.length)
       this.#formats.writeAll(formatChanges(blocks, wanted, knows))
       this.#writeContainers(blocks, wanted, [former, following], first < end && !namesContainers)
-      deleteCellsOnUndo(this.#index, this.#formats, [former, ...present, following], first, first + wanted.length)
+      deleteBlocksOnUndo(this.#index, this.#formats, [former, ...present, following], first, first + wanted.length)
     }
     if (this.#isTyping(first, end, wanted)) write()
     else {

@@ -10,6 +10,7 @@ import { membersOf } from './merge/attributes.ts'
 import { INSERTED, STRUCK } from './names.ts'
 import { addRun, type Range } from './runs.ts'
 import { deletesFirst } from './stored-blocks.ts'
+import { isTable } from './tables/grid.ts'
 
 /** The parts of a text that are suggested for insertion or deletion, in order. @param kind what the names of the formats begin with. */
 export function suggestedRanges(formats: readonly Format[], kind: string): Range[] {
@@ -83,6 +84,29 @@ interface Placed extends Block {
 }
 
 /**
+ * The borders within some ranges that stay when these are deleted, because the text behind them would otherwise join
+ * an image, a rule or a table. Others may have typed it in a block that was suggested.
+ */
+export function neededBorders(blocks: readonly Placed[], ranges: readonly Range[]): Range[] {
+  let before: Placed | undefined
+  return blocks
+    .toSorted((a, b) => a.from - b.from)
+    .flatMap((block) => {
+      const { from, to } = block
+      const isOut = covers(ranges, from - 1)
+      const isNeeded =
+        isOut && before && isClosedTo(before, block) && without({ start: from, end: to }, ranges).length > 0
+      if (!isOut || isNeeded) before = block
+      return isNeeded ? { start: from - 1, end: from } : []
+    })
+}
+
+/** The text has no schema, so an empty block of any other type than these is taken for an image or a rule. */
+const isClosedTo = ({ type, runs, inside }: Block, block: Block): boolean =>
+  (runs.length === 0 && type !== block.type && !/paragraph|heading|code/i.test(type)) ||
+  (inside.some(isTable) && !block.inside.some(isTable))
+
+/**
  * The blocks as they would be without some of their text. A block without its marker joins the one stored before it,
  * unless it is in `cells`.
  */
@@ -96,13 +120,14 @@ export function leaveOut(
   // Text that somebody has written in a deleted block makes a block by itself, without a border before it.
   const ends = new Set(blocks.map(({ to }) => to))
   const isLoose = ({ from, to }: Placed): boolean => covers(cells, from - 1) || (from < to && ends.has(from))
+  const needed = neededBorders(blocks, ranges)
   const left = new Map<Placed, Block>()
   let into: Placed | undefined
   // Blocks that were moved show in another order.
   for (const block of [...blocks].sort((a, b) => a.from - b.from)) {
     const near = ranges.filter(({ start, end }) => start <= block.to && end >= block.from)
     const isOut = (unit: number): boolean => covers(near, unit)
-    if (!into || isLoose(block) || !isOut(block.from - 1)) into = block
+    if (!into || isLoose(block) || !isOut(block.from - 1) || covers(needed, block.from - 1)) into = block
     const runs: Run[] = [...(left.get(into)?.runs ?? [])]
     let at = block.from
     for (const run of block.runs) {

@@ -11,7 +11,7 @@ import { shownOrder } from '../order.ts'
 import type { Positions, Span } from '../positions.ts'
 import type { PlacedBlock, RichDocument, RichText } from '../rich-text.ts'
 import { addRun, type Range } from '../runs.ts'
-import { covers, joinRanges, suggestedCells } from '../suggested.ts'
+import { covers, joinRanges, neededBorders, suggestedCells, without } from '../suggested.ts'
 import { settleTables, storeArrangement } from '../tables/settle.ts'
 import { arrangedWithout } from '../tables/suggested-lines.ts'
 import { toTree } from '../tree.ts'
@@ -106,7 +106,14 @@ export class Suggestions {
     for (const { name } of parts().filter(({ value }) => value.cells)) {
       for (const part of parts()) if (part.name === name) this.#stored.deleteCells(part)
     }
-    this.#stored.delete(joinRanges(parts().flatMap(({ ranges }) => ranges)))
+    const all = joinRanges(parts().flatMap(({ ranges }) => ranges))
+    const needed = all.length > 0 ? neededBorders(this.#stored.text.blocks(), all) : []
+    for (const { name, ranges } of parts())
+      this.#stored.clear(
+        name,
+        needed.filter(({ start }) => covers(ranges, start)),
+      )
+    this.#stored.delete(all.flatMap((range) => without(range, needed)))
   }
 
   #format(name: string, { mark, value = null, block, inside, was, changes }: StoredPart['value']): void {
