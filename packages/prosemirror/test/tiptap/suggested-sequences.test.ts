@@ -83,6 +83,7 @@ test.each<Case>([
   ['a paragraph', ['bullets', 'image']],
   ['a paragraph', ['tasks', 'image']],
   ['a paragraph', ['tasks', 'table']],
+  ['an empty first line', ['delete', 'image']],
   ['a list', ['tab', 'tab']],
   ['a list', ['tab', 'h1']],
   ['a list', ['h1', 'bullets']],
@@ -96,7 +97,6 @@ test.each<Case>([
   ['an empty text', ['image', 'type']],
   ['an empty text', ['table', 'table']],
   ['a quote', ['details', 'h2']],
-  ['an empty first line', ['delete', 'image']],
   ['a paragraph', ['details', 'unwrapDetails']],
   ['a paragraph', ['quote', 'table', 'addRow']],
 ])('in %s, the last of %j is refused, and the others stay suggested', async (place, steps) => {
