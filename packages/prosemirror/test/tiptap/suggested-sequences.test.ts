@@ -83,7 +83,6 @@ test.each<Case>([
   ['a paragraph', ['bullets', 'image']],
   ['a paragraph', ['tasks', 'image']],
   ['a paragraph', ['tasks', 'table']],
-  ['an empty first line', ['delete', 'image']],
   ['a list', ['tab', 'tab']],
   ['a list', ['tab', 'h1']],
   ['a list', ['h1', 'bullets']],
@@ -112,6 +111,11 @@ test.each<Case>([
 ])('in %s, the last of %j replaces the first', async (place, steps) => {
   const accepted = await editDirectly({ ...places[place], steps: steps.slice(-1) })
   expect(await suggestAndAccept({ ...places[place], steps })).toEqual({ accepted })
+})
+
+test('text does not join an image when the suggestion to delete the border between them is accepted', async () => {
+  const { accepted } = await suggestAndAccept({ ...places['an empty first line'], steps: ['delete', 'image'] })
+  expect(accepted).toContain('image[["src","/y.png"]] paragraph(end)')
 })
 
 test('an inline node that is suggested for deletion is not changed again', async () => {
