@@ -15,6 +15,9 @@ const within = (type: string, ...content: RichNode[]): RichNode => ({ type, cont
 const item = (...content: RichNode[]): RichNode => within('list_item', ...content)
 
 const cases: readonly (readonly [name: string, html: string, ...content: RichNode[]])[] = [
+  ['a formula', '<math><mi>x</mi><mo>=</mo><mn>2</mn><annotation>x = 2</annotation></math>', p(text('x=2'))],
+  ['a formula of KaTeX, once', '<span class="katex-mathml"><math><mi>x</mi></math></span><span>x</span>', p(text('x'))],
+  ['the text of a field', 'Note: <textarea>mine</textarea>', p(text('Note: mine'))],
   [
     'paragraphs, without the blanks of the source',
     '<p>\n  one\n  two </p>\n<p> three</p>',

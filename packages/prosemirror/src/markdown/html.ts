@@ -10,7 +10,7 @@ import { safeAddress } from './tokenizer.ts'
 /** Pages of word processors have some dozens. */
 const DEPTH_MAX = 500
 
-const HIDDEN = /^(?:head|script|style|template|noscript|iframe|object|svg|math|select|textarea|title)$/
+const HIDDEN = /^(?:head|script|style|template|noscript|iframe|object|svg|annotation|annotation-xml|select|title)$/
 /** They begin a line of their own, and say no more. */
 const LINES =
   /^(?:html|body|p|div|section|article|header|footer|main|nav|aside|address|figure|figcaption|dl|dt|dd|details|summary|form|fieldset|legend|center|caption|tbody|thead|tfoot|tr|td|th|li)$/
@@ -30,7 +30,7 @@ export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = [], d
     checkDepth(at)
     for (const child of withWordLists(childNodes)) {
       if ('value' in child) addText(line, child.value, around)
-      else if (!isElement(child) || HIDDEN.test(child.tagName)) continue
+      else if (!isElement(child) || isHidden(child)) continue
       else if (child.tagName === 'br') addTo(line, { type: 'hard_break' }, [])
       else if (child.tagName === 'img') addImage(line, child, around)
       else {
@@ -46,6 +46,13 @@ export function readHtml(top: Dom.ParentNode, marks: readonly RichMark[] = [], d
   visit(top, marks, depth)
   endLine()
   return blocks
+}
+
+/** KaTeX and Wikipedia put a hidden copy in MathML beside each formula. */
+function isHidden(element: Dom.Element): boolean {
+  const { tagName, childNodes } = element
+  const isCopy = /mathml/.test(attributeOf(element, 'class') ?? '')
+  return HIDDEN.test(tagName) || (isCopy && childNodes.some(({ nodeName }) => nodeName === 'math'))
 }
 
 function checkDepth(depth: number): void {
