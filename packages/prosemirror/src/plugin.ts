@@ -97,7 +97,8 @@ export function richTextPlugin<R>(
     },
     props: {
       handleDOMEvents: {
-        beforeinput: (view, event) => doc.undo && handleNativeUndo(view, event, doc.undo),
+        beforeinput: (view, event) =>
+          doc.undo && handleNativeUndo(event, doc.undo, view.editable && (!checkAccess || source.mayWrite)),
         compositionstart: (view) => beginComposition(view, () => attached.get(view)?.writeWaiting()),
         compositionend: (view) => endComposition(view, () => attached.get(view)?.show()),
       },

@@ -1,6 +1,5 @@
 /** Undo of a document as commands for key maps and menus. It takes back only what was done on this device, and never what others have written. */
 import type { Command } from 'prosemirror-state'
-import type { EditorView } from 'prosemirror-view'
 
 /** What the commands need of a document: `doc.undo` of the client, or an undo manager. */
 export interface UndoSteps {
@@ -20,11 +19,12 @@ export function redoCommand(steps: UndoSteps): Command {
 
 /**
  * Handles Undo and Redo of the browser's menus and gestures. The browser's own undo counts positions, so it would
- * delete what others have typed.
+ * delete what others have typed. Returns false for any other input.
  */
-export function handleNativeUndo(view: EditorView, event: InputEvent, steps: UndoSteps): void {
-  const command = { historyUndo: undoCommand, historyRedo: redoCommand }[event.inputType]
-  if (command === undefined) return
+export function handleNativeUndo(event: InputEvent, steps: UndoSteps, mayEdit: boolean): boolean {
+  const action = ({ historyUndo: 'undo', historyRedo: 'redo' } as const)[event.inputType]
+  if (action === undefined) return false
   event.preventDefault()
-  if (view.editable) command(steps)(view.state, view.dispatch)
+  if (mayEdit) steps[action]()
+  return true
 }

@@ -1,7 +1,7 @@
 /** The document's undo in place of TipTap's own, which StarterKit includes by default. */
 import { Extension, type KeyboardShortcutCommand } from '@tiptap/core'
 import { afterDispatch } from './effects.ts'
-import { type CollaborationOptions, documentOf } from './options.ts'
+import { type CollaborationOptions, documentOf, mayEdit } from './options.ts'
 
 export function undoCommands(options: CollaborationOptions): Extension {
   return Extension.create({
@@ -11,8 +11,10 @@ export function undoCommands(options: CollaborationOptions): Extension {
     addCommands() {
       const { undo: steps } = documentOf(options)
       return {
-        undo: () => (props) => props.editor.isEditable && steps.canUndo && afterDispatch(props, () => steps.undo()),
-        redo: () => (props) => props.editor.isEditable && steps.canRedo && afterDispatch(props, () => steps.redo()),
+        undo: () => (props) =>
+          mayEdit(props.editor, options) && steps.canUndo && afterDispatch(props, () => steps.undo()),
+        redo: () => (props) =>
+          mayEdit(props.editor, options) && steps.canRedo && afterDispatch(props, () => steps.redo()),
       }
     },
   })
