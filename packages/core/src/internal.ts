@@ -35,6 +35,7 @@ export {
 } from './engine-access.ts'
 export { type Forwarded, forwardEdits } from './forward/forward.ts'
 export { isDropped, isReplaced, listName, watchLists } from './forward/watch.ts'
+export { unrecorded } from './kernel/container.ts'
 export { matchElements, unmoved } from './kernel/match-elements.ts'
 export { anchoringIn } from './kernel/spec.ts'
 export { dotCounterMax } from './limits.ts'

@@ -325,7 +325,7 @@ export class Attachment {
     let binding = present
     if (suggest === undefined) {
       for (const edit of editsOf(transforms)) {
-        const writer = this.#source.separateStarts ? separatingWriter(text, edit.doc) : text.replace.bind(text)
+        const writer = this.#source.separateStarts ? separatingWriter(text, binding.doc) : text.replace.bind(text)
         const write = (): Binding => binding.write(edit, text, writer, this.#retyped)
         binding = aroundEdits.get(this.#view)?.(edit, binding, text, write) ?? write()
       }

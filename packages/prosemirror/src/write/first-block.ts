@@ -2,21 +2,39 @@
  * The first block of a text has no marker, so all who write in an empty text share it: one person's first line joins
  * another's last, and its type reaches over the other's blocks. An editor can hide it and add blocks of its own.
  */
-import type { Block, RichText } from '@joinery/core'
-import { removalOf, unitsOf } from '@joinery/core/internal'
+import type { Block, PlacedBlock, RichText } from '@joinery/core'
+import { removalOf, unrecorded } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
 import type { BlockWriter } from '../binding.ts'
 
-/** Writes directly. In an empty text it replaces the first block, if the editor could show several. */
+/**
+ * Writes directly. In an empty text it first replaces the first block, if the editor could show several. Undo keeps
+ * the new one, because others may have formatted it.
+ * @param doc the editor's document before the edit.
+ */
 export function separatingWriter(text: RichText, doc: Node): BlockWriter {
   return (first, end, blocks, options) => {
     const blank = text.length === 0 && hasRoom(doc) ? text.slice(0, 1).find(isUntouched) : undefined
-    if (blank === undefined || blocks.length === 0) return text.replace(first, end, blocks, options)
-    const wanted = [...(first > 0 ? [blank] : []), ...blocks, ...(end === 0 ? [blank] : [])]
-    const gaps = [{ first: 1, end: 1, wanted: wanted.map(unitsOf), isApart: true }, removalOf(blank, 0)]
+    if (blank === undefined || blocks[0] === undefined) return text.replace(first, end, blocks, options)
+    const shown = first === 0 && end === 1 ? shownAround(doc, blocks[0]) : []
+    const gaps = [{ first: 1, end: 1, wanted: [''], isApart: true }, removalOf(blank, 0)]
     const planned = { ...options, plan: { gaps, moves: [] } }
-    text.replace(0, 1, wanted, planned)
+    unrecorded(text.parts.containers, () => text.replace(0, 1, [{ ...blank, inside: shown }], planned))
+    const [{ from, inside }] = text.slice(0, 1) as [PlacedBlock]
+    const stored = new Map(shown.map(({ ref }, depth) => [ref, inside[depth]?.ref]))
+    const named = blocks.map((block) => ({
+      ...block,
+      inside: block.inside.map((wrapper) => ({ ...wrapper, ref: stored.get(wrapper.ref) ?? wrapper.ref })),
+    }))
+    text.replace(first, end, named, { ...options, at: from })
   }
+}
+
+/** The containers of a block that the empty editor has shown already, as BlockNote does. */
+function shownAround(doc: Node, { inside }: Block): Block['inside'] {
+  const types: string[] = []
+  for (let node = doc.firstChild; node && !node.isTextblock; node = node.firstChild) types.push(node.type.name)
+  return inside.length === types.length && inside.every(({ type }, depth) => type === types[depth]) ? inside : []
 }
 
 const isUntouched = ({ type, attrs = {}, inside }: Block): boolean =>

@@ -43,7 +43,7 @@ describe.each(Object.entries(beginnings))('beside %s', (_, beginFirst) => {
   })
 })
 
-test('the hidden first block has no position, and returns with undo', async () => {
+test('the hidden first block has no position, and undo leaves an empty text', async () => {
   const [editor] = await pair([], setup)
   const { body } = editor.shared.root
   const undo = editor.shared.undoManager({ groupMs: 0 })
@@ -52,9 +52,25 @@ test('the hidden first block has no position, and returns with undo', async () =
   expect([`${body}`, body.length, blocksOf(editor)]).toEqual(['>a', 2, ['paragraph(">a")']])
   editor.shared.change(() => body.delete(0, 1), { undo: false })
   undo.undo()
-  expect([`${body.parts.text}`, blocksOf(editor)]).toEqual(['', ['paragraph']])
+  expect([`${body}`, blocksOf(editor)]).toEqual(['', ['paragraph']])
   undo.redo()
   expect(blocksOf(editor)).toEqual(['paragraph("a")'])
+})
+
+test.each<[string, (editor: BoundEditor) => unknown, string]>([
+  ['heading', ({ commands }) => commands.setHeading({ level: 1 }), 'heading("!")'],
+  ['list', ({ commands }) => commands.toggleBulletList(), 'bulletList(listItem(paragraph("!")))'],
+])('undo of the first word keeps the %s that another user has made of its block', async (_, format, expected) => {
+  const [a, b] = await pair([], setup)
+  const undo = a.shared.undoManager()
+  type(a, 'early')
+  await exchange(a, b)
+  type(b, '!', 'early')
+  format(b)
+  await exchange(a, b)
+  undo.undo()
+  await exchange(a, b)
+  expect([a, b].map(blocksOf)).toEqual([[expected], [expected]])
 })
 
 test.each([
