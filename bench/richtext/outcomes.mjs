@@ -19,10 +19,14 @@ async function settled(replicas) {
 }
 
 /** Answers what both editors show. @param ids of the first and the second person */
-async function play(peer, { begin, one, other, undo }, ids) {
+async function play(peer, { begin, prepare, one, other, undo }, ids) {
   const stored = peer.store(begin)
   const replicas = ids.map((id) => peer.open(stored, id))
   await settled(replicas)
+  if (prepare) {
+    prepare(replicas[0].editor)
+    await exchange(replicas)
+  }
   one(replicas[0].editor)
   if (undo) await exchange(replicas)
   other(replicas[1].editor)

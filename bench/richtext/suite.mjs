@@ -46,7 +46,7 @@ function versions() {
   return list.join(', ')
 }
 
-function report(outcomes, structures, { speeds, date, commit, busy, system }) {
+function report({ outcomes, structures, limits }, { speeds, date, commit, busy, system }) {
   return `# Rich text
 
 Written by \`npm run bench -- richtext\`; do not edit. Joinery beside ${versions()}.
@@ -65,6 +65,12 @@ ${markdown(outcomes)}
 Thirty further cases, with the commands of \`prosemirror-tables\`. They were written before any was run, but they target known weaknesses of Joinery, which passed 5 at first and was then changed to pass the others. Attributes are in braces.
 
 ${markdown(structures)}
+
+## Known limits
+
+Cases that were chosen because Joinery fails them. The [guide](../../docs/guides/rich-text.md#limits) lists further limits.
+
+${markdown(limits)}
 
 ## Long documents
 
@@ -96,14 +102,16 @@ export async function run({ flags }) {
   const { outcomes } = await import('./outcomes.mjs')
   const { cases } = await import('./cases.mjs')
   const { structureCases } = await import('./structure-cases.mjs')
+  const { limitCases } = await import('./limit-cases.mjs')
   const names = ['joinery', ...Object.keys(PACKAGES)]
   const table = outcomeTable(await outcomes(cases, names), names)
   const pair = ['joinery', 'yjs']
   const structures = outcomeTable(await outcomes(structureCases, pair), pair)
-  process.stdout.write(`${plain(table)}\n\n${plain(structures)}\n`)
+  const limits = outcomeTable(await outcomes(limitCases, pair), pair)
+  process.stdout.write(`${plain(table)}\n\n${plain(structures)}\n\n${plain(limits)}\n`)
   const measured = flags.report ? JSON.parse(readFileSync(SAVED, 'utf8')) : measure(names)
   process.stdout.write(`\n${plain(speedTable(measured.speeds))}\n`)
-  writeFileSync(REPORT, report(table, structures, measured))
+  writeFileSync(REPORT, report({ outcomes: table, structures, limits }, measured))
   // Some libraries leave timers behind.
   process.exit()
 }
