@@ -17,6 +17,7 @@ const units16 =
 
 /** UTF-16 code units as text, lone surrogates kept. */
 export function textOfUnits(units: Uint16Array, from: number, to: number): string {
+  if (to - from === 1) return String.fromCharCode(units[from] as number)
   if (to - from >= UNITS_DECODED_MIN && units16 !== undefined) {
     const text = units16.decode(units.subarray(from, to))
     if (!text.includes('\ufffd')) return text

@@ -2,6 +2,8 @@
 
 export const RESTING_MAX = 4
 export const RESTING_BYTES_MAX = 65_536
+/** Up to this length a loop copies bytes faster than `slice`. */
+export const SHORT_BYTES_MAX = 24
 /** Up to this length a loop encodes text faster than the platform. */
 export const SHORT_UNITS_MAX = 63
 /** From this length on it pays to try ASCII before reserving three bytes per unit. */

@@ -5,7 +5,7 @@
 
 import { writeAscii, writeShortAscii, writeUtf8 } from './utf8.ts'
 import { viewOf } from './words.ts'
-import { LONG_UNITS_MIN, RESTING_BYTES_MAX, RESTING_MAX } from './writer-sizes.ts'
+import { LONG_UNITS_MIN, RESTING_BYTES_MAX, RESTING_MAX, SHORT_BYTES_MAX } from './writer-sizes.ts'
 
 /** Writers to be reused: most blocks are small, and a new buffer would cost more than writing them. */
 const resting: Writer[] = []
@@ -154,6 +154,10 @@ export class Writer {
 
   /** A copy of the bytes written. */
   finish(): Uint8Array {
-    return this.bytes.slice(0, this.length)
+    const { bytes, length } = this
+    if (length > SHORT_BYTES_MAX) return bytes.slice(0, length)
+    const copy = new Uint8Array(length)
+    for (let i = 0; i < length; i += 1) copy[i] = bytes[i] as number
+    return copy
   }
 }

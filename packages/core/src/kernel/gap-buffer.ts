@@ -45,8 +45,11 @@ export class GapBuffer<V, B extends Block<V>> {
 
   /** @param release called with the stretch of the block that is free now, so that references in it can be dropped. */
   delete(index: number, count: number, release?: (block: B, from: number, to: number) => void): void {
-    this.#moveGap(index)
-    const from = this.#gap + this.#free
+    // The gap moves to the nearer end of the items, so Backspace moves none.
+    const isBefore = index + count <= this.#gap
+    this.#moveGap(isBefore ? index + count : index)
+    const from = isBefore ? index : index + this.#free
+    this.#gap = index
     this.#free += count
     release?.(this.#block, from, from + count)
   }

@@ -31,7 +31,6 @@ import {
   type Ids,
   ROOT,
   type Run,
-  readIdRun,
   readIds,
   readSingle,
   sliceRun,
@@ -225,7 +224,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   /** Joins what `writeTyped` writes. Answers false for any other block. @internal */
   protected [$.joinTyped]?(input: Decoder): boolean
 
-  /** Joins a delta that is one inserted run, or one deletion. @internal */
+  /** Joins a delta that has only deletions and at most one inserted run. @internal */
   override [$.joinPlain](input: Decoder): boolean {
     if (this.#unread !== undefined || this.#waiting.length > 0) return false
     const { reader } = input
@@ -233,20 +232,13 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     if (this[$.joinTyped]?.(input)) return true
     reader.at = at
     const shown = reader.varint()
-    if (shown === 0) return this.#joinDeletion(input)
-    const content = this[$.readContent](input, shown - 1)
-    const run = readSingle(input, shown - 1)
-    if (run === undefined || !reader.endsInZeros(this[$.emptyTail])) return false
-    this[$.put]({ run, content })
-    return true
-  }
-
-  #joinDeletion(input: Decoder): boolean {
-    const { reader } = input
-    if (reader.byte() !== 1) return false
-    const ids = readIdRun(input)
+    const content = shown === 0 ? undefined : this[$.readContent](input, shown - 1)
+    const run = shown === 0 ? undefined : readSingle(input, shown - 1)
+    if (shown > 0 && run === undefined) return false
+    const gone = readIds(input)
     if (!reader.endsInZeros(this[$.emptyTail] - 1)) return false
-    this.#delete(ids)
+    if (run !== undefined) this[$.put]({ run, content: content as C })
+    for (const ids of gone) this.#delete(ids)
     return true
   }
 

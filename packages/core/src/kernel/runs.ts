@@ -11,6 +11,7 @@ import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { Reader } from '../codec/reader.ts'
 import { putVarint } from '../codec/writer.ts'
 import * as limits from '../limits.ts'
+import { added, NOTHING_YET } from '../lists.ts'
 import { RunColumns } from '../sequence/run-columns.ts'
 import type { Placement, VisibleRun } from '../sequence/sequence.ts'
 import { OTHER, RIGHT } from './block-layout.ts'
@@ -290,7 +291,7 @@ export function toRuns(columns: RunColumns): Run[] {
   return runs
 }
 
-export function readIdRun(input: Decoder): Ids {
+function readIdRun(input: Decoder): Ids {
   const dot = readDot(input)
   const counter = dotCounter(dot)
   const count = input.reader.varint(limits.dotCounterMax)
@@ -308,9 +309,9 @@ export function writeIds(out: Encoder, all: readonly Ids[]): void {
   }
 }
 
-export function readIds(input: Decoder): Ids[] {
-  const all: Ids[] = []
-  for (let left = input.reader.count(3); left > 0; left -= 1) all.push(readIdRun(input))
+export function readIds(input: Decoder): readonly Ids[] {
+  let all: Ids[] = NOTHING_YET
+  for (let left = input.reader.count(3); left > 0; left -= 1) all = added(all, readIdRun(input))
   return all
 }
 

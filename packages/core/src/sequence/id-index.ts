@@ -6,6 +6,7 @@
  * only one insertion in 64 moves part of them. So a cut in the oldest text costs the same as one in the newest, unlike in a flat sorted
  * array.
  */
+import { FAST_PATHS } from '../fast-paths.ts'
 import { assert } from './assert.ts'
 import { ROOT, type Spans } from './spans.ts'
 
@@ -17,7 +18,7 @@ export class IdIndex {
   readonly #spans: Spans
   /** None is empty; the first begins with the root. */
   readonly #chunks: number[][] = [[ROOT]]
-  /** Where the last search ended. */
+  /** Where the last search ended. It is always the place of a span. */
   #chunk = 0
   #slot = 0
 
@@ -34,6 +35,13 @@ export class IdIndex {
   /** The span with the largest first id that is not above the given one: the one that holds it, if any does. */
   floor(actor: number, counter: number): number {
     const key = actor * COUNTERS + counter
+    // Most edits look up one span several times, or add a span behind it.
+    const last = this.#chunks[this.#chunk]![this.#slot]!
+    if (FAST_PATHS && this.#key(last) <= key && key < this.#followingKey()) return last
+    return this.#search(key)
+  }
+
+  #search(key: number): number {
     const chunks = this.#chunks
     let low = 0
     let high = chunks.length - 1
@@ -81,8 +89,7 @@ export class IdIndex {
     const before = this.floor(spans.actor(row), spans.counter(row))
     const key = this.#key(row)
     assert(this.#key(before) + spans.count(before) <= key, 'id inserted twice')
-    const following = this.#following()
-    assert(following === ROOT || key + spans.count(row) <= this.#key(following), 'id inserted twice')
+    assert(key + spans.count(row) <= this.#followingKey(), 'id inserted twice')
     const chunk = this.#chunks[this.#chunk]!
     // Growing arrays get room for 16 more, which short lists and texts do not need.
     if (chunk.length < FEW) {
@@ -94,6 +101,7 @@ export class IdIndex {
     // As in OrderTree: growth at the end leaves full chunks behind.
     const kept = this.#slot + 1 === CHUNK ? CHUNK : CHUNK / 2
     this.#chunks.splice(this.#chunk + 1, 0, chunk.splice(kept))
+    this.#slot = 0
   }
 
   /** Removes a span. */
@@ -101,15 +109,17 @@ export class IdIndex {
     assert(this.floor(this.#spans.actor(row), this.#spans.counter(row)) === row, 'removed span is not indexed')
     const chunk = this.#chunks[this.#chunk]!
     chunk.splice(this.#slot, 1)
-    if (chunk.length === 0) this.#chunks.splice(this.#chunk, 1)
+    if (chunk.length === 0) this.#chunks.splice(this.#chunk--, 1)
+    this.#slot = Math.max(0, this.#slot - 1)
   }
 
   #key(row: number): number {
     return this.#spans.actor(row) * COUNTERS + this.#spans.counter(row)
   }
 
-  /** The span after the one of the last search. */
-  #following(): number {
-    return this.#chunks[this.#chunk]![this.#slot + 1] ?? this.#chunks[this.#chunk + 1]?.[0] ?? ROOT
+  /** The key of the span after the one of the last search. */
+  #followingKey(): number {
+    const row = this.#chunks[this.#chunk]![this.#slot + 1] ?? this.#chunks[this.#chunk + 1]?.[0]
+    return row === undefined ? Number.POSITIVE_INFINITY : this.#key(row)
   }
 }
