@@ -152,3 +152,8 @@ test('reads what is written of Markdown as that is', () => {
     { seed: historySeed, numRuns: historyRuns },
   )
 })
+
+test('puts the footer of a table last', () => {
+  const { content } = fromHtml('<table><thead><tr><th>head<tfoot><tr><td>total<tbody><tr><td>row</table>')
+  expect(toMarkdown({ content }).match(/\w+/g)).toEqual(['head', 'row', 'total'])
+})

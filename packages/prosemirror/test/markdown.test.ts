@@ -227,3 +227,8 @@ test.each(['horizontal_rule', 'image', 'blockquote', 'bullet_list', 'list_item',
     for (const place of places) expect(toHtml({ content: [place] })).toContain('kept')
   },
 )
+
+test('exports the id of a mention without a label', () => {
+  const mention = { type: 'mention', attrs: { id: 'ada', label: null } }
+  expect(toMarkdown({ content: [p(text('Ask '), mention)] })).toBe('Ask ada\n')
+})

@@ -15,6 +15,9 @@ const HIDDEN = /^(?:head|script|style|template|noscript|iframe|object|svg|annota
 const LINES =
   /^(?:html|body|p|div|section|article|header|footer|main|nav|aside|address|figure|figcaption|dl|dt|dd|details|summary|form|fieldset|legend|center|caption|tbody|thead|tfoot|tr|td|th|li)$/
 
+/** Browsers show a footer last, also if it precedes the body, as HTML 4 required. */
+const sectionRank = ({ tagName }: Dom.Element): number => Number(tagName === 'tfoot')
+
 const CODE_LINES = /^(?:div|p|li|tr)$/
 
 /** @param top a document or an element. */
@@ -187,7 +190,7 @@ function tableOf(table: Dom.Element, marks: readonly RichMark[], depth: number):
   const rows: RichNode[] = []
   const before: RichNode[] = []
   const visit = (parent: Dom.ParentNode): void => {
-    for (const child of parent.childNodes.filter(isElement)) {
+    for (const child of parent.childNodes.filter(isElement).sort((a, b) => sectionRank(a) - sectionRank(b))) {
       if (child.tagName === 'caption') before.push(...readHtml(child, marks, depth))
       else if (child.tagName === 'tr') rows.push(rowOf(child, marks, depth))
       else visit(child)

@@ -61,7 +61,9 @@ export function textOf({ type, text, attrs, content }: RichNode): string {
   if (text !== undefined) return text
   if (type === 'hard_break') return '\n'
   if (content) return withGaps(content).map(textOf).join('')
-  return typeof attrs?.label === 'string' ? attrs.label : ''
+  // TipTap shows the id of a mention that has no label.
+  const label = attrs?.label ?? (type === 'mention' ? attrs?.id : undefined)
+  return typeof label === 'string' ? label : ''
 }
 
 /** Replaces each unknown leaf that has no text with a space where it separates two words, and drops it elsewhere. */
