@@ -26,17 +26,7 @@ import { PendingRuns } from './pending-runs.ts'
 import { knownIn, piecesOf } from './pieces.ts'
 import { type Entry, inDocument, loadRuns, type ReadContent, readDelta, readEntries, readPart } from './run-block.ts'
 import { orderRuns, withoutDuplicates } from './run-order.ts'
-import {
-  firstDot,
-  type Ids,
-  ROOT,
-  type Run,
-  readIds,
-  readSingle,
-  sliceRun,
-  toIds,
-  writeIds,
-} from './runs.ts'
+import { firstDot, type Ids, ROOT, type Run, readIds, readSingle, sliceRun, toIds, writeIds } from './runs.ts'
 import { sees } from './seen.ts'
 import { openUnread, type Unread } from './unread.ts'
 

@@ -24,7 +24,7 @@ import { overlappingNames } from './overlapping.ts'
 import { Positions } from './positions.ts'
 import { RichIndex, type RichParts } from './rich-index.ts'
 import type { Range } from './runs.ts'
-import { leaveOut, replacedBySuggestions, suggestedCells, suggestedRanges } from './suggested.ts'
+import { leaveOut, replacedBySuggestions, type SuggestedCells, suggestedCells, suggestedRanges } from './suggested.ts'
 import { alignTables } from './tables/align.ts'
 import { overrideLabels } from './tables/edit.ts'
 import { settleTables } from './tables/settle.ts'
@@ -111,7 +111,7 @@ export class RichText extends Handle {
    */
   override toString(): string {
     const [blocks, ranges, cells] = this.#withSuggested()
-    return leaveOut(this.#index, blocks, ranges, cells.flat())
+    return leaveOut(this.#index, blocks, ranges, cells)
       .map(({ runs }) => runs.map(({ text, embed }) => (embed === undefined ? text : '')).join(''))
       .join('\n')
   }
@@ -131,7 +131,7 @@ export class RichText extends Handle {
   }
 
   /** The blocks, and what is only suggested in them. */
-  #withSuggested(): [blocks: PlacedBlock[], ranges: Range[], cells: Range[][]] {
+  #withSuggested(): [blocks: PlacedBlock[], ranges: Range[], cells: SuggestedCells[]] {
     const { suggested } = this.#index
     return [
       this.#parts.storedView().blocks(),

@@ -10,7 +10,7 @@ import { membersOf } from './merge/attributes.ts'
 import { INSERTED, STRUCK } from './names.ts'
 import { addRun, type Range } from './runs.ts'
 import { deletesFirst } from './stored-blocks.ts'
-import { isTable } from './tables/grid.ts'
+import { type Axis, isTable, readAxis } from './tables/grid.ts'
 
 /** The parts of a text that are suggested for insertion or deletion, in order. @param kind what the names of the formats begin with. */
 export function suggestedRanges(formats: readonly Format[], kind: string): Range[] {
@@ -30,12 +30,19 @@ function byName(formats: readonly Format[], kind: string): Format[][] {
   return [...groups.values()]
 }
 
-/** The ranges of each open suggestion of whole cells. */
-export function suggestedCells(formats: readonly Format[], kind: string): Range[][] {
+/** An open suggestion of whole cells. */
+export interface SuggestedCells {
+  readonly ranges: readonly Range[]
+  /** Whether they are rows or columns, if that is stored. */
+  readonly axis: Axis | undefined
+}
+
+export function suggestedCells(formats: readonly Format[], kind: string): SuggestedCells[] {
   return byName(formats, kind).flatMap((group) => {
     const cells = group.map(({ value }) => membersOf(value).cells).find(isObject)
     const ranges = cells ? rangesOf(group) : []
-    return ranges.length === 0 ? [] : [cells?.hasFirst ? [{ start: -1, end: 0 }, ...ranges] : ranges]
+    if (!cells || ranges.length === 0) return []
+    return { ranges: cells.hasFirst ? [{ start: -1, end: 0 }, ...ranges] : ranges, axis: readAxis(cells.axis) }
   })
 }
 
@@ -114,9 +121,10 @@ export function leaveOut(
   { rare }: FormatIndex,
   blocks: readonly Placed[],
   ranges: readonly Range[],
-  cells: readonly Range[],
+  suggested: readonly SuggestedCells[],
 ): readonly Block[] {
   if (ranges.length === 0) return blocks
+  const cells = suggested.flatMap((each) => each.ranges)
   // Text that somebody has written in a deleted block makes a block by itself, without a border before it.
   const ends = new Set(blocks.map(({ to }) => to))
   const isLoose = ({ from, to }: Placed): boolean => covers(cells, from - 1) || (from < to && ends.has(from))

@@ -113,13 +113,13 @@ const timeOf = ({ atMs }: ShownSuggestion): string =>
 
 function Summary({ suggestion: { parts } }: { readonly suggestion: ShownSuggestion }): ReactElement {
   const [deleted, inserted] = (['deletion', 'insertion'] as const).map((kind) => textOf(parts, kind))
-  const [formatting] = parts.filter(({ kind }) => kind === 'formatting')
+  const formatting = [...new Set(parts.filter(({ kind }) => kind === 'formatting').map(formattingName))].join(', ')
   return (
     <p className="suggestion-text">
       {deleted && <del>{deleted}</del>} {inserted && <ins>{inserted}</ins>}
       {formatting && (
         <>
-          → {formattingName(formatting)}: {textOf(parts, 'formatting')}
+          → {formatting}: {textOf(parts, 'formatting')}
         </>
       )}
     </p>

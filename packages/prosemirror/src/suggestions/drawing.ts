@@ -1,7 +1,7 @@
 /** Keeps the decorations of suggestions up to date. Only those that have changed are drawn again: a long text may have many. */
 import type { SuggestedPart, Suggestion } from '@joinery/core/suggestions'
 import type { Node } from 'prosemirror-model'
-import { DecorationSet } from 'prosemirror-view'
+import { type Decoration, DecorationSet } from 'prosemirror-view'
 import { decorationsOf, type PositionOf, type SuggestionLook } from './decorations.ts'
 
 /** A suggestion as an editor shows it. `suggestions(text).all` also has its place. */
@@ -34,7 +34,7 @@ export function redraw(
 ): Drawing | undefined {
   const present = sizesIn(decorations)
   const next = new Map<string, Drawn>()
-  let shown = decorations
+  const added: Decoration[][] = []
   for (const suggestion of all) {
     const { id, parts } = suggestion
     const known = drawn.get(id)
@@ -45,17 +45,12 @@ export function redraw(
     }
     const fresh = decorationsOf(doc, suggestion, positionOf, look)
     next.set(id, { parts: described, size: fresh.reduce((sum, { from, to }) => sum + to - from + 1, 0) })
-    // The set empties the list that it is given.
-    shown = without(shown, id).add(doc, fresh)
+    added.push(fresh)
   }
-  for (const id of drawn.keys()) if (!next.has(id)) shown = without(shown, id)
+  const outdated = decorations.find(undefined, undefined, ({ suggestion: id }) => next.get(id) !== drawn.get(id))
+  const shown = decorations.remove(outdated).add(doc, added.flat())
   const isSame = shown === decorations && before.length === all.length && before.every(({ id }, i) => id === all[i]?.id)
   return isSame ? undefined : { all, decorations: shown, drawn: next }
-}
-
-function without(decorations: DecorationSet, id: string): DecorationSet {
-  const old = decorations.find(undefined, undefined, (spec) => spec.suggestion === id)
-  return old.length === 0 ? decorations : decorations.remove(old)
 }
 
 function sizesIn(decorations: DecorationSet): Map<string, number> {

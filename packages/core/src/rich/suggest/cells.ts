@@ -1,44 +1,17 @@
 /** Suggests rows and columns. Their cells need not be neighbours in the text, so each has a range of its own. */
-import { isSameJson } from '../../codec/difference.ts'
-import type { JsonValue } from '../../codec/json.ts'
 import type { PlannedWrite } from '../block-writer.ts'
-import { type Block, headOf } from '../blocks.ts'
+import type { Block } from '../blocks.ts'
 import { INSERTED, STRUCK } from '../names.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
-import { joinRanges, suggestedRanges } from '../suggested.ts'
-import { cellsAround, isTable } from '../tables/grid.ts'
+import { covers, joinRanges, suggestedRanges } from '../suggested.ts'
+import { outlineOf } from '../tables/edit.ts'
+import { type Cell, gridsIn, isTable } from '../tables/grid.ts'
+import { type CellEdit, cellEdit } from './cell-edit.ts'
 import { TO_BE_SETTLED } from './follow-up-paths.ts'
 import { isMove, OwnFormatting } from './own-formatting.ts'
 import type { Replaced } from './replace.ts'
 import { StoredSuggestions, type SuggestionValue } from './stored.ts'
-
-interface CellEdit {
-  readonly isInsertion: boolean
-  /** The numbers of the added blocks after the edit, or of the deleted ones before it. */
-  readonly blocks: ReadonlySet<number>
-}
-
-const cellOf = (block: Block | undefined): unknown => block && cellsAround(block).at(-1)?.ref
-
-const jsonOf = (blocks: readonly Block[]): JsonValue =>
-  blocks.map((block) => [[block, ...block.inside].map(headOf), cellOf(block), block.runs]) as JsonValue
-
-/** Undefined unless the edit only adds, or only deletes, whole cells. */
-function cellEdit(
-  text: RichText,
-  [first, end]: readonly [number, number],
-  wanted: readonly Block[],
-): CellEdit | undefined {
-  const present = text.slice(first, end)
-  const isInsertion = wanted.length > present.length
-  const [more, fewer] = isInsertion ? [wanted, present] : [present, wanted]
-  const neighbours = [...text.slice(Math.max(0, first - 1), first), ...text.slice(end, end + 1)]
-  const staying = new Set([undefined, ...fewer, ...neighbours].map(cellOf))
-  const blocks = new Set(more.flatMap((block, i) => (staying.has(cellOf(block)) ? [] : first + i)))
-  const others = more.filter((_, i) => !blocks.has(first + i))
-  return blocks.size > 0 && isSameJson(jsonOf(others), jsonOf(fewer)) ? { isInsertion, blocks } : undefined
-}
 
 const rangeOf = ({ from, to }: PlacedBlock): Range => ({ start: Math.max(0, from - 1), end: to })
 
@@ -83,6 +56,18 @@ function isTableReplaced(own: OwnFormatting, added: readonly Block[]): boolean {
   })
 }
 
+/** Whether an edit changes the cells of a table that an open suggestion has shifted, so that it may hit wrong ones. */
+function changesShiftedTable(stored: StoredSuggestions, present: readonly Block[], wanted: readonly Block[]): boolean {
+  if (outlineOf(present) === outlineOf(wanted)) return false
+  const tables = new Set([...present, ...wanted].flatMap(({ inside }) => inside.filter(isTable).map(({ ref }) => ref)))
+  const moved = stored.parts().flatMap(({ value, ranges }) => (isMove(value) ? ranges : []))
+  if (moved.length === 0) return false
+  const isMoved = ({ blocks }: Cell): boolean => covers(moved, (blocks[0] as PlacedBlock).from - 1)
+  return gridsIn(stored.text.blocks()).some(
+    ({ id, isWhole, cells }) => tables.has(id) && !isWhole && cells.some(isMoved),
+  )
+}
+
 /** Returns undefined, and writes nothing, for any other edit. */
 export function suggestCells(
   text: RichText,
@@ -91,9 +76,11 @@ export function suggestCells(
   wanted: readonly Block[],
   options: PlannedWrite,
 ): Replaced | undefined {
-  const edit = options.plan && cellEdit(text, span, wanted)
-  if (!edit) return undefined
+  if (!options.plan) return undefined
   const stored = new StoredSuggestions(text)
+  if (changesShiftedTable(stored, text.slice(...span), wanted)) return { caret: undefined, refused: TO_BE_SETTLED }
+  const edit = cellEdit(text, span, wanted)
+  if (!edit) return undefined
   const formatting = new OwnFormatting(stored, author)
   const needsRange = (): boolean =>
     precedesSplitText(stored, span, wanted, edit) || followsMovedBlock(text, formatting, span, wanted, edit)
@@ -113,7 +100,8 @@ export function suggestCells(
     return { caret: undefined }
   }
   const name = (edit.isInsertion ? INSERTED : STRUCK) + text.parts.newId()
-  const value = { ...author, cells: { hasFirst: blocks.some(({ from }) => from === 0) } }
+  const hasFirst = blocks.some(({ from }) => from === 0)
+  const value = { ...author, cells: { hasFirst, ...(edit.axis !== undefined && { axis: edit.axis }) } }
   for (const { start, end } of ranges) if (start < end) stored.write(name, value, start, end)
   return { caret: undefined, hiddenBlocks: edit.isInsertion ? [] : [...edit.blocks] }
 }

@@ -1,6 +1,7 @@
 /** Compares stored blocks with those that an editor shows after an edit. */
 import { isSameJson, textDifference } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
+import { compareUtf8 } from '../../codec/utf8.ts'
 import { type Block, EMBED, MARKER, type Marks, type NodeHead, toUnits, unitsOf } from '../blocks.ts'
 import type { PlacedBlock } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
@@ -121,5 +122,19 @@ function markChanges(
     }
     i = end
   }
-  return changes
+  return joinChanges(changes)
+}
+
+/** Joins equal changes of neighbouring runs. */
+function joinChanges(changes: readonly MarkChange[]): MarkChange[] {
+  const joined: MarkChange[] = []
+  for (const change of changes.toSorted((a, b) => compareUtf8(a.name, b.name))) {
+    const last = joined.at(-1)
+    const continues =
+      last &&
+      isSameJson([last.name, last.to, last.was, last.value], [change.name, change.from, change.was, change.value])
+    if (continues) joined[joined.length - 1] = { ...last, to: change.to }
+    else joined.push(change)
+  }
+  return joined
 }

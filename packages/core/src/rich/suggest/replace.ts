@@ -19,6 +19,8 @@ export interface Writers {
   readonly text: RichText
   readonly by: Suggesting
   readonly own: OwnFormatting
+  /** Returns the id that the new parts of this edit share. */
+  readonly editId: () => string
 }
 
 export interface ReplaceOptions {
@@ -121,11 +123,10 @@ function write(
     suggestHead(writers, blockOf(index), shall, options)
     if (!destinations[index]) keepOnlyLater(writers, blockOf(index), 'type', options)
   }
-  const id = text.parts.newId()
   const paired = new Set(change.pairs.map(({ index }) => index))
   for (const [index, destination] of destinations.entries()) {
     if (!destination) continue
-    move(writers, blockOf(index), destination, id)
+    move(writers, blockOf(index), destination)
     if (paired.has(index)) keepOnlyLater(writers, blockOf(index), 'move', options)
   }
   if (kept === 0) return replaced
@@ -133,12 +134,12 @@ function write(
 }
 
 /** A block that the same person has only suggested moves at once. */
-function move({ by, own }: Writers, block: PlacedBlock, { shown, accepted, id }: Destination, newId: string): void {
+function move({ by, own, editId }: Writers, block: PlacedBlock, { shown, accepted, id }: Destination): void {
   const isOwn = by.hasInserted(block)
   if (isOwn) by.putInto([{ block, inside: shown }])
   else own.takeBack(withBorder(block), isMove)
   if (!isSamePath(isOwn ? shown : block.inside, accepted))
-    own.write(id ?? newId, withBorder(block), { inside: accepted })
+    own.write(id ?? editId(), withBorder(block), { inside: accepted })
 }
 
 function withNamedContainers(text: RichText, { pairs }: Change, wanted: readonly Block[]): NamedBlock[] {

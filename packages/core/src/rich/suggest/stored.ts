@@ -1,6 +1,6 @@
 /**
  * Suggestions as they are stored: formats of the text like all others, with the name `+ID` over what is suggested for insertion, `~ID` over what is to be deleted,
- * and `*ID` over what is to be formatted. `*ID/N` is one of several blocks that are moved into or out of containers together. The text that is suggested for insertion is in the text already.
+ * and `*ID` over what is to be formatted. `*ID/N` is one of several parts that are formatted together. The text that is suggested for insertion is in the text already.
  */
 
 import { isSameJson } from '../../codec/difference.ts'
@@ -16,9 +16,9 @@ import type { Format } from '../formats.ts'
 import { homeOf } from '../gaps.ts'
 import { FORMATTED, INSERTED, INSIDE, REMOVED, STRUCK } from '../names.ts'
 import { RichIndex } from '../rich-index.ts'
-import type { PlacedBlock, RichText } from '../rich-text.ts'
+import type { RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
-import { covers, rangesOf, suggestedCells } from '../suggested.ts'
+import { covers, joinRanges, rangesOf, suggestedCells } from '../suggested.ts'
 import { suggestedLines } from '../tables/suggested-lines.ts'
 import { type ContainerChange, readChanges } from './container-changes.ts'
 import { makePath, type NamedWrapper, presentPath, readPath } from './containers.ts'
@@ -39,7 +39,7 @@ export interface SuggestionValue {
   /** Replaces `inside` if the blocks stay in their containers. */
   readonly changes?: readonly ContainerChange[] | undefined
   /** Set for whole cells. `hasFirst` stands for a range from -1, which released clients cannot delete. */
-  readonly cells?: { readonly hasFirst: boolean }
+  readonly cells?: { readonly hasFirst: boolean; readonly axis?: JsonValue }
 }
 
 /** A part of a suggestion: what it says about some of the text. */
@@ -75,6 +75,13 @@ export class StoredSuggestions {
       return ranges.length === 0 || !value ? [] : [{ name, id: name.slice(1).split('/')[0] as string, value, ranges }]
     })
     return parts.sort(byPlace)
+  }
+
+  /** Returns a function that finds the present ranges of a part, without reading all the others again. */
+  follow(): (name: string) => Range[] {
+    const keys = new Map<string, string[]>()
+    for (const { name, key } of this.index.suggested) pushTo(keys, name, key)
+    return (name) => rangesOf(keys.get(name)?.flatMap((key) => this.index.formats.get(key) ?? []) ?? [])
   }
 
   /** The insertions and deletions in and beside a range. Their ranges are only complete there. */
@@ -127,21 +134,20 @@ export class StoredSuggestions {
   }
 
   /** Deletes suggested cells. What others have typed in one keeps that cell. */
-  deleteCells(part: StoredPart): void {
+  deleteCells(parts: readonly StoredPart[]): void {
+    if (parts.length === 0) return
     const { text, writer } = this
-    const [blocks, ranges] = [
-      text.blocks(),
-      suggestedCells(
-        this.index.suggested.filter(({ name }) => name === part.name),
-        part.name,
-      ).flat(),
-    ]
-    const isDeleted = ({ from }: PlacedBlock): boolean => covers(ranges, from - 1)
+    const [blocks, names] = [text.blocks(), new Set(parts.map(({ name }) => name))]
+    const formats = this.index.suggested.filter(({ name }) => names.has(name))
+    const suggested = suggestedCells(formats, '')
     const { containers } = text.parts
-    for (const key of suggestedLines(containers, blocks, ranges)) containers.setLww(key, true)
-    for (const block of blocks.filter(isDeleted))
+    for (const key of suggested.flatMap((cells) => suggestedLines(containers, blocks, cells)))
+      containers.setLww(key, true)
+    const ranges = suggested.flatMap((cells) => cells.ranges)
+    for (const block of blocks.filter(({ from }) => covers(ranges, from - 1)))
       writer.add({ name: REMOVED, value: homeOf(block), from: block.from - 1, to: block.to })
-    for (const { start, end } of part.ranges.toReversed()) text.delete(start, end - start)
+    for (const { start, end } of joinRanges(parts.flatMap((part) => part.ranges)).reverse())
+      text.delete(start, end - start)
   }
 
   /** Deletes text, and whole blocks as blocks: what others write in them at the same time stays in blocks of its own. */
@@ -183,7 +189,7 @@ function readValue(value: JsonValue): SuggestionValue | undefined {
     ...(typeof mark === 'string' && { mark, value: shall }),
     ...(was !== undefined && { was }),
     ...(head && { block: head }),
-    ...(isObject(cells) && { cells: { hasFirst: cells.hasFirst === true } }),
+    ...(isObject(cells) && { cells: { ...cells, hasFirst: cells.hasFirst === true } }),
     ...(path && { inside: path, changes: readChanges(changes) }),
   }
 }

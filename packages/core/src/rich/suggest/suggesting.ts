@@ -6,7 +6,7 @@ import { isObject } from '../../codec/json-shapes.ts'
 import { refuse } from '../../errors.ts'
 import * as $ from '../../kernel/members.ts'
 import { type Block, isSameHead, type Marks, type NodeHead, type Wrapper } from '../blocks.ts'
-import { FORMATTED, INSERTED, STRUCK } from '../names.ts'
+import { INSERTED, STRUCK } from '../names.ts'
 import type { Positions } from '../positions.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
@@ -42,7 +42,7 @@ export class Suggesting {
   readonly #own: OwnFormatting
   /** Of the public methods. The private ones take indices of the stored text. */
   readonly #positions: Positions
-  /** Returns the id for text that adjoins no suggestion of the same person. */
+  /** Returns the id for formatting, and for text that adjoins no suggestion of the same person. */
   readonly #newId: () => string
 
   /** Use `suggest(text, author)`. @internal */
@@ -178,8 +178,9 @@ export class Suggesting {
     const [at, caret] = [options.at, options.caret].map((each) => (each === undefined ? each : positions.stored(each)))
     // The places of one edit, such as both ends of a move, are accepted or rejected together.
     let id: string | undefined
-    const by = new Suggesting(this.#text, this.#author, () => (id ??= this.#newId()))
-    const done = suggestPieces({ text: this.#text, by, own: this.#own }, [first, end], wanted, {
+    const editId = (): string => (id ??= this.#newId())
+    const by = new Suggesting(this.#text, this.#author, editId)
+    const done = suggestPieces({ text: this.#text, by, own: this.#own, editId }, [first, end], wanted, {
       ...options,
       at,
       caret,
@@ -263,7 +264,7 @@ export class Suggesting {
     return here.some(({ name, value, from, to }) => name === suggestion && value === null && from <= end && to >= start)
   }
 
-  #format({ start, end }: Range, formatting: Partial<SuggestionValue>): void {
-    this.#stored.write(FORMATTED + this.#text.parts.newId(), { ...this.#author, ...formatting }, start, end)
+  #format(range: Range, formatting: Partial<SuggestionValue>): void {
+    this.#own.write(this.#newId(), range, formatting)
   }
 }

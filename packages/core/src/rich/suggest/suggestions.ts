@@ -6,12 +6,13 @@ import * as $ from '../../kernel/members.ts'
 import { pushTo } from '../../lists.ts'
 import type { Text } from '../../types/text.ts'
 import { MARKER, type NodeHead, type Run } from '../blocks.ts'
-import { FORMATTED, INSERTED, STRUCK } from '../names.ts'
+import { FORMATTED, INSERTED, REMOVED, STRUCK } from '../names.ts'
 import { shownOrder } from '../order.ts'
 import type { Positions, Span } from '../positions.ts'
 import type { PlacedBlock, RichDocument, RichText } from '../rich-text.ts'
 import { addRun, type Range } from '../runs.ts'
 import { covers, joinRanges, neededBorders, suggestedCells, without } from '../suggested.ts'
+import { cellsAround, spanOf } from '../tables/grid.ts'
 import { settleTables, storeArrangement } from '../tables/settle.ts'
 import { arrangedWithout } from '../tables/suggested-lines.ts'
 import { toTree } from '../tree.ts'
@@ -79,21 +80,32 @@ export class Suggestions {
   accept(id?: string): void {
     const { text } = this.#stored
     const changes = this.#select(id).flatMap(({ value }) => value.changes ?? [])
-    const resizesCells = changes.some(({ label }) => label)
+    const resizesCells = changes.some(({ label }) => label) || this.#mayShrinkCells(id, STRUCK)
     if (resizesCells) settleTables(text)
     for (const change of changes) acceptChange(text, change)
     const parts = this.#select(id)
     for (const { name, ranges } of parts) if (name[0] === INSERTED) this.#stored.keep(name, ranges)
-    for (const { name, value } of parts) if (name[0] === FORMATTED) this.#format(name, value)
+    const rangesOf = this.#stored.follow()
+    for (const part of parts) if (part.name[0] === FORMATTED) this.#format(part, rangesOf)
     this.#delete(id, STRUCK)
     if (resizesCells) storeArrangement(text)
   }
 
   /** Leaves the text as it was without one suggestion, or without all of them. */
   reject(id?: string): void {
+    const resizesCells = this.#mayShrinkCells(id, INSERTED)
+    if (resizesCells) settleTables(this.#stored.text)
     const parts = this.#select(id)
     for (const { name, ranges } of parts) if (name[0] !== INSERTED) this.#stored.keep(name, ranges)
     this.#delete(id, INSERTED)
+    if (resizesCells) storeArrangement(this.#stored.text)
+  }
+
+  /** Whether lines are deleted beside merged cells. Undo and earlier releases need the new spans in the same change. */
+  #mayShrinkCells(id: string | undefined, kind: string): boolean {
+    const deletesCells = this.#select(id).some(({ name, value }) => name[0] === kind && value.cells)
+    const cells = deletesCells ? this.#stored.text.blocks().flatMap(cellsAround) : []
+    return cells.flatMap(spanOf).some((span) => span > 1)
   }
 
   #select(id: string | undefined): StoredPart[] {
@@ -103,9 +115,7 @@ export class Suggestions {
   #delete(id: string | undefined, kind: string): void {
     // Each deletion moves the other parts.
     const parts = (): StoredPart[] => this.#select(id).filter(({ name }) => name[0] === kind)
-    for (const { name } of parts().filter(({ value }) => value.cells)) {
-      for (const part of parts()) if (part.name === name) this.#stored.deleteCells(part)
-    }
+    this.#stored.deleteCells(parts().filter(({ value }) => value.cells))
     const all = joinRanges(parts().flatMap(({ ranges }) => ranges))
     const needed = all.length > 0 ? neededBorders(this.#stored.text.blocks(), all) : []
     for (const { name, ranges } of parts())
@@ -116,10 +126,13 @@ export class Suggestions {
     this.#stored.delete(all.flatMap((range) => without(range, needed)))
   }
 
-  #format(name: string, { mark, value = null, block, inside, was, changes }: StoredPart['value']): void {
+  #format({ name, value: suggested }: StoredPart, rangesOf: (name: string) => Range[]): void {
+    const { mark, value = null, block, inside, was, changes } = suggested
     const { text, index } = this.#stored
-    const ranges = this.#rangesOf(name)
-    const blocks = block || inside ? index.blocks() : []
+    const ranges = rangesOf(name)
+    const mayBeLoose =
+      inside && index.rare.some((format) => format.name === REMOVED && format.from < format.to && format.from >= 0)
+    const blocks = block || mayBeLoose ? index.blocks() : []
     const retyped = block && retypedBy(blocks, ranges)
     for (const [i, { from, isLoose }] of blocks.entries()) {
       // Writing a loose block gives it a marker, without which it stays in the container that its deletion names.
@@ -130,12 +143,12 @@ export class Suggestions {
           text.slice(i, i + 1).map((each) => (block ? { ...each, ...acceptedHead(each, was, block) } : each)),
         )
     }
-    for (const { start, end } of this.#rangesOf(name).reverse()) {
+    for (const { start, end } of rangesOf(name).reverse()) {
       if (inside && !changes) this.#stored.putInto({ start, end }, inside)
       if (mark !== undefined) this.#mark({ start, end }, mark, was, value)
     }
     // A block that was deleted, and that somebody has written in, has got its border back: that moves what is behind.
-    this.#stored.clear(name, this.#rangesOf(name))
+    this.#stored.clear(name, rangesOf(name))
   }
 
   #mark(range: Range, name: string, was: JsonValue | undefined, wanted: JsonValue): void {
@@ -146,10 +159,6 @@ export class Suggestions {
       const merged = acceptedValue(value, was, wanted)
       if (!isSameJson(merged, wanted)) text.mark(start, end, name, merged)
     }
-  }
-
-  #rangesOf(name: string): Range[] {
-    return this.#stored.parts().flatMap((part) => (part.name === name ? part.ranges : []))
   }
 
   /** The text as if all suggestions were accepted. `toJSON` of the text is as if they were rejected. */

@@ -1,4 +1,5 @@
 /** Makes tables rectangular after concurrent edits, with each cell in the row and column that its label names. */
+import { isArray } from '../../codec/json-shapes.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import { type Attributes, type Block, PARAGRAPH, type Wrapper } from '../blocks.ts'
 import {
@@ -31,7 +32,7 @@ export function arrangeTables(
   for (const table of map.has(LABELLED) ? tablesIn(blocks, depth).reverse() : []) {
     const grid = gridOf(table)
     const outer =
-      grid && needsArranging(map, grid) ? arrange(table, grid, shownLines(map, grid, deleted)) : table.blocks
+      grid && needsArranging(map, grid, deleted) ? arrange(table, grid, shownLines(map, grid, deleted)) : table.blocks
     const arranged = arrangeTables(map, outer, deleted, table.path.length)
     if (arranged !== table.blocks)
       result = result.slice(0, table.first).concat(arranged, result.slice(table.first + table.blocks.length))
@@ -80,6 +81,6 @@ function resized(cell: Wrapper, rowspan: number, colspan: number): Wrapper {
   const [height, width] = spanOf(cell)
   if (height === rowspan && width === colspan) return cell
   const { rowspan: _height, colspan: _width, colwidth, ...others } = cell.attrs ?? {}
-  const widths: Attributes = width === colspan && colwidth ? { colwidth } : {}
+  const widths: Attributes = isArray(colwidth) && colwidth.length === colspan ? { colwidth } : {}
   return { ...cell, attrs: { ...others, ...widths, ...(rowspan > 1 && { rowspan }), ...(colspan > 1 && { colspan }) } }
 }

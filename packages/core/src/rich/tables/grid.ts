@@ -7,6 +7,8 @@ export const COLUMNS = 1
 export type Axis = typeof ROWS | typeof COLUMNS
 export type ByAxis<T> = readonly [rows: T, columns: T]
 
+export const readAxis = (value: unknown): Axis | undefined => (value === ROWS || value === COLUMNS ? value : undefined)
+
 export const byAxis = <T>(make: (axis: Axis) => T): ByAxis<T> => [make(ROWS), make(COLUMNS)]
 
 /** Tables with more places than this for each cell are left as they are stored. */
@@ -47,6 +49,9 @@ export interface Grid {
 
 export const isTable = ({ type }: Wrapper): boolean => type === 'table'
 const isRow = ({ type }: NodeHead): boolean => /row$/i.test(type)
+
+/** A row that is wholly covered by the cells above it is a block. */
+export const isCoveredRow = (block: Block): boolean => block.runs.length === 0 && isRow(block)
 
 /** The cells around a block, the outermost first. */
 export const cellsAround = ({ inside }: Pick<Block, 'inside'>): Wrapper[] =>
@@ -90,8 +95,7 @@ function childrenAt(blocks: readonly Block[], depth: number): Pick<Cell, 'wrappe
 /** Undefined if the table has anything but rows of cells. */
 export function gridOf({ path, blocks }: Table): Grid | undefined {
   const depth = path.length
-  // A row that is wholly covered by the cells above it is a block.
-  const inCells = blocks.filter((block) => block.inside.length > depth || block.runs.length > 0 || !isRow(block))
+  const inCells = blocks.filter((block) => block.inside.length > depth || !isCoveredRow(block))
   if (inCells.some(({ inside }) => !inside[depth + 1] || !isRow(inside[depth] as Wrapper))) return undefined
   const stored = childrenAt(blocks, depth).map((row) => ({
     ...row,

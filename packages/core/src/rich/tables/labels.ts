@@ -23,6 +23,10 @@ export const deletedKey = ({ id }: Pick<Grid, 'id'>, line: string): string => `$
 /** The fingerprint of the columns for which a row was last written. */
 export const columnsKey = ({ wrapper }: Row): string => `${wrapper.ref}/columns`
 
+/** @param further the keys of lines that only count as deleted. */
+export const isDeleted = (map: OrMap, key: string, further?: ReadonlySet<string>): boolean =>
+  Boolean(map.getLww(key) || further?.has(key))
+
 export const fingerprint = (columns: Names): string =>
   `${columns.length} ${checksum32(encodeUtf8(columns.join())).toString(36)}`
 
@@ -84,13 +88,14 @@ export function labelOf(map: OrMap, cell: Cell): Label | undefined {
  * Whether the labels decide where the cells show. Earlier releases, `set()` and the HTTP API change tables without
  * updating labels, so a whole table shows as it is stored unless its rows have missed a change of the columns.
  */
-export function needsArranging(map: OrMap, grid: Grid): boolean {
+export function needsArranging(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>): boolean {
   const [written, another] = new Set(grid.rows.flatMap((row) => map.writes(columnsKey(row)).map(({ value }) => value)))
   if (written === undefined || !grid.isWhole) return written !== undefined
   if (grid.cells.some(({ wrapper }) => pendingChoice(map, wrapper))) return true
   const labels = grid.cells.map((cell) => labelOf(map, cell)).filter((label) => label !== undefined)
   if (labels.length < grid.cells.length) return false
   const [rows, columns] = byAxis((axis) => sortLines(labels, axis, (line) => rankOf(map, grid, line)))
-  if (another !== undefined || [...rows, ...columns].some((line) => map.getLww(deletedKey(grid, line)))) return true
+  if (another !== undefined || [...rows, ...columns].some((line) => isDeleted(map, deletedKey(grid, line), deleted)))
+    return true
   return typeof written === 'string' && written.startsWith(`${grid.size[COLUMNS]} `) && written !== fingerprint(columns)
 }

@@ -1,8 +1,19 @@
 /** Which rows and columns of a table show, in which order, and which of them each cell claims. */
+import { isArray } from '../../codec/json-shapes.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import { PARAGRAPH, type Wrapper } from '../blocks.ts'
 import { type Area, type ByAxis, byAxis, type Cell, COLUMNS, type Grid, ROWS } from './grid.ts'
-import { deletedKey, type Label, labelKey, labelOf, type Names, rankOf, readLabel, sortLines } from './labels.ts'
+import {
+  deletedKey,
+  isDeleted,
+  type Label,
+  labelKey,
+  labelOf,
+  type Names,
+  rankOf,
+  readLabel,
+  sortLines,
+} from './labels.ts'
 
 export interface Claim {
   readonly cell: Cell
@@ -27,7 +38,7 @@ export const isEmpty = ({ blocks, wrapper }: Cell): boolean =>
 
 /** A deleted line stays if a cell with content has no other. */
 export function shownLines(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>): Lines {
-  const isLive = (line: string): boolean => !map.getLww(deletedKey(grid, line)) && !deleted?.has(deletedKey(grid, line))
+  const isLive = (line: string): boolean => !isDeleted(map, deletedKey(grid, line), deleted)
   const { labels, rows, rank } = completeLabels(map, grid, isLive)
   const shown = byAxis((axis) => {
     const all = sortLines(labels, axis, rank).filter((line) => axis === COLUMNS || rows.has(line))
@@ -38,7 +49,7 @@ export function shownLines(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>
     return new Map(all.filter((line) => live.has(line)).map((line, index) => [line, index]))
   })
   const claims = labels.map((label, i) => ({
-    cell: grid.cells[i] as Cell,
+    cell: withShownWidths(grid.cells[i] as Cell, label[COLUMNS], shown[COLUMNS]),
     lines: byAxis((axis) => label[axis].flatMap((line) => shown[axis].get(line) ?? []).sort((a, b) => a - b)),
   }))
   return {
@@ -46,6 +57,14 @@ export function shownLines(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>
     width: shown[COLUMNS].size,
     claims: claims.filter(({ lines }) => lines.every(({ length }) => length > 0)),
   }
+}
+
+/** A merged cell has a width for each of its columns. */
+function withShownWidths(cell: Cell, columns: Names, shown: ReadonlyMap<string, number>): Cell {
+  const { colwidth, ...attrs } = cell.wrapper.attrs ?? {}
+  if (!isArray(colwidth) || columns.every((line) => shown.has(line))) return cell
+  const kept = colwidth.filter((_, i) => shown.has(columns[i] as string))
+  return { ...cell, wrapper: { ...cell.wrapper, attrs: kept.some(Boolean) ? { ...attrs, colwidth: kept } : attrs } }
 }
 
 /** A cell that is split into a line which another person deletes goes to the line that the deletion has left it. */
