@@ -1,6 +1,6 @@
 /** A line ends after its carriage return. These extensions keep typing and deleting from splitting a CRLF. */
-import { EditorSelection, EditorState, type Extension, type Text } from '@codemirror/state'
-import { Decoration, EditorView } from '@codemirror/view'
+import { EditorSelection, EditorState, type Extension, Prec, type Text } from '@codemirror/state'
+import { Decoration, EditorView, MatchDecorator, ViewPlugin, type ViewUpdate } from '@codemirror/view'
 
 const ATOM = Decoration.mark({})
 
@@ -25,4 +25,17 @@ const atomsAtCarets = EditorView.atomicRanges.of(({ state: { doc, selection } })
   )
 })
 
-export const wholeLineEndings: Extension = [caretsBefore, atomsAtCarets]
+const RETURNS = new MatchDecorator({ regexp: /\r/g, decoration: Decoration.replace({}) })
+
+/** CodeMirror interrupts a composition in a text node that has a carriage return, so these stay out of the DOM. */
+const hiddenReturns = ViewPlugin.define(
+  (view) => ({
+    hidden: RETURNS.createDeco(view),
+    update(update: ViewUpdate) {
+      this.hidden = RETURNS.updateDeco(update, this.hidden)
+    },
+  }),
+  { decorations: ({ hidden }) => hidden },
+)
+
+export const wholeLineEndings: Extension = [caretsBefore, atomsAtCarets, Prec.lowest(hiddenReturns)]

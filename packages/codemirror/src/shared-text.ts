@@ -47,13 +47,7 @@ export function sharedText<R>(doc: BoundDocument<R>, select: (root: R) => Text):
     wholeLineEndings,
     dropCurrentText,
     shownText.of(read),
-    ViewPlugin.define((view) => new SharedText(view, doc, read), {
-      eventObservers: {
-        compositionend() {
-          setTimeout(() => this.catchUp(), COMPOSED_MS)
-        },
-      },
-    }),
+    ViewPlugin.define((view) => new SharedText(view, doc, read)),
   ]
 }
 
@@ -74,6 +68,7 @@ class SharedText<R> implements PluginValue {
   #isCurrent = false
   /** Changes of the text that the editor does not show yet, because they would end a composition. */
   #deferred: ChangeSet | undefined
+  #timer: ReturnType<typeof setTimeout> | undefined
   /** Set while events may be queued. `compare`: the editor may already have their patches. */
   #turn: 'follow' | 'compare' | undefined
 
@@ -101,7 +96,7 @@ class SharedText<R> implements PluginValue {
     const related = patches.filter(({ path }) => startsWith(place, path))
     const isFollowed = this.#isCurrent && patches.length > 0 && related.every((patch) => this.#follow(patch, place))
     this.#beginTurn(isFollowed ? 'follow' : 'compare')
-    if (isFollowed) this.catchUp()
+    if (isFollowed) this.#catchUp()
     else this.#compare()
   }
 
@@ -131,14 +126,25 @@ class SharedText<R> implements PluginValue {
   }
 
   /** Shows the deferred changes, unless they are in the line of a composition. */
-  catchUp(): void {
+  #catchUp(): void {
     const [changes, { state, compositionStarted }] = [this.#deferred, this.#view]
     const { from, to } = state.doc.lineAt(state.selection.main.head)
-    if (!changes || this.#isOver || (compositionStarted && changes.touchesRange(from, to))) return
+    if (!changes || this.#isOver) return
+    if (compositionStarted && changes.touchesRange(from, to)) {
+      this.#awaitComposition()
+      return
+    }
     this.#deferred = undefined
     const annotations = [shown.of(true), Transaction.remote.of(true), Transaction.addToHistory.of(false)]
     // Filters are for the user's edits.
     this.#view.dispatch({ changes, annotations, filter: false })
+  }
+
+  /** Polls, because an interrupted composition ends without an event. */
+  #awaitComposition(): void {
+    const next = this.#view.compositionStarted ? () => this.#awaitComposition() : () => this.#catchUp()
+    clearTimeout(this.#timer)
+    this.#timer = setTimeout(next, COMPOSED_MS)
   }
 
   #compare(): void {
@@ -146,7 +152,7 @@ class SharedText<R> implements PluginValue {
     if (text === undefined || this.#isOver) return
     this.#isCurrent = true
     this.#deferred = this.#missing(this.#view.state.doc, text)
-    this.catchUp()
+    this.#catchUp()
   }
 
   /** The changes that make some lines the text. */
@@ -190,6 +196,7 @@ class SharedText<R> implements PluginValue {
 
   destroy(): void {
     this.#isOver = true
+    clearTimeout(this.#timer)
     this.#end()
   }
 }

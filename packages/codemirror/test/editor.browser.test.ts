@@ -68,6 +68,30 @@ test('a text with carriage returns has the same positions on both sides', async 
   await shows(ann, 'one\r\ntwo!')
 })
 
+test.each([0, 3, 5, 7])(
+  'a word is composed at %i in a text with carriage returns, while another person types',
+  async (at) => {
+    const text = 'one\r\n\r\ntwo\r\n'
+    await ann.evaluate((initial) => doc.change(({ notes }) => notes.insert(0, initial)), text)
+    await shows(ben, text)
+    await type(ann, 'Home', '')
+    await ann.evaluate((anchor) => view.dispatch({ selection: { anchor } }), at)
+    const session = await host.browser.context.newCDPSession(ann)
+    const withWord = (word: string): string => text.slice(0, at) + word + text.slice(at)
+    for (const word of ['n', 'ni']) {
+      await session.send('Input.imeSetComposition', {
+        text: word,
+        selectionStart: word.length,
+        selectionEnd: word.length,
+      })
+      await shows(ben, withWord(word))
+    }
+    await ben.evaluate((index) => doc.change(({ notes }) => notes.insert(index, 'B')), withWord('ni').indexOf('e'))
+    await session.send('Input.insertText', { text: '你' })
+    for (const page of [ann, ben]) await shows(page, withWord('你').replace('e', 'Be'))
+  },
+)
+
 test('Undo of the browser’s menu takes back only own text', async () => {
   await type(ann, 'End', '')
   await ann.keyboard.insertText('one')

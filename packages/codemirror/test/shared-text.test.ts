@@ -87,7 +87,7 @@ test('a drop moves what others have typed in the dragged text', () => {
   expect(both()).toEqual([' twooXne', ' twooXne'])
 })
 
-test('changes in the line of a composition show when it ends', async () => {
+test.each(['with', 'without'])('changes in the line of a composition show when it ends %s an event', async (way) => {
   const { doc, view, both } = open('abに\nc', '')
   await expect.poll(() => view.state.doc.length).toBe(5)
   view.dispatch({ selection: { anchor: 3 } })
@@ -96,6 +96,7 @@ test('changes in the line of a composition show when it ends', async () => {
   doc.change(({ notes }) => notes.insert(1, 'X'))
   view.dispatch({ changes: { from: 2, to: 3, insert: '日本' } })
   expect(both()).toEqual(['aXb日本\ncd', 'ab日本\ncd'])
-  view.contentDOM.dispatchEvent(new Event('compositionend'))
+  if (way === 'with') view.contentDOM.dispatchEvent(new Event('compositionend'))
+  else vi.spyOn(view, 'compositionStarted', 'get').mockReturnValue(false)
   await expect.poll(both).toEqual(['aXb日本\ncd', 'aXb日本\ncd'])
 })
