@@ -9,6 +9,7 @@ import { type PageHost, startPageHost } from '../../client/test/support/page-hos
 declare const openEditor: (url: string, id: string, name: string, color: string) => Promise<void>
 declare const doc: { saved(): Promise<void> }
 declare const suggest: () => void
+declare const pasted: (html: string) => string
 declare const view: EditorView
 
 let host: PageHost
@@ -158,4 +159,12 @@ test('keys work in an empty code block that a suggested block follows', async ()
   await ada.evaluate('placeCaret(1)')
   await ada.keyboard.type('ab\ncd')
   await expect.poll(() => ben.evaluate(() => view.state.doc.textContent)).toBe('ab\ncd')
+})
+
+test('a list of Word is pasted as a list, also with a style sheet', async () => {
+  const item = `<p style='mso-list:l0 level1 lfo1'><span style='mso-list:Ignore'>1. </span>mso-list:</p>`
+  const html = `<style>p, span { margin: 0 }</style><p>top</p>${item}`
+  expect(await ada.evaluate((clipboard) => pasted(clipboard), html)).toBe(
+    'doc(paragraph("top"), ordered_list(list_item(paragraph("mso-list:"))))',
+  )
 })

@@ -2,11 +2,13 @@
 import { defineSchema, richText } from '@joinery/core'
 import { baseKeymap } from 'prosemirror-commands'
 import { keymap } from 'prosemirror-keymap'
+import { Schema } from 'prosemirror-model'
 import { schema as basic } from 'prosemirror-schema-basic'
+import { addListNodes } from 'prosemirror-schema-list'
 import { EditorState, TextSelection } from 'prosemirror-state'
 import { EditorView } from 'prosemirror-view'
 import { createClient } from '../../client/src/index.ts'
-import { cursorsPlugin, redoCommand, richTextPlugin, undoCommand } from '../src/index.ts'
+import { cursorsPlugin, pastePlugin, redoCommand, richTextPlugin, undoCommand } from '../src/index.ts'
 import { suggestionsPlugin, toggleSuggesting } from '../src/suggestions.ts'
 
 const schema = defineSchema({ body: richText() })
@@ -39,4 +41,14 @@ async function open(url: string, id: string, name: string, color: string): Promi
   })
 }
 
-Object.assign(globalThis, { openEditor: open })
+/** Returns the document of an editor with lists after a paste. */
+function pasted(html: string): string {
+  const lists = new Schema({ nodes: addListNodes(basic.spec.nodes, 'paragraph block*', 'block') })
+  const view = new EditorView(document.body, {
+    state: EditorState.create({ schema: lists, plugins: [pastePlugin(lists)] }),
+  })
+  view.pasteHTML(html)
+  return `${view.state.doc}`
+}
+
+Object.assign(globalThis, { openEditor: open, pasted })

@@ -4,8 +4,13 @@ import { Plugin } from 'prosemirror-state'
 
 /** Reads the lists of Word, and inline styles that a content security policy would hide, in pasted HTML. */
 export function pastePlugin(schema: Schema): Plugin {
-  return new Plugin({ props: { clipboardParser: new PasteParser(schema, DOMParser.fromSchema(schema).rules) } })
+  const clipboardParser = new PasteParser(schema, DOMParser.fromSchema(schema).rules)
+  return new Plugin({ props: { clipboardParser, transformPastedHTML: keepListStyles } })
 }
+
+/** ProseMirror inlines a pasted style sheet, and the browser then drops unknown properties, but not custom ones. */
+const keepListStyles = (html: string): string =>
+  html.replace(/<(?:p|span)\s[^<>]*>/gi, (tag) => tag.replace('mso-list:', '--mso-list:'))
 
 class PasteParser extends DOMParser {
   override parseSlice(pasted: HTMLElement, options?: ParseOptions): Slice {
@@ -29,7 +34,7 @@ function listItemsOfWord(pasted: HTMLElement): void {
   for (const paragraph of pasted.querySelectorAll('p[style*="mso-list:"]')) {
     const level = Number(/mso-list:[^;]*\blevel(\d)/.exec(paragraph.getAttribute('style') ?? '')?.[1] ?? 0)
     if (level === 0) continue
-    const bullet = paragraph.querySelector('[style*="mso-list:Ignore"]')
+    const bullet = paragraph.querySelector('[style*="mso-list:"][style*="Ignore"]')
     const isNumbered = /\w[.)]/.test(bullet?.textContent ?? '')
     bullet?.remove()
     lists = paragraph.previousElementSibling === lists[0] ? lists.slice(0, level) : []
