@@ -15,10 +15,11 @@ import { renderAttributes, writeAttributes } from './document-attributes.ts'
 import { Layout } from './layout/layout.ts'
 import { updateAround } from './render/around.ts'
 import { applyUpdate, type Update, updateAll, updateLeaf } from './render/render.ts'
-import type { Edit, Replacement } from './write/edit.ts'
+import { deletes, type Edit, type Replacement } from './write/edit.ts'
 import { type Lineage, planAround } from './write/plan.ts'
-import { type RetypedWords, replacedLength, wordEditOf } from './write/retyped.ts'
+import { type RetypedWords, wordEditOf } from './write/retyped.ts'
 import { UserEdit } from './write/user-edit.ts'
+import { withWholeWords } from './write/whole-words.ts'
 
 /** Stores edited blocks, directly or as a suggestion. */
 export type BlockWriter = (
@@ -138,14 +139,16 @@ export class Binding {
     const { first, end, blocks, layout } = replacement
     const present = text.slice(first, end)
     const word = wordEditOf(this.doc, edit)
-    const { gaps, ...moves } = planAround(replacement, present, blocks)
-    const plan = { ...moves, gaps: gaps.map((gap) => ({ ...gap, replaced: word && replacedLength(word) })) }
     const at = userEdit.position === undefined ? undefined : this.unitAt(text, userEdit.position)
+    const replacing = { at, word, isDeleted: (unit: number) => deletes(edit, this.positionOf(text, unit)) }
+    const plan = withWholeWords(planAround(replacement, present, blocks), present, replacing)
+    const words = word ? [] : plan.words.map((position) => text.cursorAt(position, 'former'))
     if (first < end || blocks.length > 0)
       editTables(text, present, blocks, () =>
         writer(first, end, blocks, { at, plan, namesContainers: true, knows: userEdit.knownTypes() }, replacement),
       )
     retyped?.note(text, word, at)
+    for (const cursor of words) retyped?.add(text, text.resolveCursor(cursor))
     return new Binding(layout, this.#shown && withUnknown(this.#shown, replacement))
   }
 

@@ -2,7 +2,7 @@
  * Replaces blocks of a rich text and writes only the difference, so that concurrent edits of others are kept and merge as both meant them.
  */
 
-import { textDifference } from '../codec/difference.ts'
+import { type Difference, textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Text } from '../types/text.ts'
 import { addHidden, closeBlocks, endUnitAt, insertBeforeUnit } from './block-ends.ts'
@@ -228,7 +228,7 @@ export class BlockWriter {
     const old = present.slice(first, end)
     if (wanted.length === 0) return this.#removeBlocks(old, gap.home)
     if (old.every(({ from, place }, i) => i === 0 || (from - 1 === old[i - 1]?.to && place === old[i - 1]?.place))) {
-      return [this.#replace(old, wanted.join(MARKER), at, gap.replaced)]
+      return [this.#replace(old, wanted.join(MARKER), at, gap.kept)]
     }
     // What shows together but stands apart is changed block by block.
     const pairs = Math.min(old.length, wanted.length)
@@ -314,12 +314,11 @@ export class BlockWriter {
     }
   }
 
-  #replace(old: readonly StoredBlock[], wanted: string, changedAt?: number, replaced = 0): Edit {
+  #replace(old: readonly StoredBlock[], wanted: string, changedAt?: number, kept?: Difference): Edit {
     const [{ from, place }] = old as [StoredBlock]
     const present = this.#text.slice(from, (old.at(-1) as StoredBlock).to)
     const startMax = changedAt === undefined || changedAt < from ? undefined : changedAt - from
-    const { start, end: alike } = textDifference(present, wanted, startMax)
-    const end = Math.min(alike, present.length - start - replaced)
+    const { start, end } = kept ?? textDifference(present, wanted, startMax)
     const count = present.length - start - end
     let inserted = wanted.slice(start, wanted.length - end)
     let at = from + start

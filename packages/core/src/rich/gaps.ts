@@ -1,5 +1,5 @@
 /** Compares the blocks that a text has with those that it shall have. */
-import { difference } from '../codec/difference.ts'
+import { type Difference, difference } from '../codec/difference.ts'
 import { pushTo } from '../lists.ts'
 import { firstWhere } from '../search.ts'
 import type { Block } from './blocks.ts'
@@ -14,8 +14,8 @@ export interface Gap {
   readonly wanted: readonly string[]
   /** If they are deleted: the id of the container in which text shows that others write there; empty for none. */
   readonly home?: string | undefined
-  /** If one is edited: how many units from `at` on are replaced, even if the new text ends alike. */
-  readonly replaced?: number | undefined
+  /** If they are edited: how many units stay at each end. By default, all that are alike. */
+  readonly kept?: Difference
   /** If they are new: whether they must not take the text or the line of a neighbour, as images and cells. */
   readonly isApart?: boolean
 }

@@ -2,7 +2,7 @@
 import type { Block } from '@joinery/core'
 import type { BlockView } from '@joinery/core/internal'
 import type { Node } from 'prosemirror-model'
-import { ReplaceStep, type Step, type Transform } from 'prosemirror-transform'
+import { Mapping, ReplaceStep, type Step, type Transform } from 'prosemirror-transform'
 import { FILLER, type Layout, type LeafStart } from '../layout/layout.ts'
 import { type Leaf, leafAt, type Span } from '../layout/leaves.ts'
 import { outsideOwnContainer } from '../render/project.ts'
@@ -35,6 +35,11 @@ export const asOneEdit = (transforms: readonly Transform[]): Edit => ({
   steps: transforms.flatMap(({ steps }) => steps),
   doc: (transforms.at(-1) as Transform).doc,
 })
+
+/** Whether an edit deletes the character behind a position. */
+export function deletes({ steps }: Edit, position: number | undefined): boolean {
+  return position !== undefined && new Mapping(steps.map((step) => step.getMap())).mapResult(position).deletedAfter
+}
 
 function isInlineStep(step: Step, doc: Node): boolean {
   if (!(step instanceof ReplaceStep) || step.slice.content.firstChild?.isBlock) return false

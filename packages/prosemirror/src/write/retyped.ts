@@ -14,7 +14,7 @@ import type { Edit } from './edit.ts'
 const LETTER = /(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Mymr}])[\p{L}\p{N}\p{M}]/u
 const REMEMBERED_MAX = 200
 
-const isLetter = (text = ''): boolean => LETTER.test(text)
+export const isLetter = (text = ''): boolean => LETTER.test(text)
 
 export interface WordEdit {
   readonly deleted: string
@@ -54,7 +54,12 @@ export class RetypedWords {
     const cursor = text.cursorAt(at, 'former')
     if (!isLetter(edit.deleted) && cursor !== cleared) return
     if (edit.inserted === '') this.#cleared = cursor
-    else this.#ids = [...this.#ids.slice(1 - REMEMBERED_MAX), text.parts.text.idAt(at)]
+    else this.add(text, at)
+  }
+
+  /** Remembers a word that has replaced another. */
+  add(text: RichText, at: number): void {
+    this.#ids = [...this.#ids.slice(1 - REMEMBERED_MAX), text.parts.text.idAt(at)]
   }
 
   /** Cursors at the places that need a space. Each is returned once. */

@@ -1,0 +1,60 @@
+/**
+ * Only the difference of a text is written. Within a word that the user has replaced, that would merge the letters of
+ * two replacements: 300 and 150 over 100 would give 350. So the difference is widened to whole words.
+ */
+import { type PlacedBlock, textDifference } from '@joinery/core'
+import { type BlockGap, type PlannedWrite, unitsOf } from '@joinery/core/internal'
+import { isLetter, replacedLength, type WordEdit } from './retyped.ts'
+
+type Plan = NonNullable<PlannedWrite['plan']>
+
+interface Replacing {
+  /** Where the edit begins in the text, if that is known. */
+  readonly at: number | undefined
+  readonly word: WordEdit | undefined
+  /** Whether the steps have deleted the unit at a position of the text. */
+  readonly isDeleted: (position: number) => boolean
+}
+
+interface WordGap extends BlockGap {
+  /** The position in the text at which a word is replaced with another. */
+  readonly wordAt?: number | undefined
+}
+
+/** A price, a date or an address is one word. */
+const isInWord = (text: string, at: number): boolean =>
+  isLetter(text[at]) || (/[.,:'’/@_-]/.test(text.charAt(at)) && isLetter(text[at - 1]) && isLetter(text[at + 1]))
+
+/** Also returns the positions of the replaced words. */
+export function withWholeWords(
+  plan: Plan,
+  present: readonly PlacedBlock[],
+  replacing: Replacing,
+): Plan & { words: number[] } {
+  const gaps: readonly WordGap[] = plan.reorder?.length
+    ? plan.gaps
+    : plan.gaps.map((gap) => widened(gap, present, replacing))
+  return { ...plan, gaps, words: gaps.flatMap(({ wordAt }) => wordAt ?? []) }
+}
+
+function widened(gap: BlockGap, present: readonly PlacedBlock[], { at, word, isDeleted }: Replacing): WordGap {
+  const blocks = present.slice(gap.first, gap.end)
+  const [from, to] = [blocks[0]?.from, blocks.at(-1)?.to]
+  if (from === undefined || to === undefined || gap.wanted.length !== blocks.length) return gap
+  const [old, next] = [blocks.map(unitsOf).join('\n'), gap.wanted.join('\n')]
+  if (old.length !== to - from) return gap
+  let { start, end } = textDifference(old, next, at === undefined || at < from ? undefined : at - from)
+  const isReplaced = (offset: number): boolean => isInWord(old, offset) && isDeleted(from + offset)
+  const touchesWord = (offset: number): boolean =>
+    [old, next].some((text) => isInWord(text, offset < 0 ? text.length + offset : offset))
+  end = Math.min(end, old.length - start - ((word && replacedLength(word)) ?? 0))
+  while (touchesWord(start) && isReplaced(start - 1)) start -= 1
+  while (touchesWord(-end - 1) && isReplaced(old.length - end)) end -= 1
+  const replacesWord =
+    !isLetter(old[start - 1]) && [old, next].every((text) => isLetter(text.slice(start, text.length - end)))
+  return {
+    ...gap,
+    kept: { start, end },
+    wordAt: replacesWord && !isLetter(old[old.length - end]) ? from + start : undefined,
+  }
+}
