@@ -78,6 +78,7 @@ export class BlockWriter {
       this.write(0, 1, [...wanted, { type, attrs, runs, inside: [] }], { at, knows, namesContainers })
       return
     }
+    const isTyping = this.#isTyping(first, end, wanted)
     const write = (): void => {
       const present = this.#index.blocks(first, end)
       if (present.some(({ from, to, isLoose }) => from === 0 && to > 0 && !isLoose)) this.#reviveFirst()
@@ -89,9 +90,10 @@ export class BlockWriter {
       const blocks = this.#index.blocks(first, first + wanted.length)
       this.#formats.writeAll(formatChanges(blocks, wanted, knows))
       this.#writeContainers(blocks, wanted, [former, following], first < end && !namesContainers)
+      if (isTyping && present[0]?.type === wanted[0]?.type && !plan?.gaps[0]?.isApart) return
       deleteBlocksOnUndo(this.#index, this.#formats, [former, ...present, following], first, first + wanted.length)
     }
-    if (this.#isTyping(first, end, wanted)) write()
+    if (isTyping) write()
     else {
       this.#storeOrder()
       this.#index.whileTorn(write)

@@ -1,5 +1,6 @@
 // @vitest-environment jsdom
 /** Two users write in an empty text concurrently. */
+import { typedIn } from '@joinery/core'
 import { describe, expect, test } from 'vitest'
 import { type BoundEditor, behind, exchange, pair, settled, type, withTop } from './editors.ts'
 
@@ -98,4 +99,13 @@ test.each([
   type(b, 'b')
   await exchange(a, b)
   expect([`${a.shared.root.body.parts.text}`, b.getText()]).toEqual(['ab', 'ab'])
+})
+
+test('the first word of an empty text is one undo step', async () => {
+  const [editor] = await pair([], setup)
+  const undo = editor.shared.undoManager({ groupMs: Number.POSITIVE_INFINITY, manner: () => typedIn })
+  type(editor, 'hello')
+  undo.undo()
+  await settled()
+  expect(editor.getHTML()).toBe('<p></p>')
 })
