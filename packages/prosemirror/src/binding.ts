@@ -17,7 +17,8 @@ import { updateAround } from './render/around.ts'
 import { applyUpdate, type Update, updateAll, updateLeaf } from './render/render.ts'
 import { deletes, type Edit, type Replacement } from './write/edit.ts'
 import { type Lineage, planAround } from './write/plan.ts'
-import { type RetypedWords, wordEditOf } from './write/retyped.ts'
+import type { Repairs } from './write/repairs.ts'
+import { wordEditOf } from './write/retyped.ts'
 import { UserEdit } from './write/user-edit.ts'
 import { withWholeWords } from './write/whole-words.ts'
 
@@ -130,7 +131,7 @@ export class Binding {
   }
 
   /** Writes an edit of an up-to-date document, and returns the resulting binding. Call it after `settleTables`. */
-  write(edit: Edit, text: RichText, writer: BlockWriter, retyped?: RetypedWords): Binding {
+  write(edit: Edit, text: RichText, writer: BlockWriter, repairs?: Repairs): Binding {
     writeAttributes(this.doc, edit.doc, text)
     if (edit.doc.nodeSize === this.doc.nodeSize && edit.doc.content.eq(this.doc.content))
       return this.withLayout(this.layout.withDoc(edit.doc))
@@ -143,12 +144,13 @@ export class Binding {
     const replacing = { at, word, isDeleted: (unit: number) => deletes(edit, this.positionOf(text, unit)) }
     const plan = withWholeWords(planAround(replacement, present, blocks), present, replacing)
     const words = word ? [] : plan.words.map((position) => text.cursorAt(position, 'former'))
+    const options = { at, plan, namesContainers: true, knows: userEdit.knownTypes() }
+    const noteJoins = repairs?.joins.watch(text, present)
     if (first < end || blocks.length > 0)
-      editTables(text, present, blocks, () =>
-        writer(first, end, blocks, { at, plan, namesContainers: true, knows: userEdit.knownTypes() }, replacement),
-      )
-    retyped?.note(text, word, at)
-    for (const cursor of words) retyped?.add(text, text.resolveCursor(cursor))
+      editTables(text, present, blocks, () => writer(first, end, blocks, options, replacement))
+    noteJoins?.()
+    repairs?.words.note(text, word, at)
+    for (const cursor of words) repairs?.words.add(text, text.resolveCursor(cursor))
     return new Binding(layout, this.#shown && withUnknown(this.#shown, replacement))
   }
 

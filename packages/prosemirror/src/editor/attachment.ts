@@ -11,7 +11,7 @@ import { asOneEdit, type Edit, editsOf } from '../write/edit.ts'
 import { separatingWriter } from '../write/first-block.ts'
 import { isFormatting, reactionTo, withoutTrailingNode } from '../write/reaction.ts'
 import { Rebase } from '../write/rebase.ts'
-import { RetypedWords } from '../write/retyped.ts'
+import { Repairs } from '../write/repairs.ts'
 import { Bookmarks } from './bookmarks.ts'
 import { Caret, moveCaret, placeCaretAtStart, textEnds } from './caret.ts'
 import { isComposing } from './composition.ts'
@@ -69,7 +69,7 @@ export class Attachment {
   #caret: Caret | undefined
   /** The position of the caret before the next edit, if nothing was selected. */
   #formerCaret: number | undefined
-  #retyped = new RetypedWords()
+  #repairs = new Repairs()
   #values = new PluginValues()
   #bookmarks = new Bookmarks()
   #hasShown = false
@@ -88,7 +88,7 @@ export class Attachment {
       this.#hasShown = former.#hasShown
       this.#values = former.#values
       this.#bookmarks = former.#bookmarks
-      this.#retyped = former.#retyped
+      this.#repairs = former.#repairs
     }
     markHandled(unhandled(view.state))
     attached.set(view, this)
@@ -123,7 +123,7 @@ export class Attachment {
     const composing = isComposing(view)
     if (!this.#flush(composing)) return
     if (!composing) {
-      this.#separateWords()
+      for (const repair of this.#repairs.takeDue(this.text, view.state.schema)) this.#changeAutomatically(repair)
       if (this.#source.isLoaded && this.#values.release(this.text)) this.#binding = Binding.of(this.#binding.doc)
     }
     const { text } = this
@@ -152,11 +152,6 @@ export class Attachment {
     this.#bookmarks.add(this.#caret?.bookmark)
     if (selection) tr.setSelection(selection).scrollIntoView()
     else moveCaret(tr)
-  }
-
-  #separateWords(): void {
-    for (const cursor of this.#retyped.takeCollisions(this.text))
-      this.#changeAutomatically((text) => text.insert(text.resolveCursor(cursor), ' '))
   }
 
   #changeAutomatically(mutate: (text: RichText) => void): void {
@@ -326,7 +321,7 @@ export class Attachment {
     if (suggest === undefined) {
       for (const edit of editsOf(transforms)) {
         const writer = this.#source.separateStarts ? separatingWriter(text, binding.doc) : text.replace.bind(text)
-        const write = (): Binding => binding.write(edit, text, writer, this.#retyped)
+        const write = (): Binding => binding.write(edit, text, writer, this.#repairs)
         binding = aroundEdits.get(this.#view)?.(edit, binding, text, write) ?? write()
       }
       const complete = afterNextEdit.get(this.#view)

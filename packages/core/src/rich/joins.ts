@@ -1,0 +1,69 @@
+/**
+ * A join deletes a marker. If another person inserts an image or a table before that marker, the text would join the
+ * image or the last cell. The editor that made the join then restores the marker as undo does, so that it is there once
+ * if several editors do.
+ */
+import * as $ from '../kernel/members.ts'
+import { MARKER } from './blocks.ts'
+import { RichIndex } from './rich-index.ts'
+import type { PlacedBlock, RichText } from './rich-text.ts'
+import { cellsAround } from './tables/grid.ts'
+
+const REMEMBERED_MAX = 200
+
+interface Join {
+  /** The ids of the joined block's marker and of its last unit. */
+  readonly marker: string
+  readonly last: string
+  /** The number of cells around the result. */
+  readonly depth: number
+}
+
+/** All texts are stored views. */
+export class Joins {
+  #joins: Join[] = []
+  /** The layout at the last check. */
+  #checked = -1
+
+  /** Call it before some blocks are replaced, and its result afterwards. */
+  watch(text: RichText, present: readonly PlacedBlock[]): () => void {
+    const units = text.parts.text
+    const hasMarker = ({ from, to }: PlacedBlock): boolean => from < to && units.slice(from - 1, from) === MARKER
+    const candidates = present
+      .slice(1)
+      .filter(hasMarker)
+      .map(({ from, to }) => ({ marker: units.idAt(from - 1), last: units.idAt(to - 1) }))
+    return () => {
+      for (const { marker, last } of candidates) {
+        const block = units.positionOf(marker) === undefined && blockAt(text, units.positionOf(last))
+        if (block)
+          this.#joins = [...this.#joins.slice(1 - REMEMBERED_MAX), { marker, last, depth: cellsAround(block).length }]
+      }
+    }
+  }
+
+  /** The markers to be restored. Each is returned once. */
+  takeObstructed(text: RichText, isAtom: (type: string) => boolean): string[] {
+    const { layout, text: units } = RichIndex.of(text.parts)
+    if (layout === this.#checked) return []
+    this.#checked = layout
+    const obstructed = this.#joins.filter(({ marker, last, depth }) => {
+      const end = units.positionOf(last)
+      const start = end === undefined ? undefined : units.resolveCursor(`>${marker}`)
+      const block = blockAt(text, start)
+      return block && start !== block.to && (isAtom(block.type) || cellsAround(block).length > depth)
+    })
+    this.#joins = this.#joins.filter((join) => !obstructed.includes(join))
+    return obstructed.map(({ marker }) => marker)
+  }
+}
+
+function blockAt(text: RichText, position: number | undefined): PlacedBlock | undefined {
+  if (position === undefined) return undefined
+  const at = text.blockAt(position)
+  return text.slice(at, at + 1)[0]
+}
+
+export function restoreMarker({ parts: { text } }: RichText, id: string): void {
+  text[$.revert](['insert', [id, 1, text.resolveCursor(`>${id}`), MARKER]])
+}

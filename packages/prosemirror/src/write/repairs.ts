@@ -1,0 +1,22 @@
+/** Edits of this editor that need a further one if they meet a concurrent edit. */
+import type { RichText } from '@joinery/core'
+import { Joins, restoreMarker } from '@joinery/core/internal'
+import type { Schema } from 'prosemirror-model'
+import { RetypedWords } from './retyped.ts'
+
+type Repair = (text: RichText) => void
+
+export class Repairs {
+  readonly words: RetypedWords = new RetypedWords()
+  readonly joins: Joins = new Joins()
+
+  /** Each is returned once. */
+  takeDue(shown: RichText, { nodes }: Schema): Repair[] {
+    const markers = this.joins.takeObstructed(shown, (type) => nodes[type]?.isLeaf ?? false)
+    const cursors = this.words.takeCollisions(shown)
+    return [
+      ...markers.map((id) => (text: RichText) => restoreMarker(text, id)),
+      ...cursors.map((cursor) => (text: RichText) => text.insert(text.resolveCursor(cursor), ' ')),
+    ]
+  }
+}
