@@ -1,6 +1,7 @@
 /** Pasted text keeps the look that it had in a word processor. */
 import { DOMParser, type ParseOptions, type Schema, type Slice } from 'prosemirror-model'
 import { Plugin } from 'prosemirror-state'
+import { numberOfMarker } from '../markdown/list-marker.ts'
 
 /** Reads the lists of Word, and inline styles that a content security policy would hide, in pasted HTML. */
 export function pastePlugin(schema: Schema): Plugin {
@@ -35,11 +36,15 @@ function listItemsOfWord(pasted: HTMLElement): void {
     const level = Number(/mso-list:[^;]*\blevel(\d)/.exec(paragraph.getAttribute('style') ?? '')?.[1] ?? 0)
     if (level === 0) continue
     const bullet = paragraph.querySelector('[style*="mso-list:"][style*="Ignore"]')
-    const isNumbered = /\w[.)]/.test(bullet?.textContent ?? '')
+    const start = numberOfMarker(bullet?.textContent ?? '')
     bullet?.remove()
     lists = paragraph.previousElementSibling === lists[0] ? lists.slice(0, level) : []
+    // Bullets that follow numbers, or the reverse, begin a new list.
+    const open = lists[level - 1]
+    if (open && open.hasAttribute('start') !== (start !== undefined)) lists.pop()
     while (lists.length < level) {
-      const list = pasted.ownerDocument.createElement(isNumbered ? 'ol' : 'ul')
+      const list = pasted.ownerDocument.createElement(start === undefined ? 'ul' : 'ol')
+      if (start !== undefined) list.setAttribute('start', `${start}`)
       const above = lists.at(-1)
       if (above) (above.lastElementChild ?? above).append(list)
       else paragraph.before(list)

@@ -1,6 +1,7 @@
 /** Lists as other programs write them in HTML: the paragraphs of Word, and items with checkboxes. */
 import type { DefaultTreeAdapterTypes as Dom } from 'parse5'
 import { attributeOf, isElement } from './html-marks.ts'
+import { numberOfMarker } from './list-marker.ts'
 
 /** How deep within an item its bullet or checkbox is searched for. */
 const MARKER_DEPTH_MAX = 8
@@ -72,9 +73,9 @@ function addItem(item: WordItem, open: readonly OpenList[], top: Dom.ChildNode[]
 }
 
 function listFor({ marker, element }: WordItem): Dom.Element {
-  const tagName = /\d|\p{L}[.)]/u.test(marker) ? 'ol' : 'ul'
-  const start = marker.match(/\d+/g)?.at(-1) ?? '1'
-  return { ...element, tagName, attrs: [{ name: 'start', value: start }], childNodes: [] }
+  const start = numberOfMarker(marker)
+  const tagName = start === undefined ? 'ul' : 'ol'
+  return { ...element, tagName, attrs: [{ name: 'start', value: `${start ?? 1}` }], childNodes: [] }
 }
 
 /** Whether an item is a completed task; undefined if it is not a task. */

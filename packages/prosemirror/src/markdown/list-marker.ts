@@ -1,0 +1,15 @@
+/** The number that a marker of Word, such as `3.`, `c)` or `三、`, stands for; undefined for a bullet. */
+export function numberOfMarker(marker: string): number | undefined {
+  const digits = marker.match(/\d+/g)?.at(-1)
+  if (digits !== undefined) return Number(digits)
+  const letters = /(\p{L}+)[.)、．）]/u.exec(marker.toLowerCase())?.[1]
+  if (letters === undefined) return undefined
+  return NUMERALS.map((numerals) => numerals.indexOf(letters) + 1).find(Boolean) ?? 1
+}
+
+/** Roman numerals come first, because a list rarely begins at the letter i. */
+const NUMERALS = [
+  'i ii iii iv v vi vii viii ix x'.split(' '),
+  [...'abcdefghijklmnopqrstuvwxyz'],
+  [...'一二三四五六七八九十'],
+]
