@@ -2,7 +2,7 @@
  * Replaces blocks of a rich text and writes only the difference, so that concurrent edits of others are kept and merge as both meant them.
  */
 
-import { type Difference, textDifference } from '../codec/difference.ts'
+import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Text } from '../types/text.ts'
 import { addHidden, closeBlocks, endUnitAt, insertBeforeUnit } from './block-ends.ts'
@@ -20,6 +20,8 @@ import { deletesFirst, type StoredBlock } from './stored-blocks.ts'
 import type { JoinedBlock } from './tables/place-cells.ts'
 import { insertUnits, typeAt } from './type-at.ts'
 import { deleteBlocksOnUndo } from './undone-blocks.ts'
+import { isReproducible } from './units.ts'
+import { type TextChange, wordChanges } from './word-changes.ts'
 
 export interface WriteOptions {
   /** Where the text was changed first, if that is known: of two equal characters side by side, either may be the new one. */
@@ -202,7 +204,13 @@ export class BlockWriter {
 
   #writeText(present: readonly StoredBlock[], wanted: readonly string[], around: Surroundings, plan?: Plan): void {
     const units = present.map(({ from, to }) => this.#text.slice(from, to))
-    const { gaps, moves } = plan ?? withMoves(gapsBetween(units, wanted), units)
+    const isRewritten = around.at === undefined && !isReproducible(this.#text)
+    const { gaps, moves } =
+      plan ??
+      withMoves(
+        gapsBetween(units, wanted).map((gap) => ({ ...gap, isRewritten })),
+        units,
+      )
     // These change no position.
     if (moves.length > 0) this.#moveAll(moves, present, around.former)
     const edits = gaps.flatMap((gap) => this.#editsFor(gap, present, around))
@@ -223,19 +231,21 @@ export class BlockWriter {
   }
 
   #editsFor(gap: Gap, present: readonly StoredBlock[], { former, following, at }: Surroundings): Edit[] {
-    const { first, end, wanted } = gap
+    const { first, end, wanted, isRewritten = false } = gap
     if (first === end) {
       return [this.#insertBlocks(present[first - 1] ?? former, present[first] ?? following, gap)]
     }
     const old = present.slice(first, end)
     if (wanted.length === 0) return this.#removeBlocks(old, gap.home)
     if (old.every(({ from, place }, i) => i === 0 || (from - 1 === old[i - 1]?.to && place === old[i - 1]?.place))) {
-      return [this.#replace(old, wanted.join(MARKER), at, gap.kept)]
+      return this.#replace(old, wanted.join(MARKER), at, gap)
     }
     // What shows together but stands apart is changed block by block.
     const pairs = Math.min(old.length, wanted.length)
-    const changed = old.slice(0, pairs).map((block, i) => {
-      return this.#replace([block], wanted.slice(i, i === pairs - 1 ? undefined : i + 1).join(MARKER), at)
+    const changed = old.slice(0, pairs).flatMap((block, i) => {
+      return this.#replace([block], wanted.slice(i, i === pairs - 1 ? undefined : i + 1).join(MARKER), at, {
+        isRewritten,
+      })
     })
     return [...changed, ...this.#removeBlocks(old.slice(pairs))]
   }
@@ -316,14 +326,27 @@ export class BlockWriter {
     }
   }
 
-  #replace(old: readonly StoredBlock[], wanted: string, changedAt?: number, kept?: Difference): Edit {
-    const [{ from, place }] = old as [StoredBlock]
+  #replace(
+    old: readonly StoredBlock[],
+    wanted: string,
+    changedAt: number | undefined,
+    { kept, isRewritten }: Partial<Gap>,
+  ): Edit[] {
+    const [first] = old as [StoredBlock]
+    const { from } = first
     const present = this.#text.slice(from, (old.at(-1) as StoredBlock).to)
     const startMax = changedAt === undefined || changedAt < from ? undefined : changedAt - from
     const { start, end } = kept ?? textDifference(present, wanted, startMax)
-    const count = present.length - start - end
-    let inserted = wanted.slice(start, wanted.length - end)
-    let at = from + start
+    const [deleted, inserted] = [present, wanted].map((units) => units.slice(start, units.length - end)) as [
+      string,
+      string,
+    ]
+    const changes = isRewritten ? wordChanges(deleted, inserted) : [{ at: 0, count: deleted.length, inserted }]
+    return changes.map((change) => this.#edit(first, { ...change, at: from + start + change.at }))
+  }
+
+  #edit({ from, place }: StoredBlock, change: TextChange): Edit {
+    let { at, count, inserted } = change
     // A marker before the text of a block goes before its own, so that the text keeps that. Moved blocks could show between the two.
     while (
       count === 0 &&
@@ -336,7 +359,7 @@ export class BlockWriter {
       at -= 1
     }
     // A converted line break goes behind the former one, so that concurrent typing at the end of the line stays in it.
-    const skipped = count === 1 && areBreaks(present.charAt(start), inserted) ? 1 : 0
+    const skipped = count === 1 && areBreaks(this.#text.slice(at, at + 1), inserted) ? 1 : 0
     const run = (): void => {
       if (count > skipped) this.#text.delete(at, count)
       if (inserted !== '') typeAt(this.#index, this.#formats, at + skipped, inserted, { isReformatted: true })

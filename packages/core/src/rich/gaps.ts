@@ -5,7 +5,7 @@ import { firstWhere } from '../search.ts'
 import type { Block } from './blocks.ts'
 
 /** More pairs of blocks than this are not compared one by one. */
-const PAIRS_MAX = 250_000
+export const PAIRS_MAX = 250_000
 
 /** Blocks that are replaced by others: from the first to before `end`. */
 export interface Gap {
@@ -16,6 +16,8 @@ export interface Gap {
   readonly home?: string | undefined
   /** If they are edited: how many units stay at each end. By default, all that are alike. */
   readonly kept?: Difference
+  /** If they are edited: whether the writer has only their new text, which may differ in several places. */
+  readonly isRewritten?: boolean
   /** If they are new: whether they must not take the text or the line of a neighbour, as images and cells. */
   readonly isApart?: boolean
 }

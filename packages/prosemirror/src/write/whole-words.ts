@@ -37,10 +37,13 @@ export function withWholeWords(
   return { ...plan, gaps, words: gaps.flatMap(({ wordAt }) => wordAt ?? []) }
 }
 
-function widened(gap: BlockGap, present: readonly PlacedBlock[], { at, word, isDeleted }: Replacing): WordGap {
-  const blocks = present.slice(gap.first, gap.end)
+function widened(planned: BlockGap, present: readonly PlacedBlock[], { at, word, isDeleted }: Replacing): WordGap {
+  const blocks = present.slice(planned.first, planned.end)
   const [from, to] = [blocks[0]?.from, blocks.at(-1)?.to]
-  if (from === undefined || to === undefined || gap.wanted.length !== blocks.length) return gap
+  if (from === undefined || to === undefined) return planned
+  // Commands such as setContent replace whole blocks, whatever differs in them.
+  const gap = { ...planned, isRewritten: (at === undefined || at < from) && isDeleted(from) }
+  if (gap.wanted.length !== blocks.length) return gap
   const [old, next] = [blocks.map(unitsOf).join('\n'), gap.wanted.join('\n')]
   if (old.length !== to - from) return gap
   let { start, end } = textDifference(old, next, at === undefined || at < from ? undefined : at - from)
