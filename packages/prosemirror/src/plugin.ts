@@ -4,7 +4,7 @@ import { Plugin } from 'prosemirror-state'
 import { Attachment, attached, type Source } from './editor/attachment.ts'
 import { beginComposition, endComposition, ignoreExit } from './editor/composition.ts'
 import { isRemoteTransaction, key, transactionLog, unhandled } from './editor/transactions.ts'
-import { handleNativeUndo, type UndoSteps } from './undo.ts'
+import { handleNativeUndo } from './undo.ts'
 import { keepsText } from './write/reaction.ts'
 
 /** What the plugin needs of a document. `R` is its root. */
@@ -13,8 +13,8 @@ export interface BoundDocument<R> {
   readonly ready?: Promise<void>
   readonly isReady?: boolean
   readonly loaded?: Promise<void>
-  /** What Undo and Redo of the browser's menus run. */
-  readonly undo?: UndoSteps
+  /** What Undo and Redo of the browser's menus run, if it has the methods of `UndoSteps`. */
+  readonly undo?: unknown
   readonly access?: { mayWrite(path?: Path): boolean }
   change(mutate: (root: R) => void, options?: { readonly undo?: boolean }): unknown
   subscribe(listener: (event: { readonly origin: string }) => void): () => void
@@ -98,7 +98,7 @@ export function richTextPlugin<R>(
     props: {
       handleDOMEvents: {
         beforeinput: (view, event) =>
-          doc.undo && handleNativeUndo(event, doc.undo, view.editable && (!checkAccess || source.mayWrite)),
+          handleNativeUndo(event, doc.undo, view.editable && (!checkAccess || source.mayWrite)),
         compositionstart: (view) => beginComposition(view, () => attached.get(view)?.writeWaiting()),
         compositionend: (view) => endComposition(view, () => attached.get(view)?.show()),
       },

@@ -19,12 +19,13 @@ export function redoCommand(steps: UndoSteps): Command {
 
 /**
  * Handles Undo and Redo of the browser's menus and gestures. The browser's own undo counts positions, so it would
- * delete what others have typed. Returns false for any other input.
+ * delete what others have typed. Returns false for any other input, and for a document without that method.
  */
-export function handleNativeUndo(event: InputEvent, steps: UndoSteps, mayEdit: boolean): boolean {
+export function handleNativeUndo(event: InputEvent, steps: unknown, mayEdit: boolean): boolean {
   const action = ({ historyUndo: 'undo', historyRedo: 'redo' } as const)[event.inputType]
-  if (action === undefined) return false
+  const run = action && (steps as Partial<UndoSteps> | undefined)?.[action]
+  if (typeof run !== 'function') return false
   event.preventDefault()
-  if (mayEdit) steps[action]()
+  if (mayEdit) run.call(steps)
   return true
 }
