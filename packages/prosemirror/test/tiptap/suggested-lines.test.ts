@@ -18,7 +18,7 @@ const COMMANDS = [
   'deleteRow',
   'deleteColumn',
 ] as const
-type Step = readonly [cell: string, command: (typeof COMMANDS)[number]]
+type Step = readonly [cell: string, command: (typeof COMMANDS)[number] | 'deleteTable']
 
 /** From `A`, `A:COLSPAN` or `A:COLSPAN:ROWSPAN`. An underscore is an empty cell. */
 function cellOf(written: string, hasWidths: boolean): RichNode {
@@ -85,6 +85,7 @@ test.each<[string, ...Step[]]>([
   ['A:3/B C D', ['B', 'addColumnAfter'], ['C', 'addColumnAfter']],
   ['A:3/B C D', ['B', 'deleteColumn'], ['C', 'deleteColumn']],
   ['A:3/B C D', ['D', 'deleteColumn'], ['B', 'deleteRow']],
+  ['A:2:2 B:1:2//C D E', ['C', 'addColumnAfter'], ['B', 'deleteTable']],
   ['_:1:2 B/C/D E', ['B', 'deleteRow'], ['C', 'addColumnBefore']],
 ])('%s: %j, then %j', async (table, ...steps) => {
   for (const hasWidths of [false, true]) expect(await compare(table, steps, hasWidths)).toBe(0)

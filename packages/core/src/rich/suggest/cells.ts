@@ -56,6 +56,10 @@ function isTableReplaced(own: OwnFormatting, added: readonly Block[]): boolean {
   })
 }
 
+/** The number of blocks that lie in a container. */
+const countIn = (blocks: readonly Block[], id: string): number =>
+  blocks.filter(({ inside }) => inside.some(({ ref }) => ref === id)).length
+
 /** Whether an edit changes the cells of a table that an open suggestion has shifted, so that it may hit wrong ones. */
 function changesShiftedTable(stored: StoredSuggestions, present: readonly Block[], wanted: readonly Block[]): boolean {
   if (outlineOf(present) === outlineOf(wanted)) return false
@@ -63,8 +67,10 @@ function changesShiftedTable(stored: StoredSuggestions, present: readonly Block[
   const moved = stored.parts().flatMap(({ value, ranges }) => (isMove(value) ? ranges : []))
   if (moved.length === 0) return false
   const isMoved = ({ blocks }: Cell): boolean => covers(moved, (blocks[0] as PlacedBlock).from - 1)
-  return gridsIn(stored.text.blocks()).some(
-    ({ id, isWhole, cells }) => tables.has(id) && !isWhole && cells.some(isMoved),
+  const all = stored.text.blocks()
+  const isDeleted = (id: string): boolean => countIn(wanted, id) === 0 && countIn(present, id) === countIn(all, id)
+  return gridsIn(all).some(
+    ({ id, isWhole, cells }) => tables.has(id) && !isWhole && cells.some(isMoved) && !isDeleted(id),
   )
 }
 
