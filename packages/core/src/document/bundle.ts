@@ -22,7 +22,9 @@ export function encodeBundle(changes: readonly Uint8Array[]): Uint8Array {
 export function readBundle(bytes: Uint8Array): Uint8Array[] {
   const bounds = boundsIn(bytes)
   const plain = plainBytes(bytes)
-  return Array.from({ length: bounds.length / 2 }, (_, i) => plain.subarray(bounds[2 * i], bounds[2 * i + 1]))
+  const changes: Uint8Array[] = []
+  for (let i = 0; i < bounds.length; i += 2) changes.push(plain.subarray(bounds[i], bounds[i + 1]))
+  return changes
 }
 
 /** Where the change of a bundle begins that has only one, as most have; 0 for any other. */

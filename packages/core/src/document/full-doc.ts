@@ -13,7 +13,7 @@ let isFirst = true
 
 export class Doc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends SchemaDoc<S, J> {
   constructor(options: NewDocOptions<S>) {
-    super({ ...options, types: options.types ?? allTypes })
+    super(Object.assign({}, options, { types: options.types ?? allTypes }))
     if (isFirst) isFirst = false
     else keepCompiled(Doc, options.schema)
   }

@@ -92,13 +92,14 @@ export function admitAll(
   const sources: object[] = []
   const headers: (ChangeHeader | undefined)[] = []
   let closing: AuditEntry | undefined
+  const nowMs = scheduler.nowMs()
+  const time = new Date(nowMs).toISOString()
   const decisions = batches.map(({ submission, changes, judgement }) => {
     const { principal, source } = submission
-    const nowMs = scheduler.nowMs()
-    const by = { node: principal.node, time: new Date(nowMs).toISOString() }
+    const by = { node: principal.node, time }
     const op = { type: 'change' } as const
     // Without a spread, which is slow if properties follow it.
-    const attributes = writeEntryAttributes({ node: by.node, time: by.time, op, subject: principal.subject })
+    const attributes = writeEntryAttributes({ node: by.node, time, op, subject: principal.subject })
     const attributesOf = ({ actor }: ChangeHeader): string =>
       isReservedActor(actor) ? writeEntryAttributes({ ...by, op, by: principal.subject }) : attributes
     const recoveryOf = (arrived: readonly Arrived[]): string =>

@@ -124,7 +124,7 @@ export class LiveDocuments implements SessionDocuments {
           throw new SessionRefusal('permission_denied', reason)
         }
         const mayRecover = denial(permission, roleToRecover(found !== undefined)) === undefined
-        return this.#follow(key, found, { ...wanted, mayRecover, principal: caller })
+        return this.#follow(key, found, Object.assign({}, wanted, { mayRecover, principal: caller }))
       })
     } catch (error) {
       throw asSessionRefusal(error, this.limits)

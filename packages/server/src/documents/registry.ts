@@ -148,9 +148,9 @@ export class DocumentRegistry {
     const name = nameOf(key)
     const { peers } = this.#options
     const live = new LiveDocument({
+      key,
       ...this.#options.live,
       peers,
-      key,
       handle: this.newHandle(),
       head,
       find: (task) => this.locked(key, async () => task(await this.find(key))),

@@ -17,7 +17,7 @@ export function sessionJournal(
   return {
     admitted(admitted, { agent }) {
       principal = admitted
-      log.done({ ...who(), agent: loggable(agent) }, 'session began')
+      log.done(Object.assign(who(), { agent: loggable(agent) }), 'session began')
     },
     refused({ document, code }) {
       refusals += 1

@@ -169,7 +169,7 @@ interface SlotOptions {
   readonly onRenewed: () => void
 }
 
-function slotOf(host: Omit<SessionHost, 'admit'>, options: SlotOptions): Slot {
+function slotOf(host: Omit<SessionHost, 'admit' | 'renew'>, options: SlotOptions): Slot {
   const { greet, slots, connect, grants, onRevoked, awaitEnd, onRenewed } = options
   let cancelEnd = (): void => {}
   /** The session lasts as long as its credential, which may be another one later. */
@@ -185,7 +185,6 @@ function slotOf(host: Omit<SessionHost, 'admit'>, options: SlotOptions): Slot {
   let hasLeft = false
   return {
     host: {
-      ...host,
       async admit(hello) {
         const principal = await greet(hello)
         if (hasLeft) return principal
@@ -208,6 +207,7 @@ function slotOf(host: Omit<SessionHost, 'admit'>, options: SlotOptions): Slot {
         onRenewed()
         return principal
       },
+      ...host,
     },
     leave() {
       hasLeft = true
@@ -227,7 +227,7 @@ const FULL_MS = 5_000
 
 const UNKNOWN: Sender = { remoteAddress: undefined, request: () => new Request('http://localhost') }
 
-function sessionHost({ service, limits }: SessionsOptions): Omit<SessionHost, 'admit'> {
+function sessionHost({ service, limits }: SessionsOptions): Omit<SessionHost, 'admit' | 'renew'> {
   const { lists } = service
   return {
     storeId: service.storeId,
@@ -262,7 +262,7 @@ async function principalOf(
   }
   try {
     const admitted = await access.admit({ tenant, node, key: credential === '' ? undefined : credential }, sender)
-    return { ...admitted, node }
+    return Object.assign({}, admitted, { node })
   } catch (error) {
     throw error instanceof ServerError ? asSessionRefusal(error) : error
   }

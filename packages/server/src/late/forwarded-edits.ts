@@ -48,7 +48,7 @@ export class ForwardedEdits implements Repairs {
     const review = (admitted: Outcome<A>): Outcome<A> | Promise<Outcome<A>> => {
       const needsRepairAfter = (missed: readonly LogEntry[]) =>
         watch.isAlerted || admitted.needsRepairAfter?.(missed) === true
-      const outcome = { ...admitted, needsRepairAfter }
+      const outcome = Object.assign({}, admitted, { needsRepairAfter })
       const { entries, headers = [] } = outcome
       if (!watch.isAlerted || entries.length === 0 || entries.some(hasSnapshot)) return outcome
       return watch.needsReplay(headers) ? this.#repaired({ doc, head }, outcome, watch) : outcome

@@ -49,7 +49,7 @@ export class LateChanges implements Repairs {
     const watch = new RichTextWatch(loaded.doc)
     const admitted = watch.during(admit)
     if (!watch.sawEdits) return admitted
-    const outcome = { ...admitted, needsRepairAfter: hasRequest }
+    const outcome = Object.assign({}, admitted, { needsRepairAfter: hasRequest })
     const runs = runsOf(outcome.headers ?? [], watch)
     if (runs.length === 0 || outcome.entries.some(({ change }) => isSnapshot(change))) return outcome
     return this.#repaired({ ...loaded, doc: loaded.doc }, outcome, runs)

@@ -140,7 +140,7 @@ export class Channel implements Follower {
         // Only the name tells whether they are the same bytes.
         const isSame = catchUp.transfer !== '' && resume === catchUp.transfer
         const offset = isSame ? (this.request.resume?.offset ?? 0) : 0
-        if (offset < catchUp.payload.length) this.#transfer = { ...catchUp, offset }
+        if (offset < catchUp.payload.length) this.#transfer = { offset, ...catchUp }
         else this.#reach(catchUp.version)
         this.wake()
       },
