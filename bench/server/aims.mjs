@@ -20,10 +20,14 @@ const DURABLE = ['joinery-sqlite', 'joinery-leveldb', 'joinery-postgres']
 
 const aims = [
   ...durable.flatMap((aim) => DURABLE.map((subject) => ({ ...aim, subject }))),
-  ...Object.entries({ team: 1.2, pairs: 1.2, equal: 0.8 }).flatMap(([name, cpu]) => [
-    { case: name, metric: 'ratio:cpu', subject: 'joinery-sqlite', atMost: cpu },
-    { case: name, metric: 'ratio:p99', subject: 'joinery-sqlite', atMost: 2.5 },
-  ]),
+  ...Object.entries({ team: 1.2, pairs: 1.2, equal: 0.8 }).flatMap(([name, cpu]) =>
+    Object.entries({ cpu, 'cpu-warm': cpu, p99: 2.5, 'p99-warm': 2.5 }).map(([metric, atMost]) => ({
+      case: name,
+      metric: `ratio:${metric}`,
+      subject: 'joinery-sqlite',
+      atMost,
+    })),
+  ),
   { case: 'soak', metric: 'slope', subject: 'joinery-sqlite', atMost: 1 },
 ]
 

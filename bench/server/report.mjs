@@ -16,7 +16,7 @@ same figures.
 Figures are medians of the rounds, with minimum and maximum. A ratio compares Joinery with Hocuspocus (the median over all rounds);
 below 1, Joinery is faster or smaller, unless the unit says that more is better. \`-\`: not supported.
 
-Servers and load shared the cores of one busy machine, so ratios and CPU time per edit are more meaningful than times.`
+Servers and load shared the cores of one machine, so ratios and CPU time per edit are more meaningful than times.`
 
 const TITLES = {
   equal: 'One document, 50 clients, 1,000 edits/s',
