@@ -14,7 +14,8 @@ const open = {
   async run(stage, { quick }) {
     const page = await stage.newPage()
     await start(page, stage, 'open')
-    await call(page, 'fill', quick ? 1_000 : 10_000)
+    const items = quick ? 1_000 : 10_000
+    await call(page, 'fill', items)
     await call(page, 'close')
     const samples = []
     for (let i = 0; i < (quick ? 3 : 15); i += 1) {
@@ -24,6 +25,7 @@ const open = {
       samples.push({ ...(await call(opened, 'opened')), cpuMs: await cpuMs() })
       await call(opened, 'close')
     }
+    if (samples.some(({ length }) => length !== items)) throw new Error('a page opened without its items')
     return {
       open: samples.map(({ ms }) => ms),
       'since navigation': samples.map(({ sinceNavigationMs }) => sinceNavigationMs),

@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
+import { publishedPlugin } from '../lib/published.mjs'
 
 const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url))
 
@@ -23,8 +24,13 @@ async function bundled(entry, options) {
 }
 
 /** Isolated, so that the clock of the page is exact. */
-async function servePage({ script = 'page.mjs', plugins = [] } = {}) {
-  const code = await bundled(script, { platform: 'browser', target: 'es2022', minify: true, plugins })
+async function servePage(script) {
+  const code = await bundled(script, {
+    platform: 'browser',
+    target: 'es2022',
+    minify: true,
+    plugins: [publishedPlugin],
+  })
   const page = '<!doctype html><meta charset="utf-8"><title>bench</title><script type="module" src="/page.js"></script>'
   const server = createServer((request, response) => {
     const isScript = request.url === '/page.js'
@@ -38,7 +44,7 @@ async function servePage({ script = 'page.mjs', plugins = [] } = {}) {
   return { url: `http://127.0.0.1:${server.address().port}`, close: () => server.close() }
 }
 
-async function startServer(directory, origin) {
+async function startJoinery(directory, origin) {
   const main = pathOf('../../packages/cli/dist/main.js')
   const flags = [
     '--addr',
@@ -59,9 +65,9 @@ async function startServer(directory, origin) {
 }
 
 /** Runs with a stage that is gone afterwards. */
-export async function onStage(run, pageOptions) {
+export async function onStage(run, { script, startServer = startJoinery }) {
   const directory = mkdtempSync(join(tmpdir(), 'joinery-bench-client-'))
-  const pages = await servePage(pageOptions)
+  const pages = await servePage(script)
   const server = await startServer(directory, pages.url)
   const { startBrowser } = await loadHarness()
   const browsers = []
@@ -79,7 +85,7 @@ export async function onStage(run, pageOptions) {
       browser,
       newBrowser,
       version: browser.browser.version(),
-      /** A page that runs `page.mjs`. */
+      /** A page that runs the script. */
       async newPage({ context } = browser) {
         const page = await context.newPage()
         await page.goto(pages.url)

@@ -19,9 +19,13 @@ export function machine() {
 /** How many processes want to run: above the number of cores, times say little. */
 export const load = () => Math.round(os.loadavg()[0])
 
-/** The commit of a checkout; with `+` where sources were changed since. */
+const PRODUCT = ['packages/*/src/*', 'packages/*/package.json', 'package-lock.json', 'scripts/package']
+
+/** The last commit of a checkout that changed the product; with `+` if it has uncommitted changes. */
 export function commitOf(folder = ROOT) {
-  const git = (...args) => execFileSync('git', ['-C', folder, ...args], { encoding: 'utf8' }).trim()
-  const changed = git('status', '--porcelain', '--untracked-files=no', '--', 'packages') !== ''
-  return `${git('rev-parse', '--short=8', 'HEAD')}${changed ? '+' : ''}`
+  const git = (...args) => execFileSync('git', ['-C', folder, ...args, '--', ...PRODUCT], { encoding: 'utf8' }).trim()
+  const changed = git('status', '--porcelain', '--untracked-files=no') !== ''
+  return `${git('log', '-1', '--abbrev=8', '--format=%h')}${changed ? '+' : ''}`
 }
+
+export const dateAndCommit = () => `${new Date().toISOString().slice(0, 10)}, commit ${commitOf()}`

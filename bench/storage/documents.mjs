@@ -2,7 +2,7 @@
 import { LoroDoc } from 'loro-crdt'
 import { below, randomOf } from '../engines/random.mjs'
 import { edit, isRecorded, sequentialTrace, traceNames } from '../engines/traces.mjs'
-import { published } from './published.mjs'
+import { published } from '../lib/published.mjs'
 
 const { Doc, defineSchema, lww, struct, text, tree } = await published('joinery')
 const { newActor } = await published('joinery/system')

@@ -1,10 +1,7 @@
 /** The CPU time of all processes of a browser for a key that it types, and for one that it sees. */
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { createInterface } from 'node:readline'
 import { setTimeout as delay } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { call } from '../client/stage.mjs'
+import { startHocuspocus } from '../lib/hocuspocus.mjs'
 
 const GAP_MS = 100
 /** Long enough for delayed writes, which count. */
@@ -43,15 +40,13 @@ async function measure(stage, subject, url, keys) {
 export async function keyRows(stage, { quick }) {
   const keys = quick ? 50 : 300
   const ours = await measure(stage, 'joinery', stage.url, keys)
-  const script = fileURLToPath(new URL('../server/hocuspocus-server.mjs', import.meta.url))
-  const server = spawn(process.execPath, [script, stage.directory], { stdio: ['ignore', 'pipe', 'inherit'] })
+  const server = await startHocuspocus(stage.directory)
   try {
-    const [line] = await once(createInterface({ input: server.stdout }), 'line')
-    const theirs = await measure(stage, 'yjs', `ws://127.0.0.1:${line.split(':').at(-1)}`, keys)
+    const theirs = await measure(stage, 'yjs', server.url, keys)
     return ['typed', 'seen'].flatMap((name, i) =>
       ['CPU ms', 'transactions'].map((metric, j) => ({ name, metric, value: ours[i][j], peer: theirs[i][j] })),
     )
   } finally {
-    server.kill('SIGKILL')
+    await server.stop()
   }
 }

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { startPostgres } from '@joinery/test-servers'
 import pg from 'pg'
 import { call } from '../client/stage.mjs'
+import { published } from '../lib/published.mjs'
 import { documents } from './documents.mjs'
 import { COPIES, fill } from './fill.mjs'
-import { published } from './published.mjs'
 
 const { openStore } = await published('joinery/storage/url')
 

@@ -4,7 +4,6 @@ import { onStage } from '../client/stage.mjs'
 import { figure, markdown, plain } from '../lib/format.mjs'
 import { commitOf, load, machine } from '../lib/machine.mjs'
 import { keyRows } from './keys.mjs'
-import { publishedPlugin } from './published.mjs'
 import { sizeRows } from './sizes.mjs'
 
 const REPORT = new URL('../results/storage.md', import.meta.url)
@@ -13,7 +12,7 @@ const CASES = {
   keys: { title: 'A key in Chromium, beside Yjs', against: 'Yjs', rowsOf: keyRows },
   sizes: { title: 'Bytes of a stored snapshot, beside Loro', against: 'Loro', rowsOf: sizeRows },
 }
-const PAGE = { script: '../storage/page.mjs', plugins: [publishedPlugin] }
+const PAGE = { script: '../storage/page.mjs' }
 
 const lineOf = ({ name, metric, value, peer }) => [name, metric, figure(value), figure(peer), (value / peer).toFixed(2)]
 
