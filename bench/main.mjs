@@ -34,6 +34,7 @@ const suites = {
   'several-servers': './several-servers/suite.mjs',
   storage: './storage/suite.mjs',
   replication: './replication/suite.mjs',
+  reports: './reports/suite.mjs',
 }
 
 const { values: flags, positionals } = parseArgs({

@@ -6,6 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { pack } from '../../scripts/package/pack.mjs'
 import { figure, markdown, plain } from '../lib/format.mjs'
+import { dateAndCommit } from '../lib/machine.mjs'
 import { weigh } from '../lib/weigh.mjs'
 import { measureInstalls } from './installs.mjs'
 import { measurePages } from './pages.mjs'
@@ -104,6 +105,8 @@ ${markdown(pages)}
 \`npm install\` into an empty folder with a warm cache, median of three.
 
 ${markdown(installs)}
+
+${dateAndCommit()}.
 `
 }
 

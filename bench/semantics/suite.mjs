@@ -1,6 +1,7 @@
 /** The suite `semantics`: what two people end with who change a document at the same time, here and elsewhere. */
 import { writeFileSync } from 'node:fs'
 import { markdown, plain } from '../lib/format.mjs'
+import { dateAndCommit } from '../lib/machine.mjs'
 import { cases } from './cases.mjs'
 import { engines } from './peers.mjs'
 
@@ -39,5 +40,5 @@ export function run() {
     means,
     ...cells.map((cell) => (cell === '-' ? cell : `\`${cell}\``)),
   ])
-  writeFileSync(REPORT, `${INTRO}\n\n${markdown({ ...table, lines: asCode })}\n`)
+  writeFileSync(REPORT, `${INTRO}\n\n${markdown({ ...table, lines: asCode })}\n\n${dateAndCommit()}.\n`)
 }
