@@ -11,7 +11,7 @@ export class TabLocks {
 
   /** Acquires a lock and returns a function that releases it. With `ifAvailable`, returns undefined if it is held. */
   hold(name: string): Promise<() => void>
-  hold(name: string, options: { readonly ifAvailable: true }): Promise<(() => void) | undefined>
+  hold(name: string, options: LockOptions & { readonly ifAvailable: true }): Promise<(() => void) | undefined>
   hold(name: string, options: { readonly signal: AbortSignal } | { readonly steal: true }): Promise<() => void>
   hold(name: string, options: LockOptions = {}): Promise<(() => void) | undefined> {
     return new Promise((resolve, reject) => {
@@ -24,8 +24,9 @@ export class TabLocks {
     })
   }
 
+  /** Asks in shared mode, so that others who only probe the lock do not count as its holders. */
   async isFree(name: string): Promise<boolean> {
-    const release = await this.hold(name, { ifAvailable: true })
+    const release = await this.hold(name, { ifAvailable: true, mode: 'shared' })
     release?.()
     return release !== undefined
   }
