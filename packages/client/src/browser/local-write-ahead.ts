@@ -14,6 +14,7 @@ export const updatesKey = (name: string, tenant: string, id: string): string =>
 export interface LocalWriteAhead extends WriteAhead {
   /** Returns whether the change fits. */
   put(...args: Parameters<WriteAhead['put']>): boolean
+  has(...args: Parameters<WriteAhead['drop']>): boolean
 }
 
 /**
@@ -40,6 +41,7 @@ export function localWriteAhead(
         return false
       }
     },
+    has: (tenant, id, own) => of(tenant, id) + nameOf(own) in texts,
     drop: (tenant, id, own) => texts.removeItem(of(tenant, id) + nameOf(own)),
     async leftBehind(tenant, id) {
       const found = keys(of(tenant, id)).flatMap((key) => changeOf(texts.getItem(key)))

@@ -180,6 +180,7 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
     }
     this.#isClosed = true
     if (this.#next !== undefined) return this.#next.close()
+    this.#loading.storage.edits?.release(copy.id)
     copy.state.unsubscribe()
     copy.waiters.reject(closedError())
     copy.shown?.lock.release()

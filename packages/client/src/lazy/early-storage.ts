@@ -7,7 +7,7 @@ import type { Store } from '@joinery/sync'
 import { boundValue } from '@joinery/sync/internal/device'
 import type { BackendStorage } from '../backend.ts'
 import type { BrowserStorageOptions } from '../browser/browser-storage.ts'
-import { type LocalWriteAhead, localWriteAhead, updatesKey } from '../browser/local-write-ahead.ts'
+import { localWriteAhead, updatesKey } from '../browser/local-write-ahead.ts'
 import { pageLocks, whenPutAside } from '../browser/page-locks.ts'
 import { TabLocks } from '../browser/tab-locks.ts'
 import { tabShelf } from '../browser/tab-shelf.ts'
@@ -19,10 +19,20 @@ import { storageError } from '../local/storage-error.ts'
 import { statusOf } from '../local/storage-status.ts'
 import type { OpenStorage, Shelf, WriteAhead } from '../storage-provider.ts'
 import type { EarlyCopy } from './early-copy.ts'
+import { EarlyEdits } from './early-edits.ts'
+
+const DURABLE = statusOf(true)
+const FULL = statusOf(false)
+/** Browsers flush `localStorage` to the disk with a delay. */
+const WITHOUT_BACKEND: StorageStatus = {
+  durable: true,
+  warning: 'This page did not load completely: recent edits may be lost if the browser crashes.',
+}
 
 export class EarlyStorage implements BackendStorage {
   readonly tabs: undefined
   readonly writeAhead: WriteAhead | undefined
+  readonly edits: EarlyEdits | undefined
   readonly #place: BrowserStorageOptions
   readonly #client: LiveClient
   readonly #reads: Promise<void>[] = []
@@ -33,7 +43,6 @@ export class EarlyStorage implements BackendStorage {
   readonly #next = new Promise<BackendStorage | undefined>((resolve) => {
     this.continueIn = resolve
   })
-  status: StorageStatus = statusOf(true)
   error: ClientError | undefined
   /** Whether the storage has said who uses the device. */
   hasRead = false
@@ -48,8 +57,17 @@ export class EarlyStorage implements BackendStorage {
     whenPutAside(own.letGo)
     const locks = new TabLocks(place.name, own.locks)
     const writeAhead = localWriteAhead(place.name, (actor) => locks.isFree(`actor/${actor}`))
-    this.writeAhead = writeAhead && this.#warnWhenFull(writeAhead)
-    this.#locks = writeAhead && locks
+    if (writeAhead === undefined) return
+    const edits = new EarlyEdits(writeAhead, client.context.nodeId)
+    void this.#next.then(() => edits.close())
+    this.edits = edits
+    this.writeAhead = { ...writeAhead, put: (...args) => edits.put(...args) }
+    this.#locks = locks
+  }
+
+  get status(): StorageStatus {
+    if (this.edits?.isComplete === false) return FULL
+    return this.#client.backend.error === undefined ? DURABLE : WITHOUT_BACKEND
   }
 
   get storage(): Promise<OpenStorage | undefined> {
@@ -109,18 +127,5 @@ export class EarlyStorage implements BackendStorage {
     if (!this.hasRead) user.turn.person ??= users?.last
     this.hasRead = true
     return user.turn.person === users?.last ? epoch : undefined
-  }
-
-  #warnWhenFull(writeAhead: LocalWriteAhead): WriteAhead {
-    // The next page could not apply edits that follow a missing one.
-    const incomplete = new Set<string>()
-    return {
-      ...writeAhead,
-      put: (scope, id, change) => {
-        if (incomplete.has(id) || writeAhead.put(scope, id, change)) return
-        incomplete.add(id)
-        this.status = statusOf(false)
-      },
-    }
   }
 }

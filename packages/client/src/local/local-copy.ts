@@ -478,7 +478,7 @@ export class LocalCopy<S extends FieldSpecs> {
     this.waiters.settle(state.pending[0]?.order)
     this.observer?.stored(new Set(stored.map(nameOf)))
     const log = this.#log
-    log?.mark({ ...withStored(log.record, state.actor.id, stored), storedAtMs })
+    log?.mark({ storedAtMs, ...withStored(log.record, state.actor.id, stored) })
     // Without this mark the changes would be written into the next incarnation of the document, whichever that is.
     if (isFirst) void log?.save()
     this.#options.onStatus()

@@ -1,6 +1,6 @@
 /** An application on `@joinery/client/lazy`, for tests to call. */
 import type { Client, ClientError, OpenDoc } from '../../src/index.ts'
-import { browserStorage, createClient } from '../../src/lazy.ts'
+import { browserStorage, createClient, deviceId } from '../../src/lazy.ts'
 import { collection } from '../../src/lists/collection.ts'
 import { partsOfDocument } from '../../src/parts.ts'
 import { addTitle, nextSchema, schema } from './lazy-schema.ts'
@@ -19,6 +19,7 @@ export interface AppOptions {
 }
 
 export class App {
+  readonly deviceId = deviceId
   readonly client: Client
   readonly #options: AppOptions
   doc: OpenDoc<typeof schema.fields>
@@ -68,6 +69,7 @@ export class App {
       role: doc.access.role,
       lastError: client.status.lastError?.code,
       isKept: client.status.storage.durable,
+      warning: client.status.storage.warning,
       actors: partsOfDocument(doc).replica.state?.doc.version().size,
       writtenAhead: Object.keys(localStorage).filter((key) => key.includes(`edits:${this.#options.database}`)).length,
     }

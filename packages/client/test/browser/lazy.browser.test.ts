@@ -117,6 +117,46 @@ describe('before the backend has loaded', () => {
     await (await open('missing')).shows({ pending: 3, durable: 0 })
   })
 
+  it('edits are written once localStorage has room again', async () => {
+    const { tab, open } = await editedEarly()
+    await tab.app.evaluate(async (app) => {
+      for (let length = 2 ** 23; length >= 1; length /= 2) {
+        await app.failure(() => localStorage.setItem('filler', localStorage.getItem('filler') + 'x'.repeat(length)))
+      }
+      app.add('full')
+      localStorage.removeItem('filler')
+    })
+    await tab.shows({ isKept: false, writtenAhead: 1 })
+    await tab.add('room')
+    await tab.shows({ isKept: true, writtenAhead: 3 })
+    await tab.leave()
+    await (await open('served')).shows({ ...synced, items: ['stored', 'early', 'full', 'room'] })
+  })
+
+  it('cleared edits are written again with the next edit, and when the page is left', async () => {
+    const { tab, open } = await editedEarly()
+    await tab.app.evaluate(() => localStorage.clear())
+    await tab.add('next')
+    expect(await tab.state()).toMatchObject({ writtenAhead: 2 })
+    await tab.app.evaluate(() => localStorage.clear())
+    await tab.leave()
+    await (await open('served')).shows({ ...synced, items: ['stored', 'early', 'next'] })
+  })
+
+  it('edits outlast the deletion of all data, together with the name of their device', async () => {
+    const { tab, open, database } = await editedEarly()
+    await tab.app.evaluate(async (app, name) => {
+      localStorage.setItem('node', 'device')
+      await app.deviceId('node')
+      localStorage.clear()
+      await new Promise((resolve) => indexedDB.deleteDatabase(name).addEventListener('success', resolve))
+    }, database)
+    await tab.leave()
+    const next = await open('served')
+    expect(await next.app.evaluate((app) => app.deviceId('node'))).toBe('device')
+    await next.shows({ ...synced, items: ['stored', 'early'] })
+  })
+
   it('a migration follows the edits', async () => {
     const { open } = await usedDevice()
     const tab = await open('held', { migrates: true })
@@ -170,12 +210,26 @@ describe('if the backend cannot be loaded', () => {
     expect(await atServer()).toEqual(['stored', 'early', 'second', 'reopened'])
   })
 
+  it('a closed document that another tab has forgotten is not written again', async () => {
+    const { open, line } = await usedDevice()
+    const tab = await open('missing')
+    await tab.add('early')
+    await tab.app.evaluate(({ doc }) => doc.close())
+    line.cut()
+    const other = await open('served')
+    await other.shows({ items: ['stored', 'early'] })
+    await other.app.evaluate(({ doc, client }) => doc.close().then(() => client.forget('notes/1', { unsent: 'drop' })))
+    await tab.shows({ writtenAhead: 0 })
+    await tab.app.evaluate(() => dispatchEvent(new Event('pagehide')))
+    expect(await tab.state()).toMatchObject({ writtenAhead: 0 })
+  })
+
   it('it is tried again', async () => {
     const tab = await (await usedDevice()).open('missing')
     await tab.add('early')
-    await tab.shows({ lastError: 'CLIENT_OFFLINE' })
+    await tab.shows({ lastError: 'CLIENT_OFFLINE', warning: expect.stringContaining('if the browser crashes') })
     tab.serve()
-    await tab.shows({ ...synced, lastError: undefined })
+    await tab.shows({ ...synced, lastError: undefined, warning: undefined })
   })
 
   it('a first visit fails, and creates no database', async () => {
@@ -194,6 +248,18 @@ describe('if the backend cannot be loaded', () => {
       expect(await tab.state()).toMatchObject({ known: false })
     },
   )
+})
+
+it('a document can be forgotten right after it was opened and closed', async () => {
+  const tab = await (await usedDevice()).open('served')
+  await tab.shows(synced)
+  const failure = await tab.app.evaluate(async (app) => {
+    await app.doc.close()
+    await app.open().ready
+    await app.doc.close()
+    return app.failure(() => app.client.forget('notes/1'))
+  })
+  expect(failure).toBeUndefined()
 })
 
 it('works without Web Locks', async () => {

@@ -1,0 +1,67 @@
+/** Keeps the edits of open documents in `localStorage` while that is their only stored copy. */
+import type { Outgoing } from '@joinery/sync'
+import { restoreDeviceId } from '../browser/device-id.ts'
+import type { LocalWriteAhead } from '../browser/local-write-ahead.ts'
+import { onHide } from '../host.ts'
+
+interface Edits {
+  readonly scope: string
+  readonly id: string
+  readonly changes: Outgoing[]
+  /** How many are written. They have no gap: the next page could not apply edits that follow a missing one. */
+  written: number
+}
+
+export class EarlyEdits {
+  readonly #writeAhead: LocalWriteAhead
+  readonly #nodeId: string
+  readonly #documents = new Map<string, Edits>()
+  readonly #incomplete = new Set<string>()
+  readonly #endHide = onHide(() => this.#write())
+
+  constructor(writeAhead: LocalWriteAhead, nodeId: string) {
+    this.#nodeId = nodeId
+    this.#writeAhead = writeAhead
+  }
+
+  /** Whether all edits have fitted. */
+  get isComplete(): boolean {
+    return this.#incomplete.size === 0
+  }
+
+  put(scope: string, id: string, change: Outgoing): void {
+    const edits = this.#documents.get(id) ?? { scope, id, changes: [], written: 0 }
+    this.#documents.set(id, edits)
+    edits.changes.push(change)
+    this.#write()
+  }
+
+  /** The document is closed, so other tabs may take and remove its edits. */
+  release(id: string): void {
+    this.#write()
+    this.#documents.delete(id)
+  }
+
+  /** The backend has taken over, or the client is closed. */
+  close(): void {
+    this.#endHide()
+    this.#documents.clear()
+  }
+
+  #write(): void {
+    for (const edits of this.#documents.values()) {
+      const { scope, id, changes } = edits
+      const last = changes[edits.written - 1]
+      // The user or another script has cleared `localStorage`.
+      if (last !== undefined && !this.#writeAhead.has(scope, id, last)) edits.written = 0
+      // The server accepts a change only from the node that made it.
+      if (edits.written === 0) restoreDeviceId(this.#nodeId)
+      for (const change of changes.slice(edits.written)) {
+        if (!this.#writeAhead.put(scope, id, change)) break
+        edits.written += 1
+      }
+      if (edits.written < changes.length) this.#incomplete.add(id)
+      else this.#incomplete.delete(id)
+    }
+  }
+}
