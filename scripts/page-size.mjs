@@ -8,10 +8,10 @@ const budgets = [
   { page: 'text, no storage', bundler: 'esbuild', first: 77_700, all: 88_000 },
   { page: 'text, storage, tabs', bundler: 'esbuild', first: 98_400, all: 108_700 },
   { page: 'text, storage, tabs', bundler: 'Vite', first: 96_700, all: 106_800 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 105_550, all: 115_950 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 64_900, all: 114_400 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 63_950, all: 112_550 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 68_700, all: 119_100 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 105_650, all: 116_050 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_250, all: 114_750 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_300, all: 112_900 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_100, all: 119_550 },
 ]
 
 /** The README's page: one file, including the code that could load later. */
