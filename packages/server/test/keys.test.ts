@@ -31,11 +31,12 @@ describe('a key that expires', () => {
       ring.watch(() => {
         told += 1
       })
-      await vi.advanceTimersByTimeAsync(days * DAY_MS - 1)
+      // Without yielding: a repeating timer that another file left in this worker would move to the fake clock.
+      vi.advanceTimersByTime(days * DAY_MS - 1)
       expect(ring.check(key, 'acme')).toMatchObject({ verdict: 'granted', id })
       expect(ring.admits(id)).toBe(true)
       const before = told
-      await vi.advanceTimersByTimeAsync(1)
+      vi.advanceTimersByTime(1)
       expect(told).toBe(before + 1)
       expect(ring.check(key, 'acme')).toEqual({ verdict: 'unknown' })
       expect(ring.admits(id)).toBe(false)
