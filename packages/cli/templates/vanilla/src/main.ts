@@ -11,6 +11,7 @@ const find = <E extends Element>(selector: string): E => document.querySelector<
 const doc = client.open('list', schema)
 // Loads the copy in this browser, even without a connection.
 await doc.ready
+for (const control of document.querySelectorAll('[disabled]')) control.removeAttribute('disabled')
 
 // Several people can type here at the same time.
 bindText(find<HTMLInputElement>('.title'), doc, (list) => list.title)
