@@ -23,7 +23,8 @@ export const eventsBurstMax = 200
 export const eventsPerSecondMax = 100
 /**
  * Bytes of a client's own saved edits after which the server advances its position. A reconnect downloads at most this
- * much of them again. Each advance costs the client a write to its storage.
+ * much of them again, plus those whose acknowledgement was lost with the connection. Each advance costs the client a
+ * write to its storage.
  */
 export const ownEditsBytesMax = 2_048
 /** Payloads shorter than this travel as they are: deflating them costs both sides more than it saves. */
