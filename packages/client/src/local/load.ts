@@ -83,10 +83,17 @@ export async function loadReplica({ store, epoch }: OpenStorage, options: LoadOp
   }
 }
 
-/** Whether changes that an actor left behind may have to wait for others. Its next dot is unknown until they are taken. */
+/**
+ * Whether an actor has left changes behind that may not load together with the storage: one depends on others, or they
+ * are not one unbroken run. They are then taken one by one, which a document refuses for changes of its own actor.
+ */
 function mayBeUnfinished(actor: ActorId, leftBehind: readonly Uint8Array[]): boolean {
   const headers = leftBehind.map((bytes) => openChange(bytes).header)
-  return headers.some((header) => header.actor === actor) && headers.some(({ deps }) => deps.length > 0)
+  const isRun = headers.every((header, i) => {
+    const end = header.first + header.length
+    return header.actor === actor && header.deps.length === 0 && end === (headers[i + 1]?.first ?? end)
+  })
+  return !isRun && headers.some((header) => header.actor === actor)
 }
 
 /** Writes down that a document was opened, and by which actor, before that actor is used: no later epoch of the storage may use it. */

@@ -262,6 +262,26 @@ it('a document can be forgotten right after it was opened and closed', async () 
   expect(failure).toBeUndefined()
 })
 
+it.each([0, 1])('the loss of edit %i in localStorage costs no earlier edit, and none of later visits', async (lost) => {
+  const { open, database, atServer } = await usedDevice()
+  const tab = await open('missing')
+  const items = ['first', 'second', 'third']
+  const keys = new Set<string>()
+  for (const item of items) {
+    await tab.add(item)
+    const found = await tab.app.evaluate(() => Object.keys(localStorage))
+    for (const key of found) if (key.includes(database)) keys.add(key)
+  }
+  await tab.app.evaluate((_, key) => localStorage.removeItem(key), [...keys][lost]!)
+  await tab.leave()
+  const next = await open('missing')
+  await next.add('later')
+  await next.leave()
+  const expected = ['stored', ...items.slice(0, lost), 'later']
+  await (await open('served')).shows({ items: expected, connection: 'live', pending: 0 })
+  expect(await atServer()).toEqual(expected)
+})
+
 it('works without Web Locks', async () => {
   expect(await (await usedDevice({ lacksLocks: true })).atServer()).toEqual(['stored'])
 })
