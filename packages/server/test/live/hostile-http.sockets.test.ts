@@ -340,6 +340,8 @@ describe('connections', () => {
     const secure = await startServer({ limits, tls: selfSigned() })
     const handshake = open(secure.server.port)
     for (const [what, socket] of Object.entries({ trickle, upgrade, silent, handshake })) {
+      // A socket does not close while it has an unread response, such as a 408.
+      socket.resume()
       await until(() => socket.closed, what, 5_000)
     }
     clearInterval(drip)
