@@ -136,13 +136,20 @@ class History {
     this.#isDiskFlaky = false
     computer.isLocalStorageFull = false
     const sdk = random.below(2) === 0 ? today : other
+    const wasInBurst = (await computer.record()).epoch === 'ahead'
     const page = await computer.open(sdk)
     expect(lackingIn(page.doc, this.#durable), 'durable, and not shown offline').toEqual([])
     if (sdk === today) expect(lackingIn(page.doc, expected), 'not shown offline').toEqual([])
+    // Outside a burst, the released client continues the actor of edits that it could not load, and overwrites them.
+    const wouldOverwrite = sdk !== today && !wasInBurst && lackingIn(page.doc, this.#kept).length > 0
+    if (!wouldOverwrite) await this.#visit(page)
+    this.#end([])
+  }
+
+  async #visit(page: Page): Promise<void> {
     if (this.#oneIn(2)) this.#edit(page)
     if (this.#oneIn(2)) await page.doc.durable()
     if (this.#oneIn(3)) await this.#editOnline(page)
-    this.#end([])
   }
 
   async #editOnline(page: Page): Promise<void> {
