@@ -36,7 +36,7 @@ ${DESCRIPTION}
 Install it under the name \`joinery\`, and import \`joinery\`, \`joinery/client\` and so on:
 
 \`\`\`sh
-npm install joinery@npm:@joinery/web
+npm install joinery@file:/path/to/joinery-web-<version>.tgz
 \`\`\`
 
 For the server, the command and clients in Node, install \`joinery\` instead.
