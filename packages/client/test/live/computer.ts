@@ -21,6 +21,7 @@ export const schema = defineSchema({ items: list<string>() })
 export type ListDoc = OpenDoc<typeof schema.fields>
 
 export interface Page {
+  readonly sdk: Sdk
   readonly client: Client
   readonly doc: ListDoc
   /** From now on nothing that the page does has an effect. */
@@ -81,6 +82,7 @@ export class Computer {
       ...platformOf(life.signal),
     })
     const page: Page = {
+      sdk,
       client,
       doc: client.open(id, sdk.defineSchema({ items: sdk.list<string>() })),
       crash: () => {

@@ -104,7 +104,9 @@ class History {
     if (this.#oneIn(100)) line.silence()
     if (this.#oneIn(150)) computer.isLocalStorageFull = true
     if (this.#oneIn(100)) this.#isDiskFlaky = true
-    if (this.#oneIn(60) && !this.#isDiskFlaky) await computer.open(other)
+    // A released tab that leads another one never sends a change that reaches it before its dependencies.
+    const mayOpen = !this.#isDiskFlaky && pages.every(({ sdk }) => sdk === today)
+    if (this.#oneIn(60) && mayOpen) await computer.open(other)
     else if (pages.length > 1 && this.#oneIn(4)) pages[0]?.crash()
     else if (this.#oneIn(this.#quietness)) this.#push(ben, 'ben')
     else this.#edit(page)
