@@ -35,10 +35,25 @@ const showsItems = (page: Page, items: readonly string[]) =>
   expect.poll(() => itemsIn(page), { timeout: 60_000 }).toEqual(items)
 const statusIs = (page: Page, text: string) =>
   expect.poll(() => page.getByRole('status').textContent(), { timeout: 60_000 }).toBe(text)
+const warningIn = (page: Page) => page.getByRole('main').locator('[role=alert]').textContent()
 
 async function add(page: Page, item: string): Promise<void> {
   await page.getByRole('textbox', { name: 'New item' }).fill(item)
   await page.getByRole('button', { name: 'Add' }).click()
+}
+
+async function worksWithoutStorage(url: string, items: readonly string[]): Promise<void> {
+  const context = await browser.browser.newContext()
+  await context.addInitScript(() => {
+    const deny = (): never => {
+      throw new DOMException('Access is denied', 'SecurityError')
+    }
+    Object.defineProperty(globalThis, 'localStorage', { get: deny })
+    IDBFactory.prototype.open = deny
+  })
+  const page = await open(url, context)
+  await showsItems(page, items)
+  await expect.poll(() => warningIn(page)).not.toBe('')
 }
 
 async function checkAndBuild(application: Application): Promise<void> {
@@ -68,6 +83,7 @@ test.each(['react', ...(isSoak ? ['next', 'vanilla'] : [])])(
     await other?.pressSequentially(', please')
     for (const page of [ann, bo]) await showsItems(page, ['oat milk, please'])
     await statusIs(bo, 'Saved')
+    expect(await warningIn(bo)).toBe('')
 
     await interrupt(first)
     await statusIs(bo, 'Offline')
@@ -77,6 +93,7 @@ test.each(['react', ...(isSoak ? ['next', 'vanilla'] : [])])(
     await printed(second, /Local:\s+(http:\S+)/)
     for (const page of [ann, annToo, bo]) await showsItems(page, ['oat milk, please', 'bread'])
     await statusIs(bo, 'Saved')
+    await worksWithoutStorage(url, ['oat milk, please', 'bread'])
     await interrupt(second)
   },
   APPLICATION_MS,

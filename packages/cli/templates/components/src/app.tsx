@@ -90,10 +90,13 @@ function NewItem() {
 
 function Status() {
   const status = useStatus(useList())
-  const { lastError } = useStatus()
+  const { lastError, storage } = useStatus()
   return (
-    <footer role="status" data-connection={status.connection} title={lastError?.message}>
-      {describeStatus(status)}
-    </footer>
+    <>
+      <p role="alert">{storage.warning}</p>
+      <footer role="status" data-connection={status.connection} title={lastError?.message}>
+        {describeStatus(status)}
+      </footer>
+    </>
   )
 }

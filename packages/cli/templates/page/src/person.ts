@@ -5,11 +5,15 @@ const NAMES = ['Badger', 'Crane', 'Finch', 'Heron', 'Kite', 'Lynx', 'Marten', 'O
 
 /** Chosen at random at the first visit. An application with accounts would use the name of the user. */
 function readMe(): Person {
-  const known = localStorage.getItem('me')
-  if (known !== null) return JSON.parse(known)
   const name = NAMES[Math.floor(Math.random() * NAMES.length)] ?? 'Someone'
   const me = { name, colour: `hsl(${Math.floor(Math.random() * 360)} 65% 55%)` }
-  localStorage.setItem('me', JSON.stringify(me))
+  try {
+    const known = localStorage.getItem('me')
+    if (known !== null) return JSON.parse(known)
+    localStorage.setItem('me', JSON.stringify(me))
+  } catch {
+    // The storage is blocked or full, so the name lasts for this visit only.
+  }
   return me
 }
 

@@ -9,6 +9,18 @@ import { describeStatus } from './status.ts'
 const find = <E extends Element>(selector: string): E => document.querySelector<E>(selector) as E
 
 const doc = client.open('list', schema)
+
+function showStatus(): void {
+  const footer = find<HTMLElement>('footer')
+  footer.textContent = describeStatus(doc.status)
+  footer.dataset.connection = doc.status.connection
+  footer.title = client.status.lastError?.message ?? ''
+  find('[role=alert]').textContent = client.status.storage.warning ?? ''
+}
+doc.onStatus(showStatus)
+client.onStatus(showStatus)
+showStatus()
+
 // Loads the copy in this browser, even without a connection.
 await doc.ready
 for (const control of document.querySelectorAll('[disabled]')) control.removeAttribute('disabled')
@@ -35,15 +47,6 @@ function showPeople(): void {
 doc.presence.set(me)
 doc.presence.subscribe(showPeople)
 showPeople()
-
-function showStatus(): void {
-  const footer = find<HTMLElement>('footer')
-  footer.textContent = describeStatus(doc.status)
-  footer.dataset.connection = doc.status.connection
-  footer.title = client.status.lastError?.message ?? ''
-}
-doc.onStatus(showStatus)
-showStatus()
 
 find<HTMLFormElement>('form').addEventListener('submit', (event) => {
   event.preventDefault()
