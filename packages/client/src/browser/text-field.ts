@@ -1,31 +1,32 @@
 /** An input or textarea that shows a text. */
-import { applied, type Edit, editBetween } from './text-edit.ts'
+import { lineBreaks } from './line-breaks.ts'
+import { applied, type Edit } from './text-edit.ts'
 
 export type TextElement = HTMLInputElement | HTMLTextAreaElement
 
 export interface Field {
   /** The text, as the field was last told or has told. */
   readonly text: string
-  /** Both ends; undefined where a field has no selection. */
+  /** Both ends, as positions in the text; undefined where a field has no selection. */
   readonly selection: readonly number[] | undefined
   /** Shows another text, with its selection at these positions. */
   show(text: string, selection?: readonly number[]): void
-  /**
-   * What was typed since, as an edit of the text. A field has line breaks of its own: one that shows those of the text in another way
-   * brings its own with the first edit.
-   */
+  /** What was typed since, as an edit of the text. */
   typed(): Edit | undefined
 }
 
 export function fieldOf(element: TextElement, text: string): Field {
+  const breaks = lineBreaks(element.tagName !== 'INPUT')
   let shown = ''
   const field = {
     text,
-    get selection() {
+    get selection(): number[] | undefined {
       const { selectionStart, selectionEnd } = element
-      return selectionStart === null || selectionEnd === null ? undefined : [selectionStart, selectionEnd]
+      if (selectionStart === null || selectionEnd === null) return undefined
+      return [selectionStart, selectionEnd].map((at) => breaks.position(field.text, at))
     },
-    show(next: string, [first = 0, second]: readonly number[] = []) {
+    show(next: string, selection: readonly number[] = []) {
+      const [first = 0, second] = selection.map((at) => breaks.shown(next.slice(0, at)).length)
       const { selectionDirection, scrollTop } = element
       element.value = next
       field.text = next
@@ -38,7 +39,7 @@ export function fieldOf(element: TextElement, text: string): Field {
       const { value, selectionEnd } = element
       if (value === shown) return undefined
       shown = value
-      const edit = editBetween(field.text, value, selectionEnd ?? undefined)
+      const edit = breaks.edit(field.text, value, selectionEnd ?? undefined)
       if (edit) field.text = applied(field.text, edit)
       return edit
     },

@@ -434,12 +434,12 @@ describe('useText', () => {
     await fieldIs('mine theirs')
   })
 
-  it('shows line breaks of other systems, and brings its own with the first edit', async () => {
+  it('shows line breaks of other systems, and leaves them in the text', async () => {
     await elsewhere([[0, 0, 'a\r\nb\rc']])
     await fieldIs('a\nb\nc')
     await caret(3)
     await page.keyboard.type('!')
-    await notesAre('a\nb!\nc')
+    await notesAre('a\r\nb!\rc')
     expect(await field()).toMatchObject({ value: 'a\nb!\nc', start: 4 })
     await elsewhere([[0, 0, '--']])
     await fieldIs('--a\nb!\nc')
@@ -495,7 +495,7 @@ describe('useText', () => {
     await fieldIs('onetwo')
     await caret(6)
     await page.keyboard.type('!')
-    await notesAre('onetwo!')
+    await notesAre('one\ntwo!')
   })
 })
 
