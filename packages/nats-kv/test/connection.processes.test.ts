@@ -77,11 +77,13 @@ it('agents can read more data than a server buffers for one connection', async (
   const value = new Uint8Array(100_000).fill(120)
   const keys = Array.from({ length: 100 }, (_, i) => `large.${i}`)
   await Promise.all(keys.map((key) => here.put(key, value)))
-  await serve(0)
+  const first = await serve(0)
   const other = await serve(1)
   await eventually(async () => expect((await other.status()).keys).toBe(keys.length))
   expect((await there.get('large.99'))?.length).toBe(value.length)
-  expect(await Promise.all(agents.map(async (agent) => (await agent.status()).breaks))).toEqual([0, 0])
+  expect((await first.status()).breaks).toBe(0)
+  // Its streams were empty, so it could not estimate the size of messages. It requests fewer after one overflow.
+  expect((await other.status()).breaks).toBeLessThanOrEqual(1)
 })
 
 it('an agent reports rejected credentials, and continues with new ones', async () => {
