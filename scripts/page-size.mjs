@@ -7,11 +7,11 @@ import { pages } from './size/pages.mjs'
 const budgets = [
   { page: 'text, no storage', bundler: 'esbuild', first: 77_700, all: 88_000 },
   { page: 'text, storage, tabs', bundler: 'esbuild', first: 98_400, all: 108_700 },
-  { page: 'text, storage, tabs', bundler: 'Vite', first: 96_700, all: 106_800 },
-  { page: 'text, storage, tabs', bundler: 'webpack', first: 105_650, all: 116_050 },
-  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_250, all: 114_750 },
-  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_300, all: 112_900 },
-  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_100, all: 119_550 },
+  { page: 'text, storage, tabs', bundler: 'Vite', first: 96_800, all: 106_800 },
+  { page: 'text, storage, tabs', bundler: 'webpack', first: 105_750, all: 116_100 },
+  { page: 'text, storage, tabs, lazy', bundler: 'esbuild', first: 65_400, all: 114_950 },
+  { page: 'text, storage, tabs, lazy', bundler: 'Vite', first: 64_450, all: 113_100 },
+  { page: 'text, storage, tabs, lazy', bundler: 'webpack', first: 69_250, all: 119_750 },
 ]
 
 /** The README's page: one file, including the code that could load later. */

@@ -47,7 +47,8 @@ export class Documents {
   readonly #unsent = new Map<string, Unsent>()
   #isClosed = false
   #tellClosing: () => void = () => {}
-  readonly #closing = new Promise<void>((resolve) => {
+  /** Resolves when the client starts to close. */
+  readonly closing: Promise<void> = new Promise<void>((resolve) => {
     this.#tellClosing = resolve
   })
 
@@ -129,7 +130,7 @@ export class Documents {
 
   /** Ends a document once it is loaded, and so known whether it has edits to be sent. A client that closes does not wait for that. */
   async #whenLoaded(document: Document): Promise<void> {
-    if (!document.isReady) await Promise.race([loadingOf(document), this.#closing])
+    if (!document.isReady) await Promise.race([loadingOf(document), this.closing])
     return document.end()
   }
 

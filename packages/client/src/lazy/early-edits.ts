@@ -36,9 +36,14 @@ export class EarlyEdits {
     this.#write()
   }
 
+  /** Whether the next page will find these edits. */
+  has(scope: string, id: string, changes: readonly Outgoing[]): boolean {
+    this.#write()
+    return changes.every((change) => this.#writeAhead.has(scope, id, change))
+  }
+
   /** The document is closed, so other tabs may take and remove its edits. */
   release(id: string): void {
-    this.#write()
     this.#documents.delete(id)
   }
 

@@ -7,7 +7,7 @@ import { refuse } from '@joinery/http-client/common'
 import type { AccessState, SessionRefusal } from '@joinery/sync'
 import type { TabReplicaOptions } from '../browser/tab-replica.ts'
 import type { ReplicaOptions } from '../context.ts'
-import { countEdits, countForPeople } from '../local/pending-changes.ts'
+import { countEdits, countForPeople, unwritten } from '../local/pending-changes.ts'
 import type { ParkedEdit } from '../local/records.ts'
 import type { ReplicaState } from '../local/replica-state.ts'
 import { usableStorage } from '../local/usable-storage.ts'
@@ -20,6 +20,8 @@ export interface Loading {
   /** The latest attempt to load the backend. Rejects with `CLIENT_OFFLINE`. */
   readonly attempt: Promise<unknown>
   readonly storage: EarlyStorage
+  /** Resolves when the client starts to close. */
+  readonly closing: Promise<void>
 }
 
 const NONE: readonly ParkedEdit[] = []
@@ -31,6 +33,7 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
   readonly #copy: EarlyCopy<S>
   readonly #read: Promise<void>
   #next: DocReplica<S> | undefined
+  #onAdopted: (() => void) | undefined
   #isClosing = false
   #isClosed = false
 
@@ -61,8 +64,12 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
     const { shown, seed, release } = this.#copy
     const options: TabReplicaOptions<S> = { ...this.#options, seed, early: shown }
     this.#next = options.context.replica(options)
+    const adopted = (): void => {
+      release?.()
+      this.#onAdopted?.()
+    }
     if (shown === undefined) options.onChange({ origin: 'reset', patches: [] })
-    else this.#next.durable().then(release, release)
+    else this.#next.durable().then(adopted, adopted)
     return this.#next
   }
 
@@ -175,7 +182,8 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
     const copy = this.#copy
     if (copy.undurable > 0) {
       await this.durable().catch(() => {
-        // `client.status` has reported it. The edits stay in `localStorage` for the next page.
+        // `client.status` has reported it.
+        return this.#keepEdits()
       })
     }
     this.#isClosed = true
@@ -185,6 +193,17 @@ export class EarlyReplica<S extends FieldSpecs> implements DocReplica<S> {
     copy.waiters.reject(closedError())
     copy.shown?.lock.release()
     copy.release?.()
+  }
+
+  /** Edits in `localStorage` can wait for the next page. The others have to wait here for the backend. */
+  async #keepEdits(): Promise<void> {
+    const { storage, closing } = this.#loading
+    const { context, id } = this.#options
+    if (this.#next || storage.edits?.has(context.scope, id, unwritten(this.state.pending))) return
+    await new Promise<void>((resolve) => {
+      this.#onAdopted = resolve
+      void closing.then(() => this.#next ?? resolve())
+    })
   }
 
   sow(seed: Seed): void {

@@ -1,6 +1,6 @@
 /** The storage of a page until the backend is loaded: IndexedDB is only read, and edits wait in `localStorage`. */
 import type { FieldSpecs } from '@joinery/core'
-import type { ClientError } from '@joinery/http-client/common'
+import { type ClientError, refuse } from '@joinery/http-client/common'
 import { defaultIndexedDbLimits } from '@joinery/storage/indexeddb/limits'
 import { readIndexedDb, type StoreReader } from '@joinery/storage/internal/indexeddb-reader'
 import type { Store } from '@joinery/sync'
@@ -86,6 +86,7 @@ export class EarlyStorage implements BackendStorage {
   async close(): Promise<void> {
     this.isClosed = true
     this.continueIn()
+    if (this.status === FULL) refuse('CLIENT_STORAGE', 'edits that did not fit into localStorage are lost')
   }
 
   /** Fills the copy with what is stored, if that is safe. */

@@ -18,6 +18,7 @@ export class LoadingBackend implements Backend, Loading {
   readonly session: OfflineSession = new OfflineSession()
   readonly storage: EarlyStorage
   readonly key = ''
+  readonly closing: Promise<void>
   readonly #options: ClientOptions
   readonly #place: BrowserStorageOptions
   readonly #client: LiveClient
@@ -30,6 +31,7 @@ export class LoadingBackend implements Backend, Loading {
     this.#options = options
     this.#place = place
     this.#client = client
+    this.closing = client.documents.closing
     this.storage = new EarlyStorage(place, client)
     this.attempt = this.#try()
   }

@@ -45,6 +45,7 @@ export class UnwrittenUpdates {
 
   /** Returns whether all of them survive the page. */
   keep(generation: number): boolean {
+    this.#isKept &&= this.#updates.size === 0 || this.#key in this.#texts
     if (this.#isKept || this.isFull) return this.#isKept
     try {
       this.#texts.setItem(this.#key, [generation, ...[...this.#updates].map((update) => toBase64(update))].join())

@@ -11,7 +11,7 @@ import { onHide } from '../host.ts'
 import type { WriteAhead } from '../storage-provider.ts'
 import type { LocalCopy } from './local-copy.ts'
 import type { LogWriter } from './log-writer.ts'
-import type { LocalChange } from './pending-changes.ts'
+import { type LocalChange, unwritten } from './pending-changes.ts'
 import { OWN, writePosition } from './stored-log.ts'
 import type { UnwrittenUpdates } from './unwritten-updates.ts'
 
@@ -41,7 +41,7 @@ export class WriteBehind<S extends FieldSpecs> {
   readonly ahead: Set<LocalChange> = new Set()
   readonly #options: WriteBehindOptions<S>
   readonly #interim: Interim
-  readonly #endHide = onHide(() => this.#keepUpdates())
+  readonly #endHide = onHide(() => this.#keepAll())
   #burst: { isRecorded?: true } | undefined
   /** Updates and edits of the present period that would each need a commit. */
   #entries = 0
@@ -102,6 +102,15 @@ export class WriteBehind<S extends FieldSpecs> {
     this.endBurst()
     await this.#options.log.close()
     this.#endHide()
+  }
+
+  /** The user or another script may have cleared `localStorage`. */
+  #keepAll(): void {
+    const { copy } = this.#options
+    this.#keepUpdates()
+    // The edits of a new state replace those that the storage still has. The next page must not find both.
+    if (!copy.isEntering)
+      for (const change of [...this.ahead, ...unwritten(copy.state.pending)]) this.#interim.put(change)
   }
 
   #keepUpdates(): boolean {

@@ -224,6 +224,31 @@ describe('if the backend cannot be loaded', () => {
     expect(await tab.state()).toMatchObject({ writtenAhead: 0 })
   })
 
+  /** A tab that is closing its document, with an edit that is too large for `localStorage`. */
+  async function closingWithLargeEdit() {
+    const device = await usedDevice()
+    const tab = await device.open('missing')
+    await tab.add('early')
+    await tab.app.evaluate(async (app) => {
+      app.doc.change(({ items }) => items.push(...Array(101).fill('x'.repeat(10_000))))
+      void app.doc.close()
+      await app.failure(() => app.client.unsent())
+    })
+    return { ...device, tab }
+  }
+
+  it('a document with edits in memory stays until they are stored', async () => {
+    const { tab, atServer } = await closingWithLargeEdit()
+    tab.serve()
+    await expect.poll(async () => (await atServer()).length).toBe(103)
+  })
+
+  it('closing the client reports the loss of edits in memory', async () => {
+    const { tab, open } = await closingWithLargeEdit()
+    expect(await tab.app.evaluate((app) => app.failure(() => app.client.close()))).toBe('CLIENT_STORAGE')
+    await (await open('served')).shows({ ...synced, items: ['stored', 'early'] })
+  })
+
   it('it is tried again', async () => {
     const tab = await (await usedDevice()).open('missing')
     await tab.add('early')

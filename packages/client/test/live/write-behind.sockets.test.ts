@@ -92,6 +92,22 @@ it('shows uncommitted updates offline after the page was left', async () => {
   expect(itemsOf(await reopenOffline())).toEqual(['a', 'b'])
 })
 
+it.each([
+  ['in a burst', startBurst, []],
+  ['in a burst, before another edit', startBurst, ['c']],
+  ['during a commit', start, ['c']],
+])('keeps edits and updates when localStorage is cleared %s, and the page is left', async (_, begin, later) => {
+  const { doc } = await begin()
+  computer.onWrite = () => new Promise(() => {})
+  await pass(ben, doc, 'a')
+  push(doc, 'b')
+  for (const key of Object.keys(computer.localStorage)) computer.localStorage.removeItem(key)
+  for (const item of later) push(doc, item)
+  computer.leave()
+  computer.onWrite = () => {}
+  expect(itemsOf(await reopenOffline())).toEqual(['a', 'b', ...later])
+})
+
 it('shows an edit offline that depends on an uncommitted update, after a crash in the same turn', async () => {
   const { doc } = await startBurst()
   await pass(ben, doc, 'a')
