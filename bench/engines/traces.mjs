@@ -9,7 +9,7 @@ import { GapText } from './gap-text.mjs'
 import { below, letters, randomOf } from './random.mjs'
 
 /** Sequential recordings. */
-const NAMES = ['automerge-paper', 'seph-blog1', 'json-crdt-patch', 'rustcode']
+const NAMES = ['automerge-paper', 'seph-blog1', 'json-crdt-patch', 'rustcode', 'sveltecomponent']
 const GENERATED = 'generated'
 const GENERATED_EDITS = 100_000
 

@@ -80,7 +80,7 @@ took more than 15 s.
 
 ${markdown(speedTable(speeds))}
 
-Medians of CPU time, ${date}, commit ${commit}, on a shared machine with ${busy} processes that wanted to run: ${system}. Automerge compresses what it stores.
+Medians of CPU time, ${date}, commit ${commit}; ${system}, load ${busy}. Automerge compresses what it stores.
 `
 }
 

@@ -14,7 +14,7 @@ import { pack, unpack } from '../packed.mjs'
 import { edit, sequentialTrace, traceNames } from '../traces.mjs'
 
 /** Recordings of a quick run. */
-const QUICK = ['seph-blog1', 'json-crdt-patch']
+const QUICK = ['seph-blog1', 'json-crdt-patch', 'sveltecomponent']
 
 const metrics = {
   edits: 'ms',
