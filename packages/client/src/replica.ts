@@ -66,7 +66,10 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
     this.#copy.LogWriter = LogWriter
     this.#parked = new ParkedEdits(handover.copy)
     this.#subscription = new Subscription(options, handover.copy, {
-      onStatus: () => this.#checkRefusal(),
+      onStatus: () => {
+        this.#copy.waiters.wake()
+        this.#checkRefusal()
+      },
       onStored: () => {
         this.#attempts = 0
         this.#held = undefined
@@ -168,12 +171,21 @@ export class Replica<S extends FieldSpecs> implements DocReplica<S> {
   }
 
   async saved(): Promise<void> {
-    if (this.#closed) refuse('CLIENT_CLOSED', 'the document was closed')
+    if (this.#copy.left.length > 0) await this.#takeLeftBehind()
+    if (this.#closed) throw closedError()
     const { behind, log } = this.#copy
     behind?.endBurst()
     // What is saved is on the device, too.
     await Promise.all([this.#copy.saved(), behind?.ahead.size && log?.flush()])
     this.#copy.waiters.report(this.#parked.parked[0])
+  }
+
+  /** Edits that pages left behind are not pending while they depend on changes that only the server has. */
+  async #takeLeftBehind(): Promise<void> {
+    const copy = this.#copy
+    while (!this.isLive && !this.refusal && !this.#closed) await copy.waiters.untilWoken()
+    if (copy.isEntering) await copy.log?.flush()
+    if (!this.#closed) copy.takeLeftBehind()
   }
 
   async durable(): Promise<void> {

@@ -6,8 +6,8 @@ import { NODES_PREFIX } from '../local/records.ts'
 
 const SEARCH_MS_MAX = 3_000
 
-/** The keys of the names that `deviceId` has returned. */
-const keys = new Map<string, string>()
+/** The names that `deviceId` has returned. */
+const namesByKey = new Map<string, string>()
 
 /**
  * For `createClient({ nodeId })`: drawn at the first visit and stored in `localStorage`, for all tabs. A browser without it is a new
@@ -34,18 +34,13 @@ export async function deviceId(key = 'joinery-device'): Promise<string> {
   // Two tabs may make the first visit at once. Pages that are not served securely have no locks.
   const { locks } = navigator as { readonly locks?: LockManager }
   const name = (await locks?.request(key, read).catch(read)) ?? (await read())
-  keys.set(name, key)
+  namesByKey.set(key, name)
   return name
 }
 
-/** Stores a name from `deviceId` again after `localStorage` was cleared. */
-export function restoreDeviceId(name: string): void {
-  const key = keys.get(name)
-  try {
-    if (key !== undefined) localStorage[key] ??= name
-  } catch {
-    // There is no room, so there is none for the edits that need the name either.
-  }
+/** Stores the names from `deviceId` again after `localStorage` was cleared. Throws if there is no room. */
+export function restoreDeviceIds(): void {
+  for (const [key, name] of namesByKey) localStorage[key] ??= name
 }
 
 /** The one drawn name that a storage has and `localStorage` has lost, as through `clear()` or a crash. */

@@ -3,6 +3,7 @@ import { type ActorId, openChange } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
 import { nameOf } from '../local/pending-changes.ts'
 import type { WriteAhead } from '../storage-provider.ts'
+import { restoreDeviceIds } from './device-id.ts'
 
 /** Larger changes go to the storage only: writing one as text takes milliseconds, and there is room for a few. */
 const CHANGE_BYTES_MAX = 1_000_000
@@ -34,6 +35,8 @@ export function localWriteAhead(
     put(tenant, id, own) {
       if (own.bytes.length > CHANGE_BYTES_MAX) return false
       try {
+        // The server accepts a change only from the node that made it.
+        restoreDeviceIds()
         texts.setItem(of(tenant, id) + nameOf(own), toBase64(own.bytes))
         return true
       } catch {

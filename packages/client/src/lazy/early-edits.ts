@@ -1,6 +1,5 @@
 /** Keeps the edits of open documents in `localStorage` while that is their only stored copy. */
 import type { Outgoing } from '@joinery/sync'
-import { restoreDeviceId } from '../browser/device-id.ts'
 import type { LocalWriteAhead } from '../browser/local-write-ahead.ts'
 import { onHide } from '../host.ts'
 
@@ -14,13 +13,11 @@ interface Edits {
 
 export class EarlyEdits {
   readonly #writeAhead: LocalWriteAhead
-  readonly #nodeId: string
   readonly #documents = new Map<string, Edits>()
   readonly #incomplete = new Set<string>()
   readonly #endHide = onHide(() => this.#write())
 
-  constructor(writeAhead: LocalWriteAhead, nodeId: string) {
-    this.#nodeId = nodeId
+  constructor(writeAhead: LocalWriteAhead) {
     this.#writeAhead = writeAhead
   }
 
@@ -59,8 +56,6 @@ export class EarlyEdits {
       const last = changes[edits.written - 1]
       // The user or another script has cleared `localStorage`.
       if (last !== undefined && !this.#writeAhead.has(scope, id, last)) edits.written = 0
-      // The server accepts a change only from the node that made it.
-      if (edits.written === 0) restoreDeviceId(this.#nodeId)
       for (const change of changes.slice(edits.written)) {
         if (!this.#writeAhead.put(scope, id, change)) break
         edits.written += 1

@@ -58,7 +58,7 @@ export class EarlyStorage implements BackendStorage {
     const locks = new TabLocks(place.name, own.locks)
     const writeAhead = localWriteAhead(place.name, (actor) => locks.isFree(`actor/${actor}`))
     if (writeAhead === undefined) return
-    const edits = new EarlyEdits(writeAhead, client.context.nodeId)
+    const edits = new EarlyEdits(writeAhead)
     void this.#next.then(() => edits.close())
     this.edits = edits
     this.writeAhead = { ...writeAhead, put: (...args) => edits.put(...args) }

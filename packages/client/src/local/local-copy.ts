@@ -68,7 +68,7 @@ export class LocalCopy<S extends FieldSpecs> {
   /** The state before, until the present one is written. */
   #before: ReplicaState<S> | undefined
   /** Changes that pages left behind, and that depend on changes of another tab or of the server that are not here yet. */
-  #left: readonly Uint8Array[] = []
+  left: readonly Uint8Array[] = []
   /** Whether the change that is being applied was made in another tab. */
   #isTaking = false
   #made = 0
@@ -179,7 +179,7 @@ export class LocalCopy<S extends FieldSpecs> {
     this.enter(state)
     this.#open(loaded)
     for (const change of late) this.#write(change)
-    this.#left = []
+    this.left = []
     this.takeLeftBehind(leftBehind)
     this.behind?.recover()
     const { id, context } = this.#options
@@ -360,8 +360,8 @@ export class LocalCopy<S extends FieldSpecs> {
 
   /** Takes what pages left behind when they ended. Changes whose dependencies are missing are tried after each write. */
   takeLeftBehind(left: readonly Uint8Array[] = []): void {
-    const all = [...this.#left, ...left]
-    this.#left = all.filter((bytes) => {
+    const all = [...this.left, ...left]
+    this.left = all.filter((bytes) => {
       try {
         return this.isEntering || !this.take(bytes)
       } catch (error) {
@@ -370,7 +370,7 @@ export class LocalCopy<S extends FieldSpecs> {
         throw error
       }
     })
-    if (this.#left.length < all.length) this.takeLeftBehind()
+    if (this.left.length < all.length) this.takeLeftBehind()
   }
 
   /** Throws `CLIENT_READ_ONLY`, `CLIENT_QUEUE_FULL`. */

@@ -19,6 +19,15 @@ export class SaveWaiters {
     return new Promise((resolve, reject) => this.#waiting.push({ order, resolve, reject }))
   }
 
+  /** For a caller that does not know its change yet. It is rejected with the others. */
+  untilWoken(): Promise<void> {
+    return this.until(-1)
+  }
+
+  wake(): void {
+    this.settle(0)
+  }
+
   /** @param oldest the oldest change that is not stored; by default all are. */
   settle(oldest: number = Number.POSITIVE_INFINITY): void {
     const done = this.#waiting.filter(({ order }) => order < oldest)

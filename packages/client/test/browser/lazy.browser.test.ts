@@ -307,6 +307,36 @@ it.each([0, 1])('the loss of edit %i in localStorage costs no earlier edit, and 
   expect(await atServer()).toEqual(expected)
 })
 
+it('an edit after localStorage was cleared restores the name of its device', async () => {
+  const tab = await (await usedDevice()).open('served')
+  await tab.shows(synced)
+  const name = await tab.app.evaluate(async (app) => {
+    localStorage.setItem('node', 'device')
+    await app.deviceId('node')
+    localStorage.clear()
+    app.add('next')
+    return localStorage.getItem('node')
+  })
+  expect(name).toBe('device')
+})
+
+it.each([[[]], [['next']]])('saved() waits for edits whose stored document was deleted, and for %j', async (more) => {
+  const { tab, open, line, database } = await editedEarly()
+  await tab.app.evaluate(
+    (_, name) => new Promise((resolve) => indexedDB.deleteDatabase(name).addEventListener('success', resolve)),
+    database,
+  )
+  await tab.leave()
+  line.cut()
+  const next = await open('served')
+  await next.ready()
+  for (const item of more) await next.add(item)
+  const waiting = await next.app.evaluateHandle((app) => ({ state: app.doc.saved().then(() => app.state()) }))
+  line.restore()
+  const items = expect.arrayContaining(['stored', 'early', ...more])
+  expect(await waiting.evaluate(({ state }) => state)).toMatchObject({ items, pending: 0 })
+})
+
 it('works without Web Locks', async () => {
   expect(await (await usedDevice({ lacksLocks: true })).atServer()).toEqual(['stored'])
 })
