@@ -22,12 +22,12 @@ import { type Entry, Table } from './query/table.ts'
 import { ShardDocuments } from './shard-documents.ts'
 
 export interface CatalogOptions extends NodeOptions {
-  /** Fields of the metadata with an index. Default: `indexedByDefault`. */
+  /** The metadata fields to index. Default: `indexedByDefault`. */
   readonly indexed?: readonly string[]
   readonly catalog?: Partial<CatalogLimits>
   /**
-   * Resolve as soon as queries are answered, and read documents only when they are needed. `explain`, `lastWrite`, `conflicts` and `deltas`
-   * throw `OVERLOADED` before `catalogLoaded`. Default: false.
+   * Resolve as soon as queries can be served, and load documents on demand. `explain`, `lastWrite`, `conflicts` and
+   * `deltas` throw `OVERLOADED` until `catalogLoaded` resolves. Default: false.
    */
   readonly early?: boolean
 }
@@ -64,9 +64,12 @@ interface PageOptions {
 export interface Catalog {
   readonly node: JoineryNode
   readonly limits: CatalogLimits
-  /** Adds an entry, or updates the metadata of an existing one. Resolves when the change is durable. Throws `ID_INVALID`, `CATALOG_METADATA_INVALID`. */
+  /**
+   * Adds an entry, or updates the metadata of an existing one. Resolves when the change is durable. Throws
+   * `ID_INVALID`, `CATALOG_METADATA_INVALID`.
+   */
   add(entry: EntryKey, metadata?: unknown): Promise<Written>
-  /** Writes fields of an existing entry. Throws as `add`, and `CATALOG_NOT_FOUND`. */
+  /** Writes fields of an existing entry. Throws the same errors as `add`, and `CATALOG_NOT_FOUND`. */
   update(entry: EntryKey, metadata: unknown): Promise<Written>
   /** Removes an entry. Concurrent updates of other nodes survive. Throws `CATALOG_NOT_FOUND`. */
   remove(entry: EntryKey): Promise<Written>
@@ -75,7 +78,7 @@ export interface Catalog {
   explain(entry: EntryKey): Explanation
   /** Throws `CATALOG_NOT_FOUND`. */
   lastWrite(entry: EntryKey): LastWrite
-  /** Lists entries with concurrent writes; the next write to a field ends its conflict. Throws `CATALOG_CURSOR_INVALID`. */
+  /** Lists entries with concurrent writes that no later write has replaced. Throws `CATALOG_CURSOR_INVALID`. */
   conflicts(options?: PageOptions): ConflictPage
   /** Throws `CATALOG_QUERY_INVALID`, `CATALOG_CURSOR_INVALID`. */
   query(request: QueryRequest): QueryPage
@@ -85,7 +88,7 @@ export interface Catalog {
   apply(deltas: readonly unknown[]): Promise<Applied>
   /** Acknowledges deltas. Returns the number of acknowledged changes. Throws `CATALOG_VERSION_UNKNOWN`. */
   clear(consumer: string, clearing: Clearing): Promise<number>
-  /** Calls the listener after each change. Returns a function that stops it. Listeners must not throw. */
+  /** Calls the listener after each change. Returns an unsubscribe function. Listeners must not throw. */
   subscribe(listener: (news: CatalogNews) => void): () => void
   status(): CatalogStatus
   /** The version hash of each shard with data: shards with equal hashes are equal. */
@@ -98,19 +101,17 @@ const DOCUMENTS_LOADED_MAX = 2 * shards.length
 
 const documentsOf = new WeakMap<Catalog, ShardDocuments>()
 
-/**
- * Resolves once the documents of these entries are read, by default all. Only a catalog that was started with `early` may still have to.
- */
+/** Loads the documents of the given entries (default: all). Needed only if the catalog was started with `early`. */
 export async function catalogLoaded(catalog: Catalog, entries?: readonly EntryKey[]): Promise<void> {
   await documentsOf.get(catalog)?.load(entries && new Set(entries.map(shardOf)))
 }
 
-/** The same for the documents with concurrent writes, which are all that `conflicts` needs. */
+/** Loads the documents that contain concurrent writes, the only ones that `conflicts` needs. */
 export async function conflictsLoaded(catalog: Catalog): Promise<void> {
   await documentsOf.get(catalog)?.loadContested()
 }
 
-/** Starts the node and reads all entries. Throws as `startNode`. */
+/** Starts the node and loads all entries. Throws the same errors as `startNode`. */
 export async function startCatalog(options: CatalogOptions): Promise<Catalog> {
   const { indexed = indexedByDefault, catalog, replication, early = false, ...rest } = options
   const limits = { ...catalogLimits, ...catalog }

@@ -1,46 +1,46 @@
-/** The limits of the catalog: name with its unit last, default, reason. They apply to requests, never to changes of peers. */
+/** Default catalog limits. They apply to requests, never to changes replicated from peers. */
 import type { HttpLimits } from '@joinery/http'
 import { queryLimits } from '@joinery/query'
 
 const ownLimits = {
-  /** The id of an entry. Together with the name of a field it forms a key, which can have 1,024 bytes. */
+  /** Maximum size of an entry id. The id and a field name together form a key, which is limited to 1,024 bytes. */
   idBytesMax: 512,
-  /** The name of a field of the metadata. */
+  /** Maximum size of a metadata field name. */
   fieldNameBytesMax: 256,
-  /** Fields in one request. */
+  /** Maximum metadata fields in one request. */
   fieldsMax: 256,
-  /** Metadata in one request, as JSON. A change must fit into one message between nodes. */
+  /** Maximum JSON size of the metadata in one request. A change must fit into one message between nodes. */
   metadataBytesMax: 131_072,
-  /** Names in the `fields` parameter. */
+  /** Maximum names in the `fields` parameter. */
   queryFieldsMax: 64,
-  /** Indexed fields. Each takes memory for every entry and time for every write. */
+  /** Maximum indexed fields. Each index costs memory for every entry and time for every write. */
   indexesMax: 32,
-  /** Deltas in one response. */
+  /** Maximum deltas in one response. */
   deltasPageMax: 1_000,
-  /** The same by default. */
+  /** Default number of deltas in one response. */
   deltasPageDefault: 100,
-  /** Bytes of changes in one response. The first change is returned whatever its size. */
+  /** Maximum size of the changes in one response. The first change is returned whatever its size. */
   deltasPageBytesMax: 4_194_304,
-  /** Deltas in one request. */
+  /** Maximum deltas in one request. */
   deltasPostMax: 1_000,
-  /** The change or state in one delta. A state is one of the 256 shards of the catalog. */
+  /** Maximum size of the change or state in one delta. A state holds one of the catalog's 256 shards. */
   deltaBytesMax: 16_777_216,
-  /** Authors in one shard. Each takes an entry in the version vector, and forged deltas could name any number of them. */
+  /** Maximum authors per shard. Each adds a version vector entry, and forged deltas could name any number. */
   authorsMax: 4_096,
-  /** Consumers of deltas. Beyond it, the least recently active one is forgotten, and gets all deltas again if it returns. */
+  /** Maximum delta consumers. The least recently active is evicted, and gets all deltas again if it comes back. */
   consumersMax: 1_000,
-  /** Versions that a consumer can still acknowledge. Beyond it, the oldest is forgotten, and its deltas are returned again. */
+  /** Maximum unacknowledged pages per consumer. The oldest is dropped, and its deltas are returned again. */
   consumerVersionsMax: 100,
-  /** Names of changes in one acknowledgement. */
+  /** Maximum change names in one acknowledgement. */
   clearListMax: 10_000,
 } as const
 
-/** Those of queries, and its own. */
+/** The query limits combined with the catalog's own limits. */
 export const catalogLimits: typeof queryLimits & typeof ownLimits = { ...queryLimits, ...ownLimits }
 
 export type CatalogLimits = { readonly [Name in keyof typeof catalogLimits]: number }
 
-/** HTTP limits that differ from the defaults: a delta with a state is larger than any value, and requests carry many deltas. */
+/** Raised HTTP limits: a state delta is larger than any single value, and one request can carry many deltas. */
 export const catalogHttpLimits: Pick<
   HttpLimits,
   'bodyBytesMax' | 'bodiesBufferedBytesMax' | 'bodiesBufferedTenantBytesMax'

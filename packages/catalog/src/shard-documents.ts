@@ -1,6 +1,6 @@
 /**
- * The documents of the shards. Their changes are applied to the table of entries. A shard with a stored index needs no document for queries:
- * it is read later, or when it is needed. For each document, this also records which changes of this node are durable.
+ * Manages the shard documents, applies their changes to the entry table, and tracks which local changes are durable. A
+ * shard with a stored index can serve queries without its document, which is then loaded lazily.
  */
 import { isSameJson, type JsonValue, type Patch, type SchemaDoc, type VersionVector } from '@joinery/core'
 import { type DocumentEvent, type JoineryNode, NodeError } from '@joinery/node'
@@ -25,7 +25,7 @@ interface OpenDocument extends ShardDocument {
   ownDurable: number
 }
 
-/** Shards that are read at the same time at the start. */
+/** Maximum number of shards loaded concurrently. */
 const READS_MAX = 8
 
 export class ShardDocuments {
@@ -34,9 +34,9 @@ export class ShardDocuments {
   readonly #indexer: Indexer
   readonly #onChange: Listener
   readonly #documents = new Map<Shard, OpenDocument>()
-  /** Documents that were not read yet, because the table was filled from their stored index. */
+  /** Documents that have not been loaded yet, because the table was filled from their stored index. */
   readonly #unread = new Map<Shard, IndexedDocument>()
-  /** Documents that are being read again: the table may differ from them. */
+  /** Shards whose document is being reloaded, so the table may be out of sync with it. */
   readonly #reading = new Set<Shard>()
   #isStarted = false
 
@@ -47,7 +47,7 @@ export class ShardDocuments {
     this.#onChange = onChange
   }
 
-  /** Fills the table: from the stored indexes, and where they are missing or out of date, from the documents. */
+  /** Fills the table from the stored indexes, falling back to the document if an index is missing or stale. */
   async start(): Promise<void> {
     for (const shard of shards) this.#node.watch(documentOf(shard), (event) => this.#handle(shard, event))
     const documents = new Set(this.#node.documents())
@@ -66,12 +66,12 @@ export class ShardDocuments {
     await severalAtOnce(all, (shard) => this.#read(shard))
   }
 
-  /** Reads the documents that were not needed so far. */
+  /** Loads the given shards' documents, unless they are already loaded. */
   async load(wanted: Iterable<Shard> = shards): Promise<void> {
     await this.#readAll([...wanted].filter((shard) => this.#unread.has(shard)))
   }
 
-  /** Undefined for a shard without entries. Throws `OVERLOADED` if its document was not read yet. */
+  /** Returns a shard's document, or undefined if it has none. Throws `OVERLOADED` if it is not loaded yet. */
   get(shard: Shard): ShardDocument | undefined {
     const document = this.#documents.get(shard)
     if (document === undefined && this.#unread.has(shard)) {
@@ -85,7 +85,7 @@ export class ShardDocuments {
     await this.#readAll([...this.#unread].filter(([, { isContested }]) => isContested).map(([shard]) => shard))
   }
 
-  /** Undefined for a document that is known to have no concurrent writes. Throws as `get`. */
+  /** Like `get`, but returns undefined for an unloaded document whose index records no concurrent writes. */
   getContested(shard: Shard): SchemaDoc | undefined {
     return this.#unread.get(shard)?.isContested === false ? undefined : this.get(shard)?.doc
   }
@@ -104,7 +104,7 @@ export class ShardDocuments {
   #describe(shard: Shard): IndexedDocument | undefined {
     const [doc, version] = [this.#documents.get(shard)?.doc, this.#hashOf(shard)]
     if (this.#reading.has(shard)) {
-      // The last attempt may have failed.
+      // Retry, because the previous read may have failed.
       this.#readAgain(shard)
       return undefined
     }
@@ -112,7 +112,7 @@ export class ShardDocuments {
     return { version, isContested: contestedIn(doc).length > 0 }
   }
 
-  /** @param counter the last durable change of this node. */
+  /** Records that this node's changes in a shard are durable up to `counter`. */
   setDurable(shard: Shard, counter: number): void {
     const document = this.#documents.get(shard)
     if (document !== undefined) document.ownDurable = Math.max(document.ownDurable, counter)
@@ -133,7 +133,7 @@ export class ShardDocuments {
 
   #readAgain(shard: Shard): void {
     this.#read(shard).catch(() => {
-      // A node that is busy with writes refuses reads, too. The indexer calls `#describe`, which tries again.
+      // A node overloaded with writes also rejects reads. The indexer will call `#describe`, which retries.
       this.#indexer.changed(shard)
     })
   }
@@ -156,7 +156,7 @@ export class ShardDocuments {
       if (isMissing || this.#unread.has(shard)) this.#close(shard)
       return
     }
-    // Submitting nothing resolves once all changes known so far are durable.
+    // An empty submit waits until all changes known so far are durable.
     await this.#node.submit(document, [])
     this.setDurable(shard, known)
   }
@@ -188,7 +188,7 @@ export class ShardDocuments {
     if (changed.length > 0) this.#onChange(changed, origin)
   }
 
-  /** What has to change in the table, so that it agrees with a document. */
+  /** Returns the row changes that bring the table in sync with a document. */
   #differences(shard: Shard, doc: SchemaDoc | undefined): RowChange[] {
     const rows = doc === undefined ? [] : rowsOf(doc)
     const known = new Map(Array.from(this.#table.entries(shard), (entry) => [rowName({ ...entry, field: '' }), entry]))

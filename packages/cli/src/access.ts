@@ -9,7 +9,7 @@ import { row } from './printable.ts'
 export interface AccessOptions {
   readonly url: string
   readonly tenant: string
-  /** Only from the environment: other users of the machine can read command lines. */
+  /** The API key. Read only from the environment, because other users of the machine can see command lines. */
   readonly key: string | undefined
   readonly json: boolean
 }
@@ -84,7 +84,7 @@ function print({ rules }: Rules, { json }: AccessOptions, stdout: Environment['s
   }
 }
 
-/** A request to the server, whose refusal becomes an error of the command. */
+/** Sends a request to the server and converts an error response into a `UsageError`. */
 export async function askServer<A>(
   { url, tenant, key }: AccessOptions,
   request: (api: HostApi, headers: Readonly<Record<string, string>>) => Promise<A>,

@@ -34,7 +34,7 @@ function faultsOf(files: readonly Checked[]): string[] {
   return [`the files do not form one chain: no file precedes ${names(firsts)}, and none follows ${names(lasts)}`]
 }
 
-/** The files with which chains begin and end. Empty files belong to none. */
+/** Returns the first and last files of each hash chain, ignoring empty files. */
 function endsOf(files: readonly Checked[]): Record<'firsts' | 'lasts', readonly Checked[]> {
   const filled = files.filter(({ lines }) => lines > 0)
   return {

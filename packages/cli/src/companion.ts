@@ -1,4 +1,4 @@
-/** The command that `joinery dev` runs next to the server, such as a dev server for the page. Both end together. */
+/** The child process that `joinery dev` runs with the server, such as Vite. When either exits, both stop. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -6,9 +6,9 @@ import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
 
 export interface Companion {
-  /** Resolves with its exit status. */
+  /** Resolves with the child's exit status. */
   readonly ended: Promise<number>
-  /** Asks it to stop, and resolves once it has. */
+  /** Sends SIGTERM (SIGKILL after a timeout), and resolves once the child has exited. */
   stop(): Promise<void>
 }
 

@@ -1,6 +1,6 @@
 /**
- * Messages for the errors that users can do something about: what is wrong, and what to do. Loaded only after a failure, since it imports
- * the errors of all packages.
+ * Formats actionable errors as a message plus advice. Loaded only after a failure, because it imports the error classes
+ * of all packages.
  */
 import { Refusal, StartError } from '@joinery/http'
 import { NatsKvError } from '@joinery/nats-kv/errors'

@@ -3,7 +3,7 @@ import type { Command } from 'commander'
 import type { Environment } from './environment.ts'
 import { type LogLevel, logLevel, logLevels } from './options.ts'
 
-/** Any free port: the command finds it in JOINERY_URL. */
+/** Port 0 picks a free port. The child command receives the address in JOINERY_URL. */
 const ADDRESS = '127.0.0.1:0'
 const STORE = 'sqlite:.joinery/dev.sqlite'
 

@@ -9,7 +9,7 @@ import { printable } from './printable.ts'
 export interface ServerOptions {
   readonly url: string
   readonly tenant: string
-  /** Only from the environment: other users of the machine can read command lines. */
+  /** Read only from the environment, because other users of the machine can see command lines. */
   readonly apiKey: string | undefined
   /** Print JSON lines instead of text. */
   readonly json: boolean
@@ -28,7 +28,7 @@ interface LoggedOperation {
   readonly op: unknown
 }
 
-/** The server answers a long poll after 30 s at the latest. Without an answer after this time, the connection is lost. */
+/** Long-poll timeout. The server responds within 30 s, so this much silence means the connection is lost. */
 const POLL_MS_MAX = 60_000
 
 /** Lists the documents whose ids start with a prefix. */
@@ -96,7 +96,7 @@ function pathOf(id: string): string {
   return `/v1/docs/${encodeURIComponent(id)}`
 }
 
-/** As inside a JSON string. */
+/** Escapes text like a JSON string, without the surrounding quotes. */
 function escaped(text: string): string {
   return printable(JSON.stringify(text).slice(1, -1))
 }

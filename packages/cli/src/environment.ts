@@ -1,4 +1,4 @@
-/** Everything that the commands use of the platform. It is passed to them, so that tests can replace it. */
+/** The platform services that commands use, injected so that tests can replace them. */
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { type Output, outputOver } from './output.ts'
@@ -15,7 +15,7 @@ export interface Environment {
   readonly nowMs: () => number
   /** Calls the handler on every SIGTERM and SIGINT. */
   readonly onSignal: (handle: (signal: NodeJS.Signals) => void) => void
-  /** From now on, the command fails if the reader of its output leaves. */
+  /** Makes the command fail if its output pipe is closed early. */
   readonly requireReader?: () => void
   readonly exit: (code: number) => void
   readonly version: string
@@ -41,7 +41,7 @@ export function systemEnvironment(): Environment {
   }
 }
 
-/** A reader such as `head` closes the pipe when it has enough, which is no error if the output is all that the command does. */
+/** Exits on an output error. A pipe closed by a reader such as `head` is a success unless `needsReader` is set. */
 function endOnFailure(error: NodeJS.ErrnoException, needsReader: boolean): void {
   if (error.code === 'EPIPE' && !needsReader) process.exit(0)
   process.stderr.write(`joinery: the output could not be written: ${error.message}\n`)

@@ -1,16 +1,16 @@
-/** What commands do about a store that does not exist: refuse it, create it, or warn. */
+/** Ways to open a store that may not exist: fail, create it, or warn. */
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { formatStoreUrl, openStore, type StoreUrl, storePath } from '@joinery/storage/url'
 import { type Store, StoreError } from '@joinery/sync'
 import { UsageError } from './failure.ts'
 import type { Output } from './output.ts'
 
-/** Whether opening an embedded store would create it. For a database, opening checks this itself. */
+/** Returns whether an embedded store does not exist yet. Always false for PostgreSQL, which is checked on open. */
 export function isMissing(url: StoreUrl): boolean {
   return (url.kind === 'sqlite' && isNewFile(url.path)) || (url.kind === 'leveldb' && isNewDirectory(url.path))
 }
 
-/** The paths that the process with a store may know it by: the given one, and the one without symbolic links. */
+/** Returns the paths under which another process may have opened the store: as given, and with symlinks resolved. */
 export function pathsOf(url: StoreUrl): string[] {
   const path = storePath(url)
   if (path === undefined) return []
@@ -55,7 +55,7 @@ export async function openIfPresent(url: StoreUrl): Promise<Store | undefined> {
   }
 }
 
-/** If other files of a store are there, the store is damaged: opening it reports that. */
+/** An empty or missing file with a leftover fence or WAL file is a damaged store, not a new one. */
 function isNewFile(path: string): boolean {
   const isEmpty = !existsSync(path) || statSync(path).size === 0
   return isEmpty && !existsSync(`${path}.fence`) && !existsSync(`${path}-wal`)

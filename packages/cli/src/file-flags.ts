@@ -1,17 +1,17 @@
-/** Where the server keeps files of documents, how long, and how many. */
+/** Options for document files: location, retention and size limits. */
 import type { FileLimits } from '@joinery/server'
 import type { Command } from 'commander'
 import { defined, wholeNumber } from './options.ts'
 
 export interface FileFlags {
-  /** Beside the store by default. */
+  /** The file storage URL. Default: next to the store. */
   readonly files?: string
   readonly keepFiles?: number
   readonly largestFile?: number
   readonly tenantFiles?: number
 }
 
-/** The values of `fileLimits`, whose module is not loaded for the help text alone. */
+/** Duplicates the defaults in `fileLimits`, to avoid loading that module just for the help text. */
 const [KEPT_DAYS, LARGEST_MIB, TENANT_MIB] = [30, 100, 10_240]
 const DAY_MS = 86_400_000
 const MIB = 1_048_576

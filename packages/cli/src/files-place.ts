@@ -12,7 +12,7 @@ interface ServedFiles extends Pick<Environment, 'variables'> {
   readonly logger: Pick<Logger, 'warn'>
 }
 
-/** Warns if there are files in another place, where the server no longer looks: after a restore, for example. */
+/** Records the file location. Warns if files remain in the previous location, for example after a restore. */
 export async function rememberFilesPlace(
   store: Store,
   { url, filesUrl, logger, variables }: ServedFiles,
@@ -32,7 +32,7 @@ export async function rememberFilesPlace(
   await setFilesPlace(store, place === usual ? undefined : place)
 }
 
-/** True if the place cannot be read. */
+/** Returns true if the location contains files or cannot be read. */
 export async function mayHaveFiles(place: string, variables: Environment['variables']): Promise<boolean> {
   try {
     const files = await openFileStore(parseFilesUrl(place), variables)
@@ -42,7 +42,7 @@ export async function mayHaveFiles(place: string, variables: Environment['variab
       await files.close()
     }
   } catch {
-    // Callers report a place that may have files, which covers one that cannot be read.
+    // Assume that an unreadable location has files, so that callers report it.
     return true
   }
 }

@@ -5,7 +5,7 @@ import { UsageError } from './failure.ts'
 export interface HostTarget {
   readonly url: string
   readonly key: string | undefined
-  /** Advice for the user if no host answers. */
+  /** Advice to show if the host is unreachable. */
   readonly advice: string
 }
 
@@ -22,8 +22,8 @@ export interface HostApi {
   get<T>(path: string, query?: Readonly<Record<string, string | undefined>>, headers?: Headers): Promise<T>
   send<T>(method: 'PUT' | 'POST' | 'DELETE', path: string, body?: object, headers?: Headers): Promise<T>
   /**
-   * Server-Sent Events until the signal aborts. Throws if the host ends the stream or sends nothing for `silentMs`, 40 s by default: hosts
-   * send a keep-alive comment every 15 s.
+   * Yields Server-Sent Events until the signal aborts. Throws if the host ends the stream or is silent for `silentMs`
+   * (default 40 s; hosts send a keep-alive comment every 15 s).
    */
   events(path: string, signal: AbortSignal, silentMs?: number): AsyncIterable<HostEvent>
 }
@@ -97,14 +97,14 @@ export function hostApi({ url, key, advice }: HostTarget): HostApi {
   }
 }
 
-/** The error of a host. Gateways may answer in JSON as well, so the type of the problem decides whether it came from a host. */
+/** Parses an error response. Gateways may also return JSON, so the problem `type` identifies Joinery's errors. */
 export async function refusalIn(response: Response, advice: string): Promise<HostRefusal | UsageError> {
   const problem = ((await bodyOf(response)) ?? {}) as HostRefusal & Record<'type' | 'detail', string>
   const { code, type } = problem
   return type === `urn:joinery:error:${code}` ? new HostRefusal(problem) : foreignAnswer(response, advice)
 }
 
-/** The response of a host. Throws `UsageError` if something else answered, for example a proxy with a login page. */
+/** Parses a JSON response. Throws `UsageError` for anything else, such as a proxy's login page. */
 export async function jsonIn<T>(response: Response, advice: string): Promise<T> {
   const isJson = /^application\/json\b/.test(response.headers.get('content-type') ?? '')
   const answer = isJson ? await bodyOf(response) : undefined
@@ -114,7 +114,7 @@ export async function jsonIn<T>(response: Response, advice: string): Promise<T> 
 
 function bodyOf(response: Response): Promise<unknown> {
   return response.json().catch(() => {
-    // Not the JSON of a host, which callers report with the address and the status.
+    // Not valid JSON. Callers report this with the address and the status.
     return undefined
   })
 }
@@ -133,7 +133,7 @@ async function reach(target: string, advice: string, init: RequestInit): Promise
   }
 }
 
-/** Aborts when nothing arrives for too long: a lost connection does not report itself. */
+/** Passes chunks through and aborts after `silentMs` without data, to detect silently dropped connections. */
 async function* watched(
   chunks: AsyncIterable<Uint8Array>,
   silence: AbortController,

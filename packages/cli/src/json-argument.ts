@@ -1,9 +1,9 @@
-/** JSON given as an argument. */
+/** Parses JSON command-line arguments. */
 import { InexactNumberError, type MayBeRounded, parseExactJson } from '@joinery/sync/exact-json'
 import { UsageError } from './failure.ts'
 
 export interface JsonArgument {
-  /** The message if the argument is no JSON object. */
+  /** The error message to show if the argument is not a JSON object. */
   readonly rule: string
   /** An example of a correct argument. */
   readonly advice: string

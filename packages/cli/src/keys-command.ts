@@ -9,7 +9,7 @@ import { choice, collect, durationMs } from './options.ts'
 
 const TENANT_BYTES_MAX = 128
 const NAME_BYTES_MAX = 256
-/** `roles` of `@joinery/sync`, which is not loaded for the help text alone. */
+/** Duplicates `roles` from `@joinery/sync`, to avoid loading that package just for the help text. */
 const ROLES = ['none', 'reader', 'commenter', 'writer', 'owner'] as const satisfies readonly Role[]
 const PATTERN_BYTES_MAX = 256
 const PATTERNS_MAX = 100
@@ -65,7 +65,7 @@ function tenantIn({ tenant }: CreateFlags): string {
   throw new UsageError('whose key it is was not said', 'Use --tenant with the tenant, or --operator for the console.')
 }
 
-/** Keys of operators belong to no tenant, and have only a time at which they end. */
+/** Returns the empty tenant used by operator keys. Throws if a tenant-specific option was given. */
 function operatorTenant({ tenant, role, documents, node }: CreateFlags): string {
   if ((tenant ?? role ?? documents ?? node) === undefined) return ''
   throw new UsageError(
@@ -74,7 +74,10 @@ function operatorTenant({ tenant, role, documents, node }: CreateFlags): string 
   )
 }
 
-/** The server accepts no other tenants, so a key for one could never be used. Arguments are well-formed text: Node has decoded them. */
+/**
+ * Validates a text option against the server's limits, so that no unusable key is created. There is no need to check
+ * for lone surrogates, because Node has already decoded the arguments.
+ */
 function text(option: string, value: string, bytesMin: number, bytesMax: number): string {
   const bytes = Buffer.byteLength(value)
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what it finds.

@@ -17,7 +17,7 @@ import { type Output, printLine } from './output.ts'
 import { printable, row } from './printable.ts'
 import { openOrRunning } from './running.ts'
 
-/** Which servers use the store of the keys: the one that answered, perhaps some on the same database, or none. */
+/** Whether a server uses the store: the one we are connected to, possibly some on the same database, or none. */
 type Served = 'here' | 'perhaps' | 'nowhere'
 
 const REFRESH_S = defaultServerLimits.keysRefreshMs / 1000
@@ -36,7 +36,7 @@ export interface KeysOptions {
 }
 
 export interface CreateKeyOptions extends KeysOptions, Omit<KeyOptions, 'expiresAt'> {
-  /** Milliseconds from now. */
+  /** The key's lifetime in milliseconds. */
   readonly expires?: number
 }
 
@@ -104,7 +104,7 @@ async function withKeys(
   try {
     await requireFinished(store)
     const served = url.kind === 'postgres' ? 'perhaps' : 'nowhere'
-    // A running server may use another store than the user meant.
+    // Alert the user, in case their running server uses a different store.
     if (served === 'nowhere') stderr.write(`No server has ${formatStoreUrl(url)} open.\n`)
     await run(keyAdmin(await openKeyRing({ store, random, now: nowMs })), served)
   } finally {

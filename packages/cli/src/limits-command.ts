@@ -51,7 +51,7 @@ export function addLimits(program: Command, environment: Environment): void {
     .action(async (tenant: string, flags: Flags) => (await load()).showLimits(tenant, flags, environment))
 }
 
-/** A number, or one of the words. */
+/** A limit as given on the command line. */
 type Given = number | 'none' | 'default'
 
 function limit(option: string, read: (option: string, text: string) => number): (text: string) => Given {

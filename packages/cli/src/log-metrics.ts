@@ -1,4 +1,4 @@
-/** The metrics of the command itself, which it adds to those of a host. The table in the reference of metrics is made from this one. */
+/** Metrics that the CLI adds to a host's own. The table in the metrics reference is generated from these. */
 import { type Instrument, instrument, metricsText } from '@joinery/http'
 import type { Output } from './output.ts'
 
@@ -12,7 +12,7 @@ interface Metrics {
   text(): Promise<string>
 }
 
-/** The metrics of a host, and the number of lines that its log has lost. */
+/** Extends a host's metrics with the number of dropped log lines. */
 export function withLog<M extends Metrics>(metrics: M, { lost = () => 0 }: Pick<Output, 'lost'>): M {
   return { ...metrics, text: async () => (await metrics.text()) + metricsText([lostLines], lost()) }
 }

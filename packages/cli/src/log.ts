@@ -11,7 +11,7 @@ export interface LogOptions {
   readonly output: Output
 }
 
-/** Members that would contain a secret if request headers were ever logged. */
+/** Log fields that would contain a secret if request headers were ever logged. */
 const SECRETS = ['apiKey', 'headers["x-api-key"]', 'headers.authorization', 'headers.cookie']
 
 /** `key` is usually a name, such as that of a KV key. It is a secret only if it is an API key or a token. */

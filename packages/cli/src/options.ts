@@ -1,9 +1,9 @@
-/** Reading of options and environment variables, shared by the commands. */
+/** Shared helpers for parsing options and environment variables. */
 import type { Command } from 'commander'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
 
-/** As a path: the standard output. */
+/** The path argument that means standard output. */
 export const STDOUT = '-'
 
 export const logLevels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'] as const
@@ -23,10 +23,10 @@ export function choice<Choice extends string>(option: string, text: string, choi
   throw new UsageError(`${option} cannot be ${JSON.stringify(text)}`, `Use ${choices.join(', ')}.`)
 }
 
-/** What the help of an option says about its value if it is not given: `(env NAME, default VALUE)`. */
+/** Matches `(env NAME, default VALUE)` in an option's help text. */
 const fallback = /\(env (\w+)(?:, default "?([^;")]+))?/
 
-/** Sets the options that were not given to what their help promises: an environment variable or a default. */
+/** Fills in omitted options from the environment variable or default named in their help text. */
 export function applyFallbacks(command: Command, variables: Environment['variables']): void {
   for (const option of command.options) {
     const [, variable, usual] = fallback.exec(option.description) ?? []
@@ -46,7 +46,7 @@ export function collect(value: string, before: readonly string[] = []): string[]
   return [...before, value]
 }
 
-/** The same for values that can be comma-separated as well. The list is empty if nothing sets it. */
+/** Like `collect`, but also splits comma-separated values. Such options default to an empty list. */
 export function collectAll(values: string, before: readonly string[] = []): string[] {
   return [...before, ...listed(values)]
 }
@@ -65,12 +65,12 @@ export function set(value: string | undefined): string | undefined {
 
 type Defined<T> = { readonly [Name in keyof T]?: Exclude<T[Name], undefined> }
 
-/** Leaves out the members that are undefined, which optional members of options must not be. */
+/** Removes undefined properties, so that the result satisfies `exactOptionalPropertyTypes`. */
 export function defined<T extends object>(members: T): Defined<T> {
   return Object.fromEntries(Object.entries(members).filter(([, value]) => value !== undefined)) as Defined<T>
 }
 
-/** A whole number, 0 or more. */
+/** Parses a non-negative integer. */
 export function wholeNumber(option: string, text: string): number {
   if (/^\d{1,15}$/.test(text)) return Number(text)
   throw new UsageError(`${option} is ${JSON.stringify(text)}`, 'Use a whole number, 0 or more.')
@@ -78,7 +78,7 @@ export function wholeNumber(option: string, text: string): number {
 
 const UNITS_BYTES = { '': 1, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 } as const
 
-/** A size such as `500MiB`, or a number of bytes. */
+/** Parses a size such as `500MiB`, or a plain number of bytes. */
 export function bytes(option: string, text: string): number {
   const [, count = '', unit = '?'] = /^(\d{1,15})(KiB|MiB|GiB|)$/.exec(text) ?? []
   const size = Number(count) * (UNITS_BYTES[unit as keyof typeof UNITS_BYTES] ?? Number.NaN)
@@ -89,7 +89,7 @@ export function bytes(option: string, text: string): number {
 const UNITS_MS = { m: 60_000, h: 3_600_000, d: 86_400_000 } as const
 const DAYS_MAX = 36_500
 
-/** A time such as `90d`, `12h` or `30m`, in milliseconds. */
+/** Parses a duration such as `90d`, `12h` or `30m` into milliseconds. */
 export function durationMs(option: string, text: string): number {
   const [, count = '', unit = ''] = /^([1-9]\d{0,9})([mhd])$/.exec(text) ?? []
   const ms = Number(count) * (UNITS_MS[unit as keyof typeof UNITS_MS] ?? 0)
@@ -97,7 +97,7 @@ export function durationMs(option: string, text: string): number {
   throw new UsageError(`${option} is ${JSON.stringify(text)}`, 'Use a number with m, h or d, such as 90d or 12h.')
 }
 
-/** A variable that is true or false; false if it is not set. */
+/** Parses a boolean environment variable. Returns false if it is unset. */
 export function truth(name: string, value: string | undefined): boolean {
   if (value === undefined || value === '' || value === '0' || value === 'false') return false
   if (value === '1' || value === 'true') return true

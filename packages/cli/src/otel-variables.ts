@@ -1,10 +1,10 @@
-/** Reads environment variables as the OpenTelemetry SDK specifies: a value that is not valid is reported and ignored. */
+/** Reads environment variables as the OpenTelemetry SDK specifies: invalid values are reported and ignored. */
 import { readFileSync } from 'node:fs'
 import { secretText } from '@joinery/node/text-file'
 import type { Environment } from './environment.ts'
 import { listed, set } from './options.ts'
 
-/** The largest duration that a timer takes. */
+/** The maximum delay of a Node timer. */
 const INTEGER_MAX = 2 ** 31 - 1
 
 export class OtelVariables {
@@ -20,12 +20,12 @@ export class OtelVariables {
     return set(this.#variables[name]?.trim())
   }
 
-  /** A setting of the exporter. Its variable for traces takes precedence over the one for all signals. */
+  /** Reads an exporter setting. The trace-specific variable takes precedence over the general one. */
   exporter<Value>(setting: string, read: (name: string) => Value | undefined): Value | undefined {
     return read(`OTEL_EXPORTER_OTLP_TRACES_${setting}`) ?? read(`OTEL_EXPORTER_OTLP_${setting}`)
   }
 
-  /** The warning does not repeat the value, which may be secret. */
+  /** Parses a variable and warns if it is invalid. The warning omits the value, which may be secret. */
   parsed<Value>(name: string, expected: string, parse: (text: string) => Value | undefined): Value | undefined {
     const text = this.text(name)
     const value = text === undefined ? undefined : parse(text)
@@ -45,7 +45,7 @@ export class OtelVariables {
     )
   }
 
-  /** Milliseconds; 0 stands for no limit. */
+  /** Reads a timeout in milliseconds, where 0 means no limit. */
   timeout(name: string): number | undefined {
     const ms = this.integer(name, 0)
     return ms === 0 ? INTEGER_MAX : ms
@@ -55,7 +55,7 @@ export class OtelVariables {
     return this.parsed(name, 'name=value,name=value, with percent-encoded values', pairsIn)
   }
 
-  /** The content of the file that a variable names. */
+  /** Reads the file whose path is in the given variable. */
   file(name: string): string | undefined {
     const path = this.text(name)
     try {
@@ -76,7 +76,7 @@ export function pairsIn(text: string): Readonly<Record<string, string>> | undefi
     try {
       pairs.push([name, decodeURIComponent(value)])
     } catch {
-      // A percent sign without its two digits, which the caller reports.
+      // Malformed percent-encoding. The caller reports it.
       return undefined
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Standard output and standard error. Writes can fail: a disk is full, or the reader of a pipe has ended or stopped reading. A server
- * continues without its log and counts the lines that it could not write. Any other command ends, since its output is its purpose.
+ * Wraps stdout and stderr, where writes can fail because the disk is full or a pipe is closed or stalled. A server
+ * keeps running and counts the dropped lines. Other commands exit, because they are useless without their output.
  */
 
 import { once } from 'node:events'
@@ -10,18 +10,18 @@ import { printableText } from './printable.ts'
 
 export interface Output {
   write(data: string | Uint8Array): void
-  /** Resolves when the reader has caught up, so that long output does not fill the memory. */
+  /** Resolves when the reader has caught up. Await it to avoid buffering long output in memory. */
   drained(): Promise<void>
   readonly isTTY: boolean
   /** The number of writes that failed so far. Absent if writes cannot fail. */
   readonly lost?: () => number
-  /** From now on, writes that fail are counted and do not end the process. Absent if they never do. */
+  /** Makes later write failures non-fatal, so that they are only counted. Absent if they are never fatal. */
   readonly survive?: () => void
 }
 
 /**
- * Prints text, or anything else as JSON, and a line feed. Control characters are escaped, except line feeds and tabs:
- * pass other people's text through `row` or `printable`.
+ * Prints a line: strings as text, objects as JSON. Control characters other than newlines and tabs are escaped, so pass
+ * untrusted text through `row` or `printable` first.
  */
 export function printLine(output: Output, line: string | object): void {
   output.write(`${printableText(typeof line === 'string' ? line : JSON.stringify(line))}\n`)
@@ -29,7 +29,7 @@ export function printLine(output: Output, line: string | object): void {
 
 type Stream = Writable & { readonly fd: number; readonly isTTY?: boolean }
 
-/** The most output that may wait for a reader that stopped reading. Further lines are dropped, since they would fill the memory. */
+/** Maximum output buffered for a stalled reader. Further lines are dropped to bound memory use. */
 const UNREAD_BYTES_MAX = 1024 * 1024
 
 /** @param fail ends the command when a write fails; without it, failed writes are only counted. */
@@ -45,7 +45,7 @@ export function outputOver(stream: Stream, fail?: (error: NodeJS.ErrnoException)
     ? fileWriter(stream.fd, onFailure)
     : streamWriter(stream, onFailure, () => end === undefined)
   stream.on('error', () => {
-    // Every write gets its own error; without a listener, the stream would end the process.
+    // Write callbacks handle errors. This listener only keeps the 'error' event from crashing the process.
   })
   return {
     write,
@@ -60,16 +60,16 @@ export function outputOver(stream: Stream, fail?: (error: NodeJS.ErrnoException)
   }
 }
 
-/** Files and devices, which are written synchronously. */
+/** Returns whether the stream is a file or a non-terminal device. These are written synchronously. */
 function isFile({ fd, isTTY }: Stream): boolean {
-  // Without `bigint`, Node 20 keeps the result in a buffer that its module loader reads: after a pipe, the loader
-  // stops resolving symbolic links.
+  // Works around a Node 20 bug: without `bigint`, the result lands in a buffer shared with the module loader, which
+  // stops resolving symbolic links if that result describes a pipe.
   const kind = fstatSync(fd, { bigint: true })
   return kind.isFile() || (kind.isCharacterDevice() && !isTTY)
 }
 
 function fileWriter(fd: number, onFailure: (error: Error) => void): Output['write'] {
-  /** A full disk may have taken only the beginning of a line: the next write has to start a new one. */
+  /** True if a failed write (e.g. disk full) may have left a partial line, which the next write must terminate. */
   let isTorn = false
   return (data) => {
     try {

@@ -1,6 +1,6 @@
 /**
- * Finds the files of this package. Only this module does so: the installed command is a bundle in `dist`, where the other modules are not at
- * the depth that they have here.
+ * Resolves paths to this package's files. Always use this module: the installed command is bundled into `dist`, where
+ * paths relative to more deeply nested modules would break.
  */
 import { fileURLToPath } from 'node:url'
 

@@ -7,12 +7,12 @@ import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
 import type { PeerFlags } from './peer-flags.ts'
 
-/** Shorter ones could be guessed. */
+/** Shorter secrets could be guessed. */
 const SECRET_BYTES_MIN = 32
 const HOST_PORT = /^(?:\[[\da-f:.]+\]|[^\s:/?#@[\]]*):\d{1,5}$/i
 const EVERYWHERE = /^(?:0\.0\.0\.0|\[::\]):/
 
-/** The connections to the other servers; undefined if there are to be none. */
+/** Creates the network that connects to other servers. Returns undefined if peering is not configured. */
 export async function peerNetwork(
   { peerAddr, peerSecretFile }: PeerFlags,
   url: StoreUrl,

@@ -1,4 +1,4 @@
-/** `joinery access person show|erase` and `sign-out`: what a running server keeps about one person, and their tokens. */
+/** `joinery access person show|erase` and `sign-out`: inspect or erase a person's data, or revoke their tokens. */
 
 import { type AccessOptions, askServer } from './access.ts'
 import { DamagedDataError } from './data/damage.ts'
@@ -42,7 +42,7 @@ export async function showPerson(who: string, options: AccessOptions, { stdout }
   } while (cursor !== undefined)
 }
 
-/** Rules and keys are on every page. */
+/** Formats a page. Every page repeats the rules and keys, so they are printed only for the first. */
 function linesOf({ rules, keys, documents }: PersonPage, isFirst: boolean): string[] {
   return [
     ...(isFirst ? rules.map((rule) => row('rule', rule.documents, rule.role)) : []),

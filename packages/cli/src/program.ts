@@ -1,6 +1,6 @@
 /**
- * The command line. Each command defines its options in a file of its own and loads the code that it runs on demand, so that a command
- * that queries a server does not wait for the code of one. Options take precedence over environment variables.
+ * The CLI entry point. Each command defines its options in its own file and imports its implementation lazily, so that
+ * client commands do not pay for loading server code. Options take precedence over environment variables.
  */
 
 import { Command, CommanderError } from 'commander'

@@ -1,4 +1,4 @@
-/** `joinery access closed|reopen`: documents that were closed when a device brought them back after a restore. */
+/** `joinery access closed|reopen`: manages documents locked because a device re-uploaded them after a restore. */
 import { type AccessOptions, askServer, decide, readRules } from './access.ts'
 import type { Environment } from './environment.ts'
 import { UsageError } from './failure.ts'
@@ -31,7 +31,7 @@ async function* closedDocuments(options: AccessOptions, documents: string): Asyn
   } while (cursor !== undefined)
 }
 
-/** Stands for the rules of the tenant among the suspended roles. */
+/** The special `who` value that represents the tenant's rules in a list of suspended roles. */
 const RULES = 'rules'
 
 const textOf = (grants: readonly Grant[]): string =>
@@ -44,7 +44,7 @@ export async function listClosed(options: AccessOptions, { stdout }: Environment
   }
 }
 
-/** Confirms the suspended roles of the closed documents that match a pattern. `given` adds roles, or replaces them. */
+/** Reinstates the suspended roles of closed documents that match a pattern. `given` adds or overrides roles. */
 export async function reopen(
   { documents, given }: { readonly documents: string; readonly given: Readonly<Record<string, string>> },
   options: AccessOptions,
@@ -59,7 +59,7 @@ export async function reopen(
   await requireNoRuleFor(leftOut, new Set(closed.map(({ id }) => id)), options)
   const unknown: string[] = []
   for (const { id, grants: remaining, suspended } of closed) {
-    // Where no role is suspended, confirming the owner reopens the document.
+    // If no roles are suspended, re-granting the owner role reopens the document.
     const confirmed = suspended.length > 0 ? suspended : remaining.filter(({ role }) => role === 'owner')
     const roles = { ...Object.fromEntries(confirmed.map(({ who, role }) => [who, role])), ...given }
     // Owners come first, because the last owner cannot be removed.
@@ -78,7 +78,7 @@ export async function reopen(
   throw new UsageError(detail, 'Name an owner, such as --grant user:ID=owner.')
 }
 
-/** Dropping a grant does not keep out somebody whom a rule names, and the backup may have brought that rule back. */
+/** Throws if a rule, possibly restored from the backup, would still admit someone whose grant is being dropped. */
 async function requireNoRuleFor(
   leftOut: readonly string[],
   ids: ReadonlySet<string>,
@@ -97,7 +97,7 @@ async function requireNoRuleFor(
   }
 }
 
-/** A rule or a grant for everybody also lets in those who were left out. */
+/** Warns if an excluded user can still read the document, for example through a rule or grant for everybody. */
 async function warnIfAllowed(
   who: string,
   id: string,

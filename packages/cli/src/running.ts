@@ -8,9 +8,9 @@ import type { Output } from './output.ts'
 export type Opened = { readonly store: Store } | { readonly running: ControlClient }
 
 /**
- * Opens an existing store, or connects to the server that has locked it. Throws `STORE_LOCKED` if another program has locked it. A
- * database, which several processes share, is opened even while servers use it.
- * @param open decides what happens if the store does not exist. By default, that is refused.
+ * Opens an existing store, or connects to the server that has locked it. Throws `STORE_LOCKED` if another program holds
+ * the lock. A shared database is opened directly, even while servers use it.
+ * @param open opens the store. The default throws if the store does not exist.
  */
 export async function openOrRunning(
   url: StoreUrl,
@@ -31,7 +31,7 @@ export async function warnIfIncomplete(opened: Opened, stderr: Output): Promise<
   )
 }
 
-/** As `openOrRunning`, without the warning. */
+/** Like `openOrRunning`, but does not warn about missing writes. */
 export async function reach(url: StoreUrl, open: (url: StoreUrl) => Promise<Store>): Promise<Opened> {
   try {
     return { store: await open(url) }

@@ -41,17 +41,17 @@ export interface ServeOptions extends HttpOptions, TokenFlags, FileFlags, PeerFl
   readonly store: string
   /** The longest wait of a long-polling request, in milliseconds. */
   readonly longestWait?: number
-  /** Number of versions of each document. */
+  /** How many versions of each document to keep in its history. */
   readonly keepHistory?: number
   /** How long checkpoints are kept. */
   readonly keepHistoryDays?: number
   /** The shortest time between two compactions of a document, in milliseconds. */
   readonly compactEvery?: number
-  /** File of a module that decides about requests. */
+  /** Path of the module that exports the authorization policy. */
   readonly policy?: string
-  /** File for a record of all changes of permissions. */
+  /** Path of the audit log, which records all permission changes. */
   readonly audit?: string
-  /** Whether to serve the console at `/console`; by default it is. */
+  /** Whether to serve the console at `/console`. Default: on. */
   readonly console?: 'on' | 'off'
   /** Let webhooks call this machine and private networks. */
   readonly privateWebhooks?: boolean
@@ -64,7 +64,7 @@ export interface ServeOptions extends HttpOptions, TokenFlags, FileFlags, PeerFl
   readonly logLevel: LogLevel
 }
 
-/** Resolves once the server has stopped: with 0 if all requests were completed. */
+/** Runs the server until it stops, and returns the exit status: 0 for a clean stop with all requests completed. */
 export async function serve(options: ServeOptions, environment: Environment): Promise<number> {
   const url = parseStoreUrl(options.store)
   const filesUrl = options.files === undefined ? filesBeside(url) : parseFilesUrl(options.files)
@@ -75,7 +75,7 @@ export async function serve(options: ServeOptions, environment: Environment): Pr
   const { random, nowMs, version, stderr, variables } = environment
   const logger = createLog({ level: options.logLevel, output: stderr })
   const traces = traceOptionsOf(options, environment, (message) => logger.warn(message))
-  // Before the first write can be acknowledged: from here on, a signal stops the server in order.
+  // Install the graceful shutdown handler before any write can be acknowledged.
   const stop = stopRequest(environment, logger)
   await tryAddress(options.addr)
   const network = await peerNetwork(options, url, environment)
@@ -188,6 +188,6 @@ function announce(
     ...(console === 'off' ? [] : [`  console ${server.url}/console`]),
     '',
   ]
-  // joinery dev leaves the terminal to the output of the command.
+  // Under `joinery dev`, print only the heading, to leave room for the child command's output.
   stdout.write(command === undefined ? heading + details.join('\n') : heading)
 }

@@ -4,7 +4,7 @@ import { DamagedStoreError, type Store } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { Environment } from './environment.ts'
 
-/** Resolves with 0 at the first signal; the second one ends the process at once. From now on, output that cannot be written is dropped. */
+/** Resolves with 0 on the first signal, and exits on the second. Also makes stdout write failures non-fatal. */
 export function stopRequest({ onSignal, exit, stdout }: Environment, logger: Logger): Promise<number> {
   stdout.survive?.()
   return new Promise((resolve) => {
@@ -22,7 +22,7 @@ export function stopRequest({ onSignal, exit, stdout }: Environment, logger: Log
   })
 }
 
-/** Resolves with 1 when the store accepts no more writes until it is reopened: the supervisor of the process has to restart it. */
+/** Resolves with 1 when the store becomes unwritable until reopened, so that a supervisor restarts the process. */
 export async function storeLoss({ identity, lost }: Store, logger: Logger): Promise<number> {
   const { missingSteps } = identity
   if (missingSteps !== undefined) {

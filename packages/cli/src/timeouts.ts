@@ -3,11 +3,11 @@ import type { Command } from 'commander'
 import { UsageError } from './failure.ts'
 import { wholeNumber } from './options.ts'
 
-/** The value of `defaultHttpLimits`, whose module is not loaded for the help text alone. */
+/** Duplicates the default in `defaultHttpLimits`, to avoid loading that module just for the help text. */
 const KEEP_ALIVE_S = 620
-/** The value of `defaultServerLimits`. */
+/** Duplicates the default in `defaultServerLimits`. */
 const WAIT_S = 25
-/** The longest time that a timer of Node can wait, rounded. */
+/** The maximum delay of a Node timer, rounded down. */
 const SECONDS_MAX = 2_000_000
 
 export function keepAliveFlag(command: Command): Command {

@@ -1,4 +1,4 @@
-/** The options of `joinery serve` for tokens of people. */
+/** The `joinery serve` options for authenticating users with JWTs. */
 import { readFile } from 'node:fs/promises'
 import { secretText } from '@joinery/node/text-file'
 import type { TokenOptions } from '@joinery/server'
@@ -52,7 +52,7 @@ export function tokenFlags(command: Command): Command {
     )
 }
 
-/** Undefined if no tokens are to be accepted. */
+/** Validates the JWT flags. Returns undefined if token authentication is not configured. */
 export async function readTokenOptions(flags: TokenFlags): Promise<TokenOptions | undefined> {
   const { jwks, jwtSecretFile: file, jwtIssuer: issuer, jwtAudience: audience } = flags
   if (jwks === undefined && file === undefined) {
@@ -72,7 +72,7 @@ export async function readTokenOptions(flags: TokenFlags): Promise<TokenOptions 
     jwks,
     secret: file === undefined ? undefined : await readSecret(file),
     issuer,
-    // The whole value counts as well, for an audience that contains a comma.
+    // Also accept the unsplit value, in case a single audience contains a comma.
     audience,
     otherAudiences: listed(audience),
     tenant: flags.jwtTenant,

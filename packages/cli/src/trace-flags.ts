@@ -1,4 +1,4 @@
-/** Where the server sends traces of edits. The variables are those of OpenTelemetry; options take precedence. */
+/** Trace export options. They take precedence over the standard OpenTelemetry environment variables. */
 import type { TraceOptions } from '@joinery/server'
 import type { Command } from 'commander'
 import type { Environment } from './environment.ts'
@@ -10,7 +10,7 @@ export interface TraceFlags {
   readonly traceRatio?: number
 }
 
-/** The help says `(env: NAME`, not `(env NAME`, because these variables depend on others and are read below. */
+/** The colon in `(env: NAME` hides these variables from `applyFallbacks`: they depend on others and are read below. */
 export function traceFlags(command: Command): Command {
   return command
     .option(
@@ -38,7 +38,7 @@ function ratioFlag(text: string): number {
   )
 }
 
-/** Returns undefined if there are to be no traces. */
+/** Builds the trace options from flags and environment. Returns undefined if tracing is disabled. */
 export function traceOptionsOf(
   { otlpEndpoint, traceRatio }: TraceFlags,
   { variables }: Pick<Environment, 'variables'>,
@@ -103,7 +103,7 @@ function refusalOf(endpoint: string): UsageError | undefined {
 
 const SAMPLERS = ['always_on', 'always_off', 'traceidratio'].flatMap((name) => [name, `parentbased_${name}`])
 
-/** No sampling decision travels with an edit, so a sampler that is based on the parent acts as its root sampler. */
+/** Edits carry no sampling decision, so a parent-based sampler behaves like its root sampler. */
 function ratioOf(otel: OtelVariables): number | undefined {
   const sampler = otel.choice('OTEL_TRACES_SAMPLER', SAMPLERS)
   if (sampler?.endsWith('always_on')) return 1

@@ -1,6 +1,6 @@
 /**
- * Limits the young generation of V8's heap. While long-lived objects such as connections are created, V8 lets it grow to twice 16 MiB and
- * does not shrink it again, so that 400 connections seem to need twice their memory. Half of that size collects garbage just as fast here.
+ * Caps V8's young generation. While long-lived objects such as connections are created, V8 grows it to 2 x 16 MiB and
+ * never shrinks it, doubling the apparent memory use of 400 connections. GC is just as fast here at half that size.
  */
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
 
@@ -12,7 +12,7 @@ const LOOK_MS = 250
 export function boundYoungGeneration(bytesMax: number = BYTES_MAX): () => void {
   const timer = setInterval(() => {
     if (youngBytes() < bytesMax) return
-    // V8 reads this flag each time before it grows the space; the flag for the maximum size is read only when Node starts.
+    // V8 reads this flag before every growth step, whereas the maximum size flag is read only at startup.
     setFlagsFromString('--semi-space-growth-factor=1')
     clearInterval(timer)
   }, LOOK_MS)

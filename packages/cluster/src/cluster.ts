@@ -1,7 +1,7 @@
 /**
- * The metadata of a cluster, which can be written in every region: virtual machines and their assignments, nodes, counters and resources.
- * Each node has a full copy. It reads from memory and writes to its own disk, without asking other nodes. Concurrent writes are merged field
- * by field in the same way on all nodes, and reported as conflicts.
+ * Cluster metadata that is writable in every region: virtual machines and their assignments, nodes, counters and
+ * resources. Each node has a full copy, reads from memory and writes to its own disk without coordination. Concurrent
+ * writes are merged deterministically, field by field, and reported as conflicts.
  */
 import type { JsonValue } from '@joinery/core'
 import { type EditOptions, type NodeStatus, type StopOptions, startNode } from '@joinery/node'
@@ -47,7 +47,7 @@ export class Cluster {
     this.limits = { ...clusterLimits, ...options.limits }
   }
 
-  /** Opens the transports, reads the store and registers this node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED`. */
+  /** Connects, loads the store and registers the node. Throws `TransportError`, `StoreError`, `NODE_STORE_SHARED`. */
   async start(): Promise<void> {
     if (this.#running !== undefined) return
     const { limits: _, ...options } = this.#options
@@ -60,7 +60,7 @@ export class Cluster {
     }
   }
 
-  /** With `leave`, throws `NODE_NOT_HANDED_OVER` if no other node has all data of this one; the node then keeps running. */
+  /** Stops the node. With `leave`, throws `NODE_NOT_HANDED_OVER` and keeps running if no peer has all its data. */
   async stop({ leave = false, force = false }: StopOptions = {}): Promise<void> {
     const running = this.#running
     if (leave && !force) await running?.node.handOver()
@@ -73,7 +73,7 @@ export class Cluster {
     return this.#running ?? fail('CLUSTER_NOT_RUNNING', 'start the node first')
   }
 
-  /** Once the store has failed, the memory may hold changes that were never stored: they must not be read. */
+  /** Throws once the store has failed, because memory may then hold changes that were never persisted. */
   get #usable(): RunningCluster {
     if (this.#running?.node.storeLost !== undefined) {
       fail('STORE_UNAVAILABLE', 'the store failed: restart the node')
@@ -91,22 +91,22 @@ export class Cluster {
     this.#usable.node.isIsolated = isIsolated
   }
 
-  /** Records the region and address of a node, and joins the node if it has an address. */
+  /** Records the region and address of a node, and connects to it if an address is given. */
   async registerRegion(nodeId: string, region: string, endpoint?: string): Promise<void> {
     await this.updateNode(nodeId, { region, ...(endpoint !== undefined && { endpoint }) })
     if (endpoint !== undefined && nodeId !== this.#options.nodeId) this.join(endpoint)
   }
 
   /**
-   * Creates a virtual machine or updates some of its fields; other fields keep their values. The latest of several concurrent writes to a
-   * field wins. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`.
+   * Creates a virtual machine or updates some of its fields; other fields keep their values. The latest of several
+   * concurrent writes to a field wins. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`.
    */
   async updateVm(id: string, fields: VmFields, options: EditOptions = {}): Promise<Vm> {
     await this.updateVms(new Map([[id, fields]]), options)
     return this.getVm(id) ?? fail('CLUSTER_VM_UNKNOWN', `${JSON.stringify(id)} has just been removed`)
   }
 
-  /** Updates many at once, or none if any is invalid. Throws as `updateVm`, and `LIMIT_EXCEEDED` above `batchMax`. */
+  /** Batch form of `updateVm`; writes nothing if any VM is invalid. Also throws `LIMIT_EXCEEDED` above `batchMax`. */
   async updateVms(vms: ReadonlyMap<string, VmFields>, options: EditOptions = {}): Promise<void> {
     const { limits } = this
     const running = this.#usable
@@ -137,14 +137,14 @@ export class Cluster {
     return listVms(this.#usable, filter, this.limits)
   }
 
-  /** Concurrent updates of other nodes survive. Throws `CLUSTER_VM_UNKNOWN`. */
+  /** Removes a virtual machine. Concurrent updates from other nodes survive. Throws `CLUSTER_VM_UNKNOWN`. */
   async removeVm(id: string, options: EditOptions = {}): Promise<void> {
     this.#requireVm(id)
     await deleteVm(this.#usable, id, options)
   }
 
   /**
-   * Assigns a virtual machine to a node. It has one node at a time: the latest of several concurrent assignments wins everywhere, and the
+   * Assigns a virtual machine to a single node. The latest of several concurrent assignments wins everywhere, and the
    * others are reported as a conflict. Throws `CLUSTER_VM_UNKNOWN`, `CLUSTER_NODE_UNKNOWN`.
    */
   async assignVm(id: string, node: string, options: EditOptions = {}): Promise<Vm> {
@@ -155,10 +155,7 @@ export class Cluster {
     return this.#requireVm(id)
   }
 
-  /**
-   * Moves a virtual machine if it is on the node `from`, as far as this node knows. A concurrent assignment elsewhere is handled as in
-   * `assignVm`. Also throws `CLUSTER_VM_ELSEWHERE`.
-   */
+  /** Like `assignVm`, but throws `CLUSTER_VM_ELSEWHERE` unless the local copy shows the VM on the node `from`. */
   async migrateVm(id: string, from: string, to: string, options: EditOptions = {}): Promise<Vm> {
     const { nodeId } = this.#requireVm(id)
     if (nodeId === from) return await this.assignVm(id, to, options)
@@ -181,7 +178,7 @@ export class Cluster {
     return this.#usable.nodes.get(id)
   }
 
-  /** In ascending order of id. */
+  /** Returns all nodes, sorted by id. */
   listNodes(): ClusterNode[] {
     return this.#usable.nodes.list()
   }
@@ -203,7 +200,7 @@ export class Cluster {
     return await this.#usable.counters.all()
   }
 
-  /** Creates a resource or updates some of its fields; null removes a field. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`. */
+  /** Creates or updates a resource; a null value removes a field. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`. */
   async updateResource(
     id: string,
     fields: Readonly<Record<string, JsonValue>>,
@@ -219,13 +216,13 @@ export class Cluster {
     return resourceOf(this.#usable.resources, id)
   }
 
-  /** In ascending order of id. */
+  /** Returns all resources, sorted by id. */
   listResources(): Resource[] {
     const { resources } = this.#usable
     return resources.ids().map((id) => resourceOf(resources, id) as Resource)
   }
 
-  /** The credits of the resource remain. Throws `CLUSTER_RESOURCE_UNKNOWN`. */
+  /** Removes a resource but keeps its credits. Throws `CLUSTER_RESOURCE_UNKNOWN`. */
   async removeResource(id: string, options: EditOptions = {}): Promise<void> {
     const { resources } = this.#usable
     requireFound('resource', id, resources.get(id))
@@ -238,13 +235,13 @@ export class Cluster {
     return await this.#usable.credits.add(resource, amount, options)
   }
 
-  /** Takes credits that this node holds, so that the total never falls below zero. Throws `CLUSTER_CREDITS_INSUFFICIENT`. */
+  /** Spends only credits this node holds, so the total never goes negative. Throws `CLUSTER_CREDITS_INSUFFICIENT`. */
   async takeCredits(resource: string, amount: number, options: EditOptions = {}): Promise<Credits> {
     checkId('resource', resource, this.limits)
     return await this.#usable.credits.take(resource, amount, options)
   }
 
-  /** Transfers credits that this node holds to another node. Throws `CLUSTER_CREDITS_INSUFFICIENT`, `CLUSTER_NODE_SILENT`. */
+  /** Transfers this node's credits to another node. Throws `CLUSTER_CREDITS_INSUFFICIENT`, `CLUSTER_NODE_SILENT`. */
   async transferCredits(resource: string, to: string, amount: number, options: EditOptions = {}): Promise<Credits> {
     checkId('resource', resource, this.limits)
     const { nodes, credits } = this.#usable
@@ -253,8 +250,8 @@ export class Cluster {
   }
 
   /**
-   * Takes over the credits that this node held before its store was restored, copied or moved. Call it only if the previous store is gone for
-   * good: otherwise both could spend them. Throws `CLUSTER_NODES_UNMET`, `CLUSTER_CREDITS_SIGNED`.
+   * Reclaims the credits this node held before its store was restored, copied or moved. Call it only if the old store
+   * is gone for good, or both could spend them. Throws `CLUSTER_NODES_UNMET`, `CLUSTER_CREDITS_SIGNED`.
    */
   async reclaimCredits(): Promise<readonly Credits[]> {
     const { nodes, credits } = this.#usable
@@ -276,12 +273,12 @@ export class Cluster {
     return conflictsOf(this.#usable)
   }
 
-  /** Calls the listener once per turn of the event loop and changed record. Returns a function that stops it. Listeners must not throw. */
+  /** Reports each changed record once per tick. Returns an unsubscribe function. Listeners must not throw. */
   watch(listener: ClusterListener): () => void {
     return this.#usable.events.watch(listener)
   }
 
-  /** Why the store accepts no writes: `STORE_FULL` until there is room on its disk, any other error until the node restarts. */
+  /** The error that blocks writes, if any. `STORE_FULL` clears once disk space is freed; others need a restart. */
   get storeLost(): StoreError | undefined {
     const node = this.#running?.node
     return node?.storeLost ?? node?.storeFull

@@ -1,30 +1,30 @@
-/** The limits of a cluster, beside those of its replication node: name with its unit last, default, reason. */
+/** Default cluster limits, which apply in addition to those of the replication node. */
 import type { HttpLimits } from '@joinery/http'
 
 export const clusterLimits = {
-  /** The id of a virtual machine, node, counter or resource. It is part of the key of each field. */
+  /** Maximum size of a virtual machine, node, counter or resource id. The id is repeated in each field's key. */
   idBytesMax: 128,
-  /** The name of an entry of the metadata. */
+  /** Maximum size of a metadata key. */
   metadataKeyBytesMax: 128,
-  /** The value of one field as JSON. Fields merge one by one, so large values should be split into several. */
+  /** Maximum JSON size of one field. Fields merge independently, so split large values into several fields. */
   fieldBytesMax: 16_384,
-  /** Fields of one virtual machine, including its metadata. */
+  /** Maximum fields of one virtual machine, including its metadata. */
   fieldsMax: 256,
-  /** Virtual machines written by one request, which makes one change for each of their documents. */
+  /** Maximum virtual machines written by one request, which creates one change per affected document. */
   batchMax: 1_000,
-  /** Entries of a page by default. */
+  /** Default number of entries per page. */
   pageSizeDefault: 100,
-  /** Entries of a page at most: it is built in memory. */
+  /** Maximum entries per page. Pages are built in memory. */
   pageSizeMax: 10_000,
   /** The interval between two heartbeats of a node. */
   heartbeatMs: 5_000,
-  /** Events that wait for one watcher. Beyond it, the watcher has to read everything again. */
+  /** Maximum events queued for one watcher. On overflow, the watcher must reload everything. */
   watchEventsMax: 10_000,
 } as const
 
 export type ClusterLimits = { readonly [Name in keyof typeof clusterLimits]: number }
 
-/** HTTP limits that differ from the defaults: there is only one tenant, and most requests just wait for the disk, so many can do so at once. */
+/** Raised HTTP concurrency limits: there is only one tenant, and most requests just wait for the disk. */
 export const clusterHttpLimits: Pick<HttpLimits, 'requestsConcurrentMax' | 'requestsTenantMax'> = {
   requestsConcurrentMax: 2_048,
   requestsTenantMax: 2_048,

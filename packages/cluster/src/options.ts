@@ -6,7 +6,7 @@ import type { NodeUsage } from './model/types.ts'
 export interface ClusterOptions extends Omit<NodeOptions, 'node' | 'limits'> {
   /** Name of this node, unique in its cluster. */
   readonly nodeId: string
-  /** The longest time between two comparisons with other nodes, in milliseconds. While there are changes, they run every second. */
+  /** Maximum time between anti-entropy rounds, in milliseconds. While data is changing, they run every second. */
   readonly antiEntropyInterval?: number
   /** How many nodes each change is sent to directly. */
   readonly gossipFanout?: number
@@ -18,7 +18,7 @@ export interface ClusterOptions extends Omit<NodeOptions, 'node' | 'limits'> {
   readonly limits?: Partial<ClusterLimits>
 }
 
-/** The limits of replication, with the options that have names of their own. */
+/** Returns the replication limits, overridden by the dedicated gossip and anti-entropy options. */
 export function replicationOf(options: ClusterOptions): Partial<ReplicationLimits> {
   const { antiEntropyInterval, gossipFanout, gossipInterval, maxGossipHops, replication } = options
   return {

@@ -1,7 +1,7 @@
 /**
- * Records the region of this node, so that all nodes know it. Another node may remove the record while this one is away, and this one learns
- * that only after its start: so the record is checked with each heartbeat. Other fields are not written, because their declared values may
- * not have reached a new disk yet.
+ * Publishes this node's region. The record is rechecked on every heartbeat, because a removal made while this node was
+ * offline only arrives after startup. Other fields are not written: on a new disk, their current values may not have
+ * been replicated yet.
  */
 import { isBeingRepaired } from './view/missing-documents.ts'
 import type { Records } from './view/records.ts'
@@ -14,7 +14,7 @@ export interface RegistrationOptions {
 
 export class Registration {
   readonly #options: RegistrationOptions
-  /** After the first registration, a region that another node has declared stays. */
+  /** Once this is true, a region set by another node is no longer overwritten. */
   #isRegistered = false
 
   constructor(options: RegistrationOptions) {
@@ -29,7 +29,7 @@ export class Registration {
       if (!isCurrent) await nodeRecords.edit([nodeId], () => new Map([['region', region]]), {})
       this.#isRegistered = true
     } catch (error) {
-      // The document of the nodes has to arrive from a peer first.
+      // Ignore the error while the nodes document is being restored from a peer. The next heartbeat retries.
       if (!isBeingRepaired(error)) throw error
     }
   }

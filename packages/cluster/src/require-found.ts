@@ -1,4 +1,4 @@
-/** Throws the errors of a cluster. */
+/** Helpers that throw `ClusterError`. */
 import { ClusterError, type ClusterErrorCode } from './errors.ts'
 
 const kinds = {
@@ -7,7 +7,7 @@ const kinds = {
   resource: ['CLUSTER_RESOURCE_UNKNOWN', 'resource'],
 } as const
 
-/** Returns what was found. Throws `CLUSTER_VM_UNKNOWN`, `CLUSTER_NODE_UNKNOWN` or `CLUSTER_RESOURCE_UNKNOWN` for undefined. */
+/** Returns `found`, or throws the `CLUSTER_*_UNKNOWN` error for `kind` if it is undefined. */
 export function requireFound<T>(kind: keyof typeof kinds, id: string, found: T | undefined): T {
   if (found !== undefined) return found
   const [code, name] = kinds[kind]

@@ -1,4 +1,4 @@
-/** A cluster while its node runs: the documents as records in memory, the heartbeats, and the registration of the node. */
+/** The state of a running cluster node: in-memory records, heartbeats and the node's registration. */
 import type { JoineryNode } from '@joinery/node'
 import type { ClusterLimits } from './limits.ts'
 import { checkUsage } from './model/checks.ts'
@@ -81,7 +81,7 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
     isSharded: true,
     kind: 'vm',
     isShown: isVmField,
-    // The times of creation and update differ whenever any other field does.
+    // These timestamps conflict whenever any other field does, so do not report them.
     isContested: (field) => field !== 'updatedAt' && field !== 'createdAt',
     onChange: onVm,
   })
@@ -116,13 +116,13 @@ function viewsOf(node: JoineryNode, { wallMs, scheduler }: ClusterOptions): View
   return { ...sources, resources, allRecords: [vms, assignments, nodeRecords, resources], nodes, events }
 }
 
-/** In the same order on all nodes. The assignment of a removed machine is left out: it has no effect. */
+/** Returns all conflicts in a deterministic order, except those in the assignments of removed machines. */
 export function conflictsOf({ vms, allRecords }: Pick<RunningCluster, 'vms' | 'allRecords'>): Conflict[] {
   const all = allRecords.flatMap((records) => [...records.conflicts()])
   return all.filter(({ kind, id }) => kind !== 'assignment' || vms.get(id) !== undefined).sort(byName)
 }
 
-/** Sends heartbeats. Returns a function that stops it. */
+/** Starts sending heartbeats. Returns a function that stops them. */
 function startHeartbeats(
   { node, credits }: Pick<RunningCluster, 'node' | 'credits'>,
   { usage, wallMs, scheduler }: ClusterOptions,

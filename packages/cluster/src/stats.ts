@@ -27,7 +27,7 @@ export interface ClusterStats {
     readonly pushed: number
     readonly repeated: number
     readonly fanout: number
-    /** The most hops that a change took to this node. */
+    /** The maximum number of hops that a change took to reach this node. */
     readonly hops: number
     /** The fraction of sent changes that were repeated, from 0 to 1. It grows with message loss and with slow peers. */
     readonly lossEstimate: number
@@ -42,7 +42,7 @@ export interface ClusterStats {
     readonly averageSeconds: number
     /** How long the current difference has lasted; 0 if there is none. */
     readonly differsSeconds: number
-    /** Changes received through comparisons. */
+    /** The number of changes received through anti-entropy. */
     readonly keysExchanged: number
   }
   /** Changes received before a change that they depend on. */

@@ -1,4 +1,4 @@
-/** What the SDK of live documents (`@joinery/client`) has in common with this client. */
+/** Exports shared with the live document SDK (`@joinery/client`). */
 export {
   ClientError,
   type ClientErrorCode,

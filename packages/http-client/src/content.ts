@@ -1,4 +1,4 @@
-/** Records with their ids, rich text, and restoring a version. These requests are sent at once, not queued. */
+/** Requests for record ids, rich text and restoring a version. They bypass the queue and are sent immediately. */
 import type { JsonValue } from '@joinery/core'
 import { readState, readValue } from './http/answers.ts'
 import type { JsonObject } from './http/transport.ts'
@@ -9,7 +9,7 @@ export function contentRequests(options: ReadsOptions): ContentRequests {
   const { host } = options.outbox
   const get = (path: string) => request(options, { method: 'GET', path }, readValue).catch(rethrowRefused)
   const post = <A>(path: string, body: JsonValue, parse: (json: JsonObject) => A): Promise<A> => {
-    // The request is repeated if there is no answer.
+    // The key makes it safe to retry the request if no response arrives.
     const idempotencyKey = `${host.nowMs()}-${host.random()}-${host.random()}`
     return request(options, { method: 'POST', path, body: JSON.stringify(body), idempotencyKey }, parse).catch(
       rethrowRefused,

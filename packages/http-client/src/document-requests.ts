@@ -1,4 +1,4 @@
-/** Single requests about a document, without a queue. Pages load this when they need it. */
+/** One-off document requests that bypass the queue. Browsers load this module on demand. */
 import type { JsonValue, Patch } from '@joinery/core'
 import { toBase64 } from '@joinery/core/base64'
 import { ClientError } from './errors.ts'
@@ -8,17 +8,17 @@ import { fetchVersion, type VersionsRequest, versionsRequest } from './http/vers
 
 export type { DocumentRequestOptions }
 
-/** Resolves when the server has deleted it. Throws as `send`. */
+/** Deletes a document on the server. Throws the same errors as `send`. */
 export async function deleteDocument(id: string, options: DocumentRequestOptions): Promise<void> {
   await send({ method: 'DELETE', path: `/docs/${encodeURIComponent(id)}` }, options)
 }
 
-/** A document at an earlier version, as `Doc.load` reads it. Throws as `send`. */
+/** Fetches an earlier version of a document, as bytes for `Doc.load`. Throws the same errors as `send`. */
 export function readVersion(id: string, version: number, options: DocumentRequestOptions): Promise<Uint8Array> {
   return fetchVersion(id, version, (request) => send(request, options))
 }
 
-/** A request about the named versions and checkpoints of a document. Throws as `send`. */
+/** Sends a request for a document's named versions and checkpoints. Throws the same errors as `send`. */
 export function requestVersions(
   id: string,
   request: VersionsRequest,
@@ -27,66 +27,66 @@ export function requestVersions(
   return send(versionsRequest(id, request), options)
 }
 
-/** Resolves when the server has taken a migration, now or earlier. Throws as `send`. */
+/** Submits a migration. Also succeeds if the server already has it. Throws the same errors as `send`. */
 export async function migrateDocument(id: string, change: Uint8Array, options: DocumentRequestOptions): Promise<void> {
   const path = `/docs/${encodeURIComponent(id)}/migrations`
-  // A large migration takes longer to upload and to apply: as long again for each MiB.
+  // A large migration takes longer to upload and apply, so allow one full timeout per MiB.
   const requestTimeoutMs = Math.min(2 ** 31 - 1, options.requestTimeoutMs * Math.ceil(change.length / 2 ** 20))
   const body = JSON.stringify({ change: toBase64(change) })
   await send({ method: 'POST', path, body }, { ...options, requestTimeoutMs })
 }
 
 export interface HistoryQuery {
-  /** Entries of a page: 1 to 1,000, by default 100. */
+  /** Entries per page, from 1 to 1,000. Default: 100. */
   readonly limit?: number
-  /** `next` of the page before. */
+  /** The `next` value of the previous page. */
   readonly before?: number
-  /** Whether to tell the ids of what was written. */
+  /** Whether to include the id ranges that each entry's changes used. */
   readonly ids?: boolean
-  /** Lists what several devices edited at the same time as one entry, with `authors`. */
+  /** Whether to combine simultaneous edits from several devices into one entry with `authors`. */
   readonly together?: boolean
 }
 
-/** Ids that follow each other, such as those of typed characters. */
+/** A run of consecutive ids, such as those of typed characters. */
 export interface IdRange {
   readonly actor: string
   readonly first: number
   readonly last: number
 }
 
-/** One change, or what a device changed within a minute without a message. */
+/** One change, or a group of changes without a message that one device made within a minute. */
 export interface HistoryEntry {
-  /** The version of the document at the server that it led to. */
+  /** The document's server version after this entry. */
   readonly version: number
-  /** How many changes it combines. */
+  /** The number of changes combined in this entry. */
   readonly changes: number
-  /** Who it was, as the server verified: `user:ID`, or `node:NAME` for a device with a key of its own. Undefined for others. */
+  /** The server-verified author: `user:ID`, or `node:NAME` for a device with its own key. Otherwise undefined. */
   readonly who: string | undefined
   /** Name of the device. */
   readonly node: string
-  /** When it was made by the clock of the device, milliseconds since 1970. */
+  /** When the change was made according to the device's clock, in milliseconds since 1970. */
   readonly madeAtMs: number
-  /** When the server stored it: later for what was changed offline. */
+  /** When the server stored the change. Later than `madeAtMs` for offline edits. */
   readonly storedAtMs: number
   readonly message: string | undefined
-  /** What it changed, as the events of the document tell it. */
+  /** The modifications, in the same format as in document change events. */
   readonly patches: readonly Patch[]
-  /** With `together`: everybody who took part, if there were several. `who` and `node` are the last of them. */
+  /** With `together`: all authors, if there were several. `who` and `node` then identify the last one. */
   readonly authors?: readonly { readonly who?: string; readonly node: string }[]
-  /** The ids that it used, if the query asked for them. */
+  /** The id ranges that the changes used, if the query set `ids`. */
   readonly ids?: readonly IdRange[]
 }
 
 export interface HistoryPage {
-  /** The newest first. */
+  /** The entries, newest first. */
   readonly entries: readonly HistoryEntry[]
-  /** `before` of the next page; undefined on the last. */
+  /** Pass this as `before` to get the next page. Undefined on the last page. */
   readonly next: number | undefined
 }
 
 type WireEntry = Omit<HistoryEntry, 'madeAtMs' | 'storedAtMs'> & { readonly madeAt: string; readonly time: string }
 
-/** Throws as `send`. */
+/** Fetches a page of a document's history. Throws the same errors as `send`. */
 export async function readHistory(
   id: string,
   { limit, before, ids, together }: HistoryQuery,
@@ -101,11 +101,11 @@ export async function readHistory(
       options,
     )
     const { entries, next } = answer as { readonly entries?: JsonValue; readonly next?: number }
-    // A document of one type is a field of that name here.
+    // The client exposes the content of a single-type document under the field `value`.
     const place = answer.type === 'doc' ? [] : ['value']
     return { entries: (entries as unknown as WireEntry[]).map((entry) => read(entry, place)), next }
   } catch (error) {
-    // It begins with its first change.
+    // A document does not exist on the server until its first change, so its history is empty.
     if (error instanceof ClientError && error.problem?.code === 'NOT_FOUND') return { entries: [], next: undefined }
     throw error
   }

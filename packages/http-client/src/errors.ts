@@ -1,7 +1,7 @@
-/** What the client throws or reports: stable codes in one table, the server's own problem document kept beside them. */
+/** Client errors. Each has a stable code and, if the server sent one, the original problem document. */
 import type { JsonValue } from '@joinery/core'
 
-/** A refusal of the server as it sent it (RFC 9457). `code` is one of those in `docs/guides/http-api.md`. */
+/** An RFC 9457 error response from the server. The `code` values are listed in `docs/guides/http-api.md`. */
 export interface Problem {
   readonly code: string
   readonly status: number
@@ -37,17 +37,17 @@ const table = {
   CLIENT_UNAUTHENTICATED: 'The server does not take the key: hand in another, as a function where it expires.',
 } as const
 
-/** Codes that are newer than `ClientErrorCode`. They are not part of the type, so that programs that list all codes go on compiling. */
+/** Codes added later. They are left out of `ClientErrorCode` so that exhaustive switches keep compiling. */
 const newer = {
   CLIENT_READ_ONLY: 'You may not change this document: see `doc.access`.',
   CLIENT_QUOTA_EXCEEDED:
     'The tenant has used up a limit: edits are kept here, and sent when the limit is raised or something is deleted.',
 } as const
 
-/** Stable codes of the client. */
+/** The stable error codes of the client. */
 export type ClientErrorCode = keyof typeof table
 
-/** A refusal or failure. `problem` is there when the server said something. */
+/** An error thrown or reported by the client. `problem` is set if the server sent an error response. */
 export class ClientError extends Error {
   override readonly name = 'ClientError'
   readonly code: ClientErrorCode
@@ -63,7 +63,7 @@ export class ClientError extends Error {
     this.problem = options.problem
   }
 
-  /** What to do, in one sentence. */
+  /** A one-sentence suggestion for resolving the error. */
   get advice(): string {
     return this.problem?.advice ?? clientErrorTable()[this.code]
   }
@@ -74,7 +74,7 @@ export function clientErrorTable(): Readonly<Record<ClientErrorCode, string>> {
   return { ...table, ...newer }
 }
 
-/** Throws a refusal. */
+/** Throws a `ClientError`. */
 export function refuse(code: ClientErrorCode, message: string): never {
   throw new ClientError(code, message)
 }
@@ -84,7 +84,7 @@ export function refuseReadOnly(reason: string): never {
   throw new ClientError('CLIENT_READ_ONLY' as ClientErrorCode, reason)
 }
 
-/** Tells that edits wait. */
+/** Creates the `CLIENT_QUOTA_EXCEEDED` error, which reports that edits are on hold. */
 export function quotaError(message: string): ClientError {
   return new ClientError('CLIENT_QUOTA_EXCEEDED' as ClientErrorCode, message)
 }
@@ -94,7 +94,7 @@ export function isReadOnly(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'CLIENT_READ_ONLY'
 }
 
-/** A failure of the queue as its callers see it. What is a `ClientError` already stays as it is. */
+/** Wraps a queue failure in a `ClientError`, unless it already is one. */
 export function queueError(error: unknown, doing: string, code: ClientErrorCode = 'CLIENT_QUEUE_IO'): ClientError {
   if (error instanceof ClientError) return error
   return new ClientError(code, `${doing}: ${error instanceof Error ? error.message : String(error)}`, { cause: error })

@@ -1,15 +1,15 @@
 /**
- * What applications hold of a client, a document and the like: the public members, and nothing else. Frameworks wrap
- * their state in proxies, which have no access to private fields, so every member is bound to the object behind it.
+ * Facades expose only the public members of a client, document or similar object. Every member is bound to the
+ * underlying object, because frameworks wrap state in proxies, which cannot access private fields.
  */
 
 const SELF = Symbol()
 
-/** Getters stay live. Other members are read now, so `target` must have them already. */
+/** Creates a facade. Getters stay live; other members are captured now, so they must already be initialized. */
 export function facadeOf<T extends object, K extends keyof T>(target: T, names: readonly K[]): Pick<T, K> {
-  // Members are inherited, so that deep proxies, which wrap or copy own properties, leave them alone.
+  // Put members on the prototype: deep proxies only wrap or copy own properties.
   const members: Record<PropertyKey, unknown> = {
-    // Vue does not wrap objects with a tag.
+    // Vue does not proxy objects that have a custom `toStringTag`.
     [Symbol.toStringTag]: 'Joinery',
     [Symbol.for('nodejs.util.inspect.custom')]: () => facade.toJSON?.() ?? facade,
     [SELF]: () => facade,
@@ -23,7 +23,7 @@ export function facadeOf<T extends object, K extends keyof T>(target: T, names: 
   return facade
 }
 
-/** The facade behind any proxies, for use as a key. Other values are returned as they are. */
+/** Unwraps a proxied facade, so that it can be used as a map key. Returns other values unchanged. */
 export function unproxied<T>(value: T): T {
   return (value as { [SELF]?: () => T } | undefined)?.[SELF]?.() ?? value
 }

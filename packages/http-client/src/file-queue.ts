@@ -1,6 +1,6 @@
 /**
- * A queue in a directory: an append-only journal that is flushed with every write and rewritten when most of it is history.
- * Node only; needs nothing but the file system.
+ * A file-backed queue: an append-only journal that is flushed on every write and compacted when most of it is obsolete.
+ * Node only; depends on nothing but the file system.
  */
 import {
   closeSync,
@@ -30,8 +30,8 @@ export interface FileQueueOptions {
 }
 
 /**
- * Opens the queue of a directory. Throws `CLIENT_QUEUE_LOCKED` while another process has it open, `CLIENT_QUEUE_CORRUPT`,
- * `CLIENT_QUEUE_FOREIGN`, `CLIENT_QUEUE_IO`.
+ * Opens the queue in a directory. Throws `CLIENT_QUEUE_LOCKED` if another process has it open, or
+ * `CLIENT_QUEUE_CORRUPT`, `CLIENT_QUEUE_FOREIGN` or `CLIENT_QUEUE_IO`.
  */
 export async function fileQueue(options: FileQueueOptions): Promise<Queue> {
   const limits = { ...defaultFileQueueLimits, ...options.limits }
@@ -48,7 +48,7 @@ export async function fileQueue(options: FileQueueOptions): Promise<Queue> {
   }
 }
 
-/** Makes the journal before anybody owns the directory, so that one that is missing later was there. */
+/** Creates the journal before the first lock, so that a lock file without a journal indicates data loss. */
 function requireJournal(directory: string): void {
   const path = journalOf(directory)
   if (!existsSync(path) && wasLocked(directory)) {
@@ -66,12 +66,12 @@ class FileQueue implements Queue {
   readonly #path: string
   readonly #lock: FileLock
   readonly #limits: FileQueueLimits
-  /** What lives; the journal holds its history, too. */
+  /** The current records. The journal also contains overwritten and deleted ones. */
   readonly #records: Map<string, string>
   #file: number
   #journalBytes: number
   #liveBytes = 0
-  /** The journal may end with a write, which `#seal` has to protect. */
+  /** Whether the journal ends with a data write that `#seal` has not protected yet. */
   #endsWithWrite = false
   #broken: unknown
   #closed = false
@@ -81,7 +81,7 @@ class FileQueue implements Queue {
     this.#path = journalOf(directory)
     this.#lock = lock
     this.#limits = limits
-    // What a crash during a rewrite left behind; the journal itself is whole.
+    // Remove the leftover of a crash during compaction. The journal itself is intact.
     rmSync(`${this.#path}.new`, { force: true })
     this.#file = openSync(this.#path, 'a+', 0o600)
     try {
@@ -98,7 +98,7 @@ class FileQueue implements Queue {
     }
   }
 
-  /** Cuts off what a crash tore, and begins an empty journal. */
+  /** Truncates a torn write left by a crash, and writes the header if the journal is empty. */
   #repair(size: number): void {
     if (this.#journalBytes < size) ftruncateSync(this.#file, this.#journalBytes)
     if (this.#journalBytes === 0) this.#append(Buffer.from(JOURNAL_HEADER))
@@ -121,7 +121,7 @@ class FileQueue implements Queue {
       const { compactionBytesMin, compactionRatio } = this.#limits
       if (this.#journalBytes > Math.max(compactionBytesMin, compactionRatio * this.#liveBytes)) this.#compact()
     } catch (error) {
-      // The end of the journal is unknown now, and after a failed flush so is what reached the medium (fsync is not retried).
+      // Fail permanently: the on-disk state of the journal is now unknown, and fsync cannot safely be retried.
       this.#broken = error
       throw queueError(error, `cannot write ${this.#path}`)
     }
@@ -137,13 +137,13 @@ class FileQueue implements Queue {
     }
   }
 
-  /** One `write` may take less than the whole; what is missing follows. */
+  /** Appends all bytes, looping over partial writes. */
   #append(bytes: Buffer): void {
     for (let at = 0; at < bytes.length; ) at += writeSync(this.#file, bytes, at)
     this.#journalBytes += bytes.length
   }
 
-  /** Writes what lives to a new journal and puts it in the place of the old one: at any moment one of the two is there, whole. */
+  /** Writes the current records to a new journal and atomically replaces the old one. */
   #compact(): void {
     const fresh = `${this.#path}.new`
     const file = openSync(fresh, 'ax', 0o600)
@@ -159,7 +159,10 @@ class FileQueue implements Queue {
     closeSync(old)
   }
 
-  /** Appends two empty writes. One would be lost together with the line before it if the line break were damaged. */
+  /**
+   * Appends two empty writes, so that corruption of the last data line is not mistaken for a torn write. One is not
+   * enough: a corrupt line break would merge it with the data line.
+   */
   #seal(): void {
     for (let i = 0; i < 2; i += 1) {
       this.#append(encodeLine([]))
@@ -174,7 +177,7 @@ class FileQueue implements Queue {
     try {
       if (this.#endsWithWrite && this.#broken === undefined) this.#seal()
     } catch {
-      // All writes are durable, and the journal is as a crash would leave it.
+      // Safe to ignore: all writes are durable, and an unsealed journal is recovered as after a crash.
     }
     closeSync(this.#file)
     this.#lock.release()
@@ -192,7 +195,7 @@ function sizeOf(key: string, value: string): number {
   return key.length + value.length
 }
 
-/** Makes a new name in a directory durable. Windows cannot, and does not need to. */
+/** Flushes a directory so that new entries are durable. Not possible or necessary on Windows. */
 function syncDirectory(path: string): void {
   if (process.platform === 'win32') return
   const directory = openSync(path, 'r')

@@ -1,4 +1,4 @@
-/** Single requests about a file of a document. Files travel in parts, so that a connection that breaks costs little. Pages load this when they need it. */
+/** Uploads and downloads document files in parts, so that a dropped connection loses little. Loaded on demand. */
 import { fetchWrite } from '@joinery/transport/redirects'
 import type { DocumentRequestOptions } from './document-requests.ts'
 import { ClientError } from './errors.ts'
@@ -6,17 +6,17 @@ import { accept, callerHeaders, unreachable, withDeadline } from './http/exchang
 import { refusedError } from './http/failure.ts'
 import { idProblem } from './http/id-problem.ts'
 
-/** A file at the server. */
+/** Identifies a file on the server. */
 export interface FileAddress {
   readonly document: string
-  /** SHA-256 of its content, hexadecimal. */
+  /** The SHA-256 hash of the content, in hexadecimal. */
   readonly hash: string
   readonly size: number
-  /** Of an upload: the incarnation of the document that the file was added to, if that is known. */
+  /** Uploads only: the incarnation of the document that the file was added to, if known. */
   readonly incarnation?: string | undefined
-  /** Of an upload: the last change of each actor that the document must have. */
+  /** Uploads only: the version vector that the server's document must include. */
   readonly seen?: Readonly<Record<string, number>> | undefined
-  /** Of an upload: who added the file. A cookie may have become another person's since. */
+  /** Uploads only: the user who added the file. The session cookie may belong to someone else by now. */
   readonly by?: string | undefined
 }
 
@@ -24,13 +24,13 @@ export interface FileAddress {
 export interface Received {
   readonly received: number
   readonly complete: boolean
-  /** Of the store that has it. */
+  /** The id of the store that holds the upload. */
   readonly storeId: string
-  /** Of the document that gets the file, if it exists. */
+  /** The incarnation of the target document, if the document exists. */
   readonly incarnation?: string
 }
 
-/** The parts of `fetch` that files need beside text. */
+/** The subset of `fetch` needed for binary transfers. */
 type FetchBytes = (
   url: string,
   init: {
@@ -43,13 +43,13 @@ type FetchBytes = (
   },
 ) => Promise<Response>
 
-/** Problem documents and states of uploads are short. */
+/** A small limit suffices for error responses and upload status responses. */
 const answerBytesMax = 65_536
 
 /** The media types under which the server sends files. */
 const SERVED_TYPES = /^(image\/|application\/octet-stream)/
 
-/** @param part content from a position on; without it the server only says what it has. Throws a `ClientError`. */
+/** Uploads one part of a file. Without `part`, only queries the upload's progress. Throws a `ClientError`. */
 export async function sendPart(
   file: FileAddress,
   part: { readonly from: number; readonly content: Blob } | undefined,
@@ -78,8 +78,8 @@ export async function sendPart(
 }
 
 /**
- * Returns the rest of the file if the response ignores the range. Throws a `ClientError`.
- * @param to is not included.
+ * Downloads the bytes from `from` up to, but not including, `to`. Returns the rest of the file if the response ignores
+ * the range. Throws a `ClientError`.
  */
 export async function readPart(
   file: FileAddress,
@@ -91,12 +91,12 @@ export async function readPart(
       method: 'GET',
       headers: { ...callerHeaders(options), ...(to > from && { Range: `bytes=${from}-${to - 1}` }) },
       signal,
-      // The ETag is the expected hash, so a browser would keep a damaged part for good.
+      // The ETag is the expected hash, so a browser would cache a corrupt part forever.
       cache: 'no-store',
     })
     if (answer.status === 206) return answer.blob()
     const body = await answer.blob()
-    // A proxy may leave out the range, and a captive portal answers with a page of its own.
+    // A 200 may be the whole file (a proxy dropped the range) or a captive portal's page.
     const isFile = answer.status === 200 && (body.size === file.size || SERVED_TYPES.test(body.type))
     if (isFile) return body.slice(from)
     accept(answer, await body.text(), answerBytesMax)
@@ -104,7 +104,7 @@ export async function readPart(
   }).catch(refuseIfDamaged)
 }
 
-/** Unlike other failures of the server, this one is permanent. */
+/** Rethrows `FILE_DAMAGED` as `CLIENT_REFUSED`, because unlike other server errors it is permanent. */
 function refuseIfDamaged(error: unknown): never {
   throw error instanceof ClientError && error.problem?.code === 'FILE_DAMAGED' ? refusedError(error.problem) : error
 }

@@ -1,6 +1,6 @@
-/** The platform as arguments. This file is the only one of the main entry that touches it. */
+/** Injectable platform services. No other module of the main entry point accesses them directly. */
 
-/** The part of `fetch` that the client calls; any function with it will do. */
+/** The subset of `fetch` that the client uses. Any compatible function works. */
 export type Fetch = (
   url: string,
   init: {
@@ -8,7 +8,7 @@ export type Fetch = (
     readonly headers: Record<string, string>
     readonly body?: string
     readonly signal: AbortSignal
-    /** Of writes: `fetch` would follow some redirects with a GET, whose answer says nothing about the write. */
+    /** Set for writes, because `fetch` turns some redirects into a GET, whose success would not confirm the write. */
     readonly redirect?: 'manual'
   },
 ) => Promise<FetchAnswer>
@@ -25,7 +25,7 @@ export interface Host {
   nowMs(): number
   /** At least 0 and less than 1. */
   random(): number
-  /** Calls back once; answers what cancels it. */
+  /** Calls `run` once after the delay. Returns a function that cancels the timer. */
   setTimer(delayMs: number, run: () => void): () => void
 }
 

@@ -1,5 +1,5 @@
 /**
- * The client of the HTTP API: reads, and writes that are durable here first and sent in the background.
+ * The HTTP API client. Writes are stored in a local queue first and sent in the background.
  *
  *     const client = await createHttpClient({ url: 'http://127.0.0.1:8080', tenant: 'home', nodeId: 'phone' })
  *     const pushed = await client.pushOps('shopping', 'orset', [{ type: 'add', elem: 'milk' }])
@@ -43,13 +43,13 @@ import type {
 import { viewJson } from './view/document-view.ts'
 
 export interface HttpClientOptions {
-  /** Where the server is, without `/v1`. */
+  /** The server's base URL, without `/v1`. */
   readonly url: string
   readonly tenant: string
   /** The name of this replica: one per device and queue, 1 to 128 bytes of text. */
   readonly nodeId: string
   readonly apiKey?: string
-  /** Where requests wait; closed with the client. Default: in memory, gone when the process ends. */
+  /** Storage for pending requests; closed with the client. Default: an in-memory queue, lost on exit. */
   readonly queue?: Queue | Promise<Queue>
   /** Send in the background. Default true; otherwise only `flush` and `pull` send. */
   readonly autoSend?: boolean
@@ -81,8 +81,8 @@ const MEMBERS = [
 ] as const
 
 /**
- * Opens a client on its queue. Throws `CLIENT_ARGUMENT`, and `CLIENT_QUEUE_FOREIGN` when the queue belongs to another node or
- * tenant, besides what opening the queue throws.
+ * Creates a client and loads its queue. Throws `CLIENT_ARGUMENT`, `CLIENT_QUEUE_FOREIGN` if the queue belongs to
+ * another node or tenant, or any error from opening the queue.
  */
 export async function createHttpClient(options: HttpClientOptions): Promise<HttpClient & ContentRequests> {
   const queue = await (options.queue ?? memoryQueue())
@@ -100,7 +100,7 @@ export async function createHttpClient(options: HttpClientOptions): Promise<Http
   }
 }
 
-/** Numbers begin at the current time: a queue that replaces a lost one must not use the same numbers again. */
+/** Sequence numbers start at the current time, so that a queue that replaces a lost one does not reuse them. */
 function firstMeta({ tenant, nodeId, host = systemHost }: HttpClientOptions): Meta {
   return { tenant, nodeId, nextUid: Math.floor(host.nowMs()), shift: 0, offsetMs: 0, lastMicros: 0 }
 }

@@ -1,34 +1,34 @@
-/** Every limit of the client: name with its unit last, default, reason. Collected in `docs/reference/limits.md`. */
+/** Default client limits, also listed in `docs/reference/limits.md`. */
 export const defaultClientLimits = {
-  /** Operations queued or refused, all documents together. Beyond it a push is refused with `CLIENT_QUEUE_FULL`. */
+  /** Maximum queued and refused operations across all documents. Further pushes throw `CLIENT_QUEUE_FULL`. */
   queuedOpsMax: 100_000,
-  /** The same in bytes of JSON, since one operation may carry a megabyte. */
+  /** Maximum JSON size of queued and refused operations. A single operation can carry a megabyte. */
   queuedBytesMax: 67_108_864,
-  /** Operations in one request; the server takes 1000. Smaller requests are repeated more cheaply after a lost answer. */
+  /** Maximum operations per request. The server accepts 1000, but smaller requests are cheaper to retry. */
   requestOpsMax: 500,
-  /** Bytes of operations in one request; the server takes bodies of 2 MiB, and one operation may have half of it. */
+  /** Maximum size of the operations in a request. The server accepts 2 MiB bodies and operations of 1 MiB. */
   requestBytesMax: 1_048_576,
-  /** Documents whose last known value is kept. Beyond it the least recently used without queued requests is forgotten. */
+  /** Maximum cached document values. The least recently used document without queued requests is evicted. */
   documentsMax: 1000,
-  /** Bytes of those values, as JSON. */
+  /** Maximum total JSON size of the cached document values. */
   documentsBytesMax: 67_108_864,
-  /** An answer larger than this is not read: it is held in memory as a whole. */
+  /** Maximum response size. Responses are held in memory in full. */
   answerBytesMax: 268_435_456,
-  /** A request without an answer is given up and repeated. Longer than a slow flush of the server, shorter than patience. */
+  /** Time after which a request is aborted and retried. Long enough for a slow disk flush on the server. */
   requestTimeoutMs: 20_000,
-  /** First back-off; each failure doubles it, and the wait is a random part of it (full jitter). */
+  /** Initial back-off. It doubles with each failure; the actual delay is a random fraction of it (full jitter). */
   backoffMsMin: 500,
   /** Longest back-off: a client that comes back online notices within this time. */
   backoffMsMax: 60_000,
-  /** The longest `Retry-After` that is obeyed: a mistaken header must not silence a client for ever. */
+  /** Cap on `Retry-After`, so that a wrong header cannot stall a client indefinitely. */
   retryAfterMsMax: 600_000,
-  /** Attempts of a read before it reports that the server cannot be reached. A person waits for it. */
+  /** Attempts before a read reports that the server is unreachable. Kept low because a user is waiting. */
   readAttemptsMax: 3,
-  /** Operations of others that `pull` collects; beyond it `truncated` says that there were more. */
+  /** Maximum remote operations that `pull` returns. If there are more, it sets `truncated`. */
   pullOpsMax: 10_000,
-  /** Page size of `list` and `log` when the caller names none. */
+  /** Default page size of `list` and `log`. */
   pageSizeDefault: 500,
-  /** Times that one request is issued anew after resets of its base, before it is set aside as refused. */
+  /** How often a request is resent after its base version became invalid, before it is listed as refused. */
   reissuesMax: 5,
 } as const
 
@@ -36,11 +36,11 @@ export type ClientLimits = { readonly [Name in keyof typeof defaultClientLimits]
 
 /** Limits of the file queue. */
 export const defaultFileQueueLimits = {
-  /** The journal is rewritten once it is larger than this and than `compactionRatio` times what lives in it. */
+  /** The journal is compacted once it exceeds both this size and `compactionRatio` times its live data. */
   compactionBytesMin: 1_048_576,
-  /** Larger wastes space, smaller rewrites more often. */
+  /** Ratio of journal size to live data that triggers compaction. Higher values trade space for fewer rewrites. */
   compactionRatio: 4,
-  /** A journal larger than this is refused: it is read into memory as a whole. */
+  /** Maximum size of a journal that can be opened. The whole file is read into memory. */
   journalBytesMax: 1_073_741_824,
 } as const
 

@@ -1,4 +1,4 @@
-/** Options that every client checks alike. */
+/** Option validation shared by all clients. */
 import { encodeUtf8 } from '@joinery/core/internal/utf8'
 import { refuse } from './errors.ts'
 
@@ -17,7 +17,7 @@ export function checkNames({
   checkName(tenant, 'tenant')
 }
 
-/** Names travel in headers, whose ends are trimmed on the way and which carry no control characters. */
+/** Names are sent in HTTP headers, which lose surrounding whitespace and cannot contain control characters. */
 function checkName(name: string, option: string): void {
   const isPlain = typeof name === 'string' && name.trim() === name && !/[\p{Cc}\p{Cs}]/u.test(name)
   const bytes = isPlain ? encodeUtf8(name).length : 0

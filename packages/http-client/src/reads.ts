@@ -1,4 +1,4 @@
-/** Requests that change nothing. They are tried a few times, since somebody waits for them. */
+/** Read requests. They are retried only a few times, because the caller is waiting. */
 import type { ClientError } from './errors.ts'
 import { readLogPage, readPage, readValue } from './http/answers.ts'
 import { Refusal, toClientError, Unavailable } from './http/failure.ts'
@@ -52,13 +52,13 @@ export function createReads(options: ReadsOptions): Reads {
 }
 
 async function keep(outbox: Outbox, now: DocumentValue): Promise<void> {
-  // A request that was sent and not answered may be in this value already, and would show twice.
+  // This value may already include the in-flight request, which the view would then apply twice.
   if (outbox.seal?.id === now.id) return
   learn(outbox, { state: now, value: now.value, ids: now.ids, own: outbox.record(now.id)?.own, tells: true })
   await outbox.commit()
 }
 
-/** A document that is gone must not be shown from memory. */
+/** Marks the cached document as deleted after a `GONE` error, so that it is no longer shown. */
 async function noteGone(outbox: Outbox, id: string, error: unknown): Promise<void> {
   const known = outbox.record(id)
   if (!(error instanceof Refusal) || error.problem.code !== 'GONE' || known === undefined) return
@@ -72,7 +72,7 @@ interface News {
   readonly reset?: string
 }
 
-/** What others did after a version, up to the version of a value that was just read. */
+/** Fetches other nodes' operations after `base`, up to the version of `now`. */
 async function newsSince(
   options: ReadsOptions,
   now: DocumentValue,
@@ -93,7 +93,7 @@ async function newsSince(
     return { ops, truncated: false }
   } catch (error) {
     if (error instanceof Refusal && RESETS.has(error.problem.code)) {
-      // Without an earlier version nothing is reset: the beginning of the log is gone, that is all.
+      // Without a base version this is not a reset; the start of the log has merely been compacted.
       return { ops, truncated: true, ...(base === undefined ? {} : { reset: error.problem.code }) }
     }
     throw toClientError(error)

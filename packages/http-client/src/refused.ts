@@ -1,4 +1,4 @@
-/** Requests that the server refused: they wait here until the application decides. */
+/** Requests that the server refused. They are kept until the application retries or discards them. */
 import { ClientError, refuse } from './errors.ts'
 import type { Outbox } from './outbox/outbox.ts'
 import { type Pushed, pushOps, pushPut, pushRemove } from './outbox/push.ts'
@@ -19,12 +19,12 @@ export function listRefused(outbox: Outbox): readonly RefusedRequest[] {
   })
 }
 
-/** Queues a refused request anew and takes it out of the refused ones, in one durable step. */
+/** Atomically moves a refused request back into the queue. */
 export function retryRefused(outbox: Outbox, handle: number): Pushed {
   const record = find(outbox, handle)
   const { entry } = record
   requireResolved(outbox, entry)
-  // Its room in the queue is free for itself; both changes reach the queue in one write.
+  // Drop it first, so that it does not count twice against the queue limit. Both changes are committed together.
   outbox.dropRefused(handle)
   try {
     if (entry.kind === 'put') return pushPut(outbox, entry.id, entry.type, entry.value)
@@ -45,7 +45,7 @@ function find(outbox: Outbox, handle: number): RefusedRecord {
   return outbox.refused.get(handle) ?? refuse('CLIENT_NOT_REFUSED', `no request ${handle} was refused`)
 }
 
-/** References to elements live only as long as the request that inserts them is on its way. */
+/** Throws if the entry uses expired element references. They are valid only while their insertion is pending. */
 function requireResolved(outbox: Outbox, entry: Entry): void {
   if (entry.kind !== 'ops') return
   const view = outbox.view(entry.id)

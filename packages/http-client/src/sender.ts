@@ -1,8 +1,8 @@
 /**
- * Sends the queue, one request at a time, until it is empty, with exponential back-off while the server cannot be reached.
+ * Drains the queue one request at a time, with exponential back-off while the server is unreachable.
  *
- * Whether a request was sent before matters in one place: a key that the server calls stale was perhaps used by this very
- * request, whose answer was lost, so only a request that certainly was not sent is given another number.
+ * If the server reports an idempotency key as stale, the request may already have been applied and its response lost.
+ * It is therefore renumbered and resent only if it had certainly never been sent before.
  */
 import { ClientError, type Problem } from './errors.ts'
 import { readOpsAnswer, readReset, readServerTime, readState, readValue } from './http/answers.ts'
@@ -32,12 +32,12 @@ import { isSequenceType } from './view/sequence.ts'
 export interface SenderOptions {
   readonly outbox: Outbox
   readonly transport: Transport
-  /** Told after every request whether the server answered. */
+  /** Called after every request to report whether the server responded. */
   readonly contact: (online: boolean, error: ClientError | undefined) => void
 }
 
 export interface Sender {
-  /** Begins to send soon, unless a wait for the server is under way. */
+  /** Starts sending, unless a back-off delay is in progress. */
   wake(): void
   /** Sends now. Resolves when the queue is empty or an attempt has failed. */
   flush(): Promise<void>
@@ -50,7 +50,7 @@ export function createSender(options: SenderOptions): Sender {
   let cancelWait: (() => void) | undefined
   let failures = 0
   let closed = false
-  // What was sealed by an earlier process was perhaps sent by it.
+  // A request sealed by a previous process may already have been sent.
   const sent = { seal: outbox.seal }
 
   const run = async (): Promise<void> => {
@@ -87,7 +87,7 @@ export function createSender(options: SenderOptions): Sender {
       if (!closed && cancelWait === undefined) void begin()
     },
     async flush() {
-      // What runs already may have begun before the caller's last push; it takes that along, or the next run does.
+      // The current run may miss the caller's latest push, so wait for it and start another if needed.
       await running
       const isIdle = cancelWait === undefined && outbox.entries.length === 0 && outbox.seal === undefined
       if (!closed && !isIdle) await begin()
@@ -101,7 +101,7 @@ export function createSender(options: SenderOptions): Sender {
   }
 }
 
-/** Sends one request. Answers false when there is none. Throws `Unavailable`, and `ClientError` of the queue. */
+/** Sends one request. Returns false if the queue is empty. Throws `Unavailable`, or a queue `ClientError`. */
 async function step(options: SenderOptions, sent: { seal: Seal | undefined }): Promise<boolean> {
   const { outbox } = options
   const seal = outbox.seal ?? (await makeSeal(outbox))
@@ -129,7 +129,7 @@ async function makeSeal(outbox: Outbox): Promise<Seal | undefined> {
 }
 
 async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promise<Accepted> {
-  // Earlier releases sealed such requests.
+  // A queue written by an earlier release may contain a sealed request with an invalid id.
   const problem = idProblem(seal.id)
   if (problem !== undefined) throw new Refusal(problem)
   const record = outbox.record(seal.id)
@@ -140,7 +140,7 @@ async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promi
       return { state: readState(json), value: undefined, ids: undefined }
     case 'PUT': {
       const { value, ...state } = readValue(json)
-      // The answer to a PUT shows no ids, and requests that wait may name elements of it.
+      // A PUT response has no element ids, so fetch them: queued requests may refer to the new elements.
       const now = isSequenceType(state.type) ? await fetchValue(transport, seal.id) : undefined
       if (now?.version === state.version) return { state, value, ids: now.ids }
       return { state, value, ids: undefined, later: now }
@@ -156,7 +156,7 @@ async function exchange({ outbox, transport }: SenderOptions, seal: Seal): Promi
   }
 }
 
-/** The document now; undefined when it is gone again. */
+/** Fetches the current document. Returns undefined if the server refuses, for example because it was deleted. */
 async function fetchValue(transport: Transport, id: string): Promise<DocumentValue | undefined> {
   try {
     return readValue(await transport.send({ method: 'GET', path: `/docs/${encodeURIComponent(id)}?ids=true` }))
@@ -169,7 +169,7 @@ async function fetchValue(transport: Transport, id: string): Promise<DocumentVal
 interface Refused {
   readonly seal: Seal
   readonly problem: Problem
-  /** This process made the request and has not sent it before. */
+  /** True if this process created the request and this was the first attempt to send it. */
   readonly isFirst: boolean
 }
 
@@ -186,8 +186,8 @@ async function refused({ outbox, transport }: SenderOptions, { seal, problem, is
     const serverMs = readServerTime({ ...problem })
     if (serverMs !== undefined && restamp(outbox, seal, serverMs)) return
   }
-  // Another body under our key, or a later key before our first attempt: somebody else uses this node's numbers, and what is
-  // sealed here was never applied.
+  // A different body under our key, or a stale key on the first attempt, means that another client is using this node's
+  // sequence numbers. This request was never applied, so it is safe to renumber.
   if (problem.code === 'IDEMPOTENCY_MISMATCH' || (problem.code === 'IDEMPOTENCY_STALE' && isFirst)) {
     const highest = typeof problem.highest === 'number' ? problem.highest : outbox.host.nowMs()
     renumber(outbox, highest)

@@ -10,11 +10,11 @@ export interface SqliteQueueOptions {
   readonly path: string
 }
 
-/** "JnrQ": tells this file from any other SQLite database. */
+/** "JnrQ" in ASCII. Distinguishes a queue file from other SQLite databases. */
 const APPLICATION_ID = 0x4a6e7251
 const FORMAT = 1
 
-/** Result codes of SQLite that say more than that reading or writing failed. */
+/** SQLite result codes that map to a more specific error than `CLIENT_QUEUE_IO`. */
 const codes: Readonly<Record<number, ClientErrorCode>> = {
   5: 'CLIENT_QUEUE_LOCKED', // SQLITE_BUSY
   6: 'CLIENT_QUEUE_LOCKED', // SQLITE_LOCKED
@@ -23,8 +23,8 @@ const codes: Readonly<Record<number, ClientErrorCode>> = {
 }
 
 /**
- * Opens the queue in a file. Throws `CLIENT_QUEUE_LOCKED` while another process has it open, `CLIENT_QUEUE_FOREIGN` for another
- * kind of file, `CLIENT_QUEUE_CORRUPT`, `CLIENT_QUEUE_IO`.
+ * Opens the queue in a file. Throws `CLIENT_QUEUE_LOCKED` if another process has it open, `CLIENT_QUEUE_FOREIGN` if the
+ * file is not a queue, `CLIENT_QUEUE_CORRUPT` or `CLIENT_QUEUE_IO`.
  */
 export async function sqliteQueue(options: SqliteQueueOptions): Promise<Queue> {
   const path = resolve(options.path)
@@ -89,7 +89,7 @@ class SqliteQueue implements Queue {
     try {
       this.#database.exec('ROLLBACK')
     } catch {
-      // SQLite rolled back by itself, or the medium is gone; the first error is the one that tells.
+      // SQLite has already rolled back, or the disk is gone. The caller reports the original error.
     }
   }
 
@@ -97,7 +97,7 @@ class SqliteQueue implements Queue {
     if (this.#closed) return
     this.#closed = true
     try {
-      // Statements that are not garbage collected yet keep a closed database and its lock: the lock is given up first.
+      // Release the lock explicitly: until they are garbage collected, statements keep a closed database locked.
       this.#database.exec('PRAGMA journal_mode = DELETE; PRAGMA locking_mode = NORMAL; SELECT 1 FROM record LIMIT 1')
     } finally {
       this.#database.close()
@@ -109,10 +109,10 @@ class SqliteQueue implements Queue {
   }
 }
 
-/** An existing file is never opened here: closing it again would drop the locks that this process may hold on it (POSIX). */
+/** Creates the file if missing. Never opens an existing one: closing it would drop this process's POSIX locks. */
 function createFile(path: string): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-  // SQLite would take the file for a new database, and remove what was written last.
+  // SQLite would treat the file as a new database and discard the WAL, which holds the latest writes.
   if (sizeOf(path) === 0 && sizeOf(`${path}-wal`) > 0) {
     refuse('CLIENT_QUEUE_CORRUPT', `${path} is missing or empty, and its log is there: put it back, or remove the log`)
   }
@@ -127,7 +127,7 @@ function sizeOf(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? 0
 }
 
-/** Takes the lock, held until the database is closed or the process is gone, and makes an empty file a queue. */
+/** Acquires an exclusive lock, held until close or process exit, and creates the schema in an empty file. */
 function takeOwnership(database: SqliteDatabase): void {
   database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL; BEGIN EXCLUSIVE; COMMIT')
   const pragma = (name: string): number => {
@@ -142,11 +142,11 @@ function takeOwnership(database: SqliteDatabase): void {
   } else if (application !== APPLICATION_ID || pragma('user_version') !== FORMAT) {
     refuse('CLIENT_QUEUE_FOREIGN', 'this SQLite file is not a queue of this format')
   }
-  // On macOS only `fullfsync` reaches the disk; elsewhere it changes nothing.
+  // On macOS, only `fullfsync` really flushes to disk. It has no effect on other systems.
   database.exec('PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON')
 }
 
-/** Text is bound and read as bytes: the text calls of a driver may stop at a NUL character. */
+/** Strings are stored as blobs, because a driver's text functions may truncate at a NUL character. */
 function bytes(value: string): Uint8Array {
   return Buffer.from(value)
 }

@@ -1,11 +1,11 @@
-/** What goes in and out of a client. The JSON is that of `docs/guides/http-api.md`. */
+/** The public types of the HTTP client. The JSON formats are described in `docs/guides/http-api.md`. */
 import type { JsonValue, Path, RichDocument } from '@joinery/core'
 import type { DocumentType, LaterType, Operation } from '@joinery/sync'
 import type { ClientError, Problem } from './errors.ts'
 
 export type { DocumentType, Operation }
 
-/** What the server says about a document with every answer. */
+/** The document metadata that the server includes in every response. */
 export interface DocumentState {
   readonly id: string
   readonly type: DocumentType
@@ -22,7 +22,7 @@ export interface DocumentValue extends DocumentState {
 
 export interface DocumentPage {
   readonly documents: readonly DocumentState[]
-  /** Hand it to the next `list`; absent on the last page. */
+  /** Pass this to `list` to get the next page. Absent on the last page. */
   readonly cursor?: string
 }
 
@@ -35,45 +35,45 @@ export interface LoggedOperation {
 
 export interface LogPage extends DocumentState {
   readonly ops: readonly LoggedOperation[]
-  /** The `since` of the next page; absent on the last. */
+  /** Pass this as `since` to get the next page. Absent on the last page. */
   readonly next?: number
 }
 
-/** A document as this client has it: the last known value of the server with everything queued applied to it. */
+/** The optimistic view of a document: the last known server value with all queued requests applied. */
 export interface View {
   readonly id: string
   readonly type: DocumentType
   readonly value: JsonValue
   /** Version of the last known value; 0 when the server's value was never seen. */
   readonly version: number
-  /** Operations in it that the server has not accepted yet. */
+  /** The number of operations in the view that the server has not accepted yet. */
   readonly pending: number
 }
 
-/** What `pull` answers. */
+/** The result of `pull`. */
 export interface Pulled extends DocumentValue {
-  /** What other nodes did after the value that `get` or `pull` answered last, oldest first. */
+  /** Operations by other nodes since the previous `get` or `pull`, oldest first. */
   readonly ops: readonly LoggedOperation[]
-  /** `ops` is not all of it: too many, or the log no longer reaches back so far. */
+  /** True if `ops` is incomplete, because there were too many or the log no longer goes back far enough. */
   readonly truncated: boolean
-  /** Why the earlier version counted for nothing: the server's code, such as `STORE_MISMATCH`. */
+  /** If the previous version is no longer valid, the server's error code, such as `STORE_MISMATCH`. */
   readonly reset?: string
-  /** The value with what is still queued here. */
+  /** The server's value with the locally queued requests applied. */
   readonly view: JsonValue
 }
 
-/** A request that is durable here. It is sent in the background. */
+/** A write that is stored in the local queue and sent in the background. */
 export interface Mutation {
-  /** Names the request in `refused`, also after a restart. */
+  /** Identifies the request in `refused`. Stable across restarts. */
   readonly handle: number
   /**
-   * Resolves when the server has stored it. Rejects with `CLIENT_REFUSED` when it will not, and `CLIENT_CLOSED` when the
-   * client closes first; the request then stays queued.
+   * Resolves when the server has stored the request. Rejects with `CLIENT_REFUSED` if the server refuses it, or with
+   * `CLIENT_CLOSED` if the client closes first, in which case the request stays queued.
    */
   saved(): Promise<DocumentState>
 }
 
-/** A request that the server will not take. */
+/** A request that the server has permanently refused. */
 export interface RefusedRequest {
   readonly handle: number
   readonly id: string
@@ -81,33 +81,33 @@ export interface RefusedRequest {
   readonly type?: DocumentType
   readonly value?: JsonValue
   readonly ops?: readonly Operation[]
-  /** When it was set aside, milliseconds since 1970. */
+  /** When the request was refused, in milliseconds since 1970. */
   readonly atMs: number
   readonly problem: Problem
 }
 
-/** Refused requests, each kept until the application decides. They count against the bound of the queue. */
+/** Refused requests are kept until they are retried or discarded, and count against the queue limits. */
 export interface RefusedRequests {
   list(): readonly RefusedRequest[]
   /**
-   * Queues one again, behind all others and on the state known now. Durable when it resolves. Throws
-   * `CLIENT_NOT_REFUSED`, and `CLIENT_UNRESOLVED` when it names elements that never reached the server.
+   * Appends a refused request to the queue, based on the current state, and resolves once it is stored locally. Throws
+   * `CLIENT_NOT_REFUSED`, or `CLIENT_UNRESOLVED` if it refers to elements that never reached the server.
    */
   retry(handle: number): Promise<Mutation>
-  /** Drops one. Throws `CLIENT_NOT_REFUSED`. */
+  /** Discards a refused request. Throws `CLIENT_NOT_REFUSED` for an unknown handle. */
   discard(handle: number): Promise<void>
-  /** All of them as JSON text, to be kept elsewhere. */
+  /** Returns all refused requests as a JSON string, for safekeeping. */
   export(): string
 }
 
 export interface ClientStatus {
-  /** Operations that are queued. */
+  /** The number of queued operations. */
   readonly pending: number
-  /** Requests that were refused. */
+  /** The number of refused requests. */
   readonly refused: number
-  /** Whether the last request got an answer from the server; undefined before the first. */
+  /** Whether the server responded to the last request. Undefined before the first request. */
   readonly online: boolean | undefined
-  /** What went wrong last; absent once a request succeeded after it. */
+  /** The most recent error. Cleared when a request succeeds. */
   readonly lastError: ClientError | undefined
 }
 
@@ -121,51 +121,51 @@ export interface RichTextValue<F extends RichTextFormat = RichTextFormat> extend
 }
 
 /**
- * Requests that are sent at once instead of queued, and show in `view` after the next `get` or `pull`. They throw
- * `CLIENT_OFFLINE` and `CLIENT_REFUSED`. They are apart from `HttpClient`, which programs may implement.
+ * Requests that bypass the queue. Their effects appear in `view` after the next `get` or `pull`. They throw
+ * `CLIENT_OFFLINE` or `CLIENT_REFUSED`. Kept separate from `HttpClient`, which applications may implement.
  */
 export interface ContentRequests {
-  /** Reads the server's value, in which each record of a list has its id as the member `$id`. */
+  /** Fetches the server's value, adding an `$id` property to each record in a list. */
   getRecords(id: string): Promise<DocumentValue>
   /** Reads the rich text at a path: a field, then keys, indices or ids. */
   getRichText<F extends RichTextFormat>(id: string, path: Path, format: F): Promise<RichTextValue<F>>
-  /** Writes the difference between a text that was read and a new value. What others have typed since stays. */
+  /** Writes the difference between `read` and `value`. Edits that others have made since the read are preserved. */
   setRichText<F extends RichTextFormat>(
     read: RichTextValue<F>,
     value: RichTextValue<F>['value'],
   ): Promise<DocumentState>
-  /** Makes a document what it was at an earlier version, as a new version, without waiting for queued writes. */
+  /** Restores the content of an earlier version as a new version. Does not wait for queued writes. */
   restore(id: string, version: number): Promise<DocumentValue>
 }
 
 export interface HttpClient {
-  /** Queues a whole value: creates the document or overwrites what is there when it arrives. Durable when it resolves. */
+  /** Queues a full value that creates or overwrites the document. Resolves once the request is stored locally. */
   put(id: string, type: DocumentType | LaterType, value: JsonValue): Promise<Mutation>
   /** Queues the deletion of a document. */
   remove(id: string): Promise<Mutation>
   /**
-   * Queues operations (`docs/guides/http-api.md`) and shows them in `view` at once. Durable when it resolves. Positions in lists and
-   * texts count in the view as of the call. Throws `CLIENT_OP_INVALID`, `CLIENT_QUEUE_FULL`.
+   * Queues operations (`docs/guides/http-api.md`), updates `view` immediately, and resolves once they are stored
+   * locally. List and text positions refer to the current view. Throws `CLIENT_OP_INVALID` or `CLIENT_QUEUE_FULL`.
    */
   pushOps(id: string, type: DocumentType | LaterType, ops: readonly Operation[]): Promise<Mutation>
-  /** Reads the server's value. Throws `CLIENT_OFFLINE`, and `CLIENT_REFUSED` for what is not there. */
+  /** Fetches the server's value. Throws `CLIENT_OFFLINE`, or `CLIENT_REFUSED` if the document does not exist. */
   get(id: string): Promise<DocumentValue>
-  /** Lists documents, one page. */
+  /** Returns one page of the document list. */
   list(options?: { readonly prefix?: string; readonly cursor?: string; readonly limit?: number }): Promise<DocumentPage>
-  /** Sends what is queued, then reads the value and what others did since the last `get` or `pull`. */
+  /** Flushes the queue, then fetches the value and other nodes' operations since the last `get` or `pull`. */
   pull(id: string): Promise<Pulled>
-  /** Reads the operations after a version, one page. */
+  /** Returns one page of the operations after version `since`. */
   log(id: string, options?: { readonly since?: number; readonly limit?: number }): Promise<LogPage>
-  /** The last known value with everything queued on top; undefined for a document that is not known or was deleted. */
+  /** Returns the last known value with queued requests applied, or undefined for an unknown or deleted document. */
   view(id: string): View | undefined
-  /** Resolves when the server has everything that is queued now, of one document or of all. Rejects as `Mutation.saved`. */
+  /** Waits until the server has all currently queued requests (for `id`, if given). Rejects like `Mutation.saved`. */
   saved(id?: string): Promise<void>
-  /** Sends now. Resolves when nothing is queued any more, or an attempt has failed: the status tells. */
+  /** Sends queued requests now. Resolves with the status once the queue is empty or an attempt has failed. */
   flush(): Promise<ClientStatus>
   readonly status: ClientStatus
   readonly refused: RefusedRequests
-  /** Calls back after every change of a view or of the status; answers what ends it. */
+  /** Calls the listener whenever a view or the status changes. Returns an unsubscribe function. */
   subscribe(listener: () => void): () => void
-  /** Ends what is under way and closes the queue; what was not sent stays in it. */
+  /** Aborts in-flight requests and closes the queue. Unsent requests stay queued. */
   close(): Promise<void>
 }

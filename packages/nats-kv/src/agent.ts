@@ -1,6 +1,6 @@
 /**
- * The agent of one site. It watches the bucket, publishes the writes of users to the other sites, and applies theirs. `merge/` decides which write
- * wins, `nats/` reads and writes buckets and streams, `peers/` finds writes that were lost on the way.
+ * The agent of one site. It watches the bucket, publishes user writes to the other sites, and applies theirs. `merge/`
+ * resolves conflicts, `nats/` accesses buckets and streams, and `peers/` finds writes lost in transit.
  */
 import { setTimeout as delay, setImmediate } from 'node:timers/promises'
 import { nuid } from '@nats-io/transport-node'
@@ -34,11 +34,11 @@ const FINISH_MS_MAX = 5_000
 
 export interface Agent {
   status(): Promise<AgentStatus>
-  /** Why the agent cannot replicate the bucket now, for instance because the server rejects its credentials. Undefined if it can. */
+  /** Returns the reason that replication is blocked, such as rejected credentials, or undefined if it is healthy. */
   trouble(): string | undefined
   /** Rejects when the agent has to stop, for instance because another one has taken over. */
   readonly failed: Promise<never>
-  /** Unfinished work is resumed at the next start. */
+  /** Stops the agent. Unfinished work is resumed at the next start. */
   stop(): Promise<void>
 }
 
@@ -83,7 +83,7 @@ class RunningAgent implements Agent {
       this.#fail = reject
     })
     this.failed.catch(() => {
-      // Callers read the error from `failed`. One that does not must not crash with an unhandled rejection.
+      // Avoid an unhandled rejection if the caller never awaits `failed`.
     })
   }
 
@@ -142,7 +142,7 @@ class RunningAgent implements Agent {
     }
   }
 
-  /** While NATS does not respond, the last known value. */
+  /** Returns the current backlog, or the last known one while NATS is not responding. */
   async #backlog(): Promise<Backlog> {
     if (this.trouble() !== undefined) return this.#lastBacklog
     this.#lastBacklog = await this.#source.backlog().catch(() => {
@@ -192,7 +192,7 @@ class RunningAgent implements Agent {
       source: this.#source,
       take: (operation) => replica.operation(operation),
       stored: () => this.#metas.stored(),
-      // If links between servers forward the subject, the other sites have received it as well.
+      // No relay is needed if the server links forward the subject: the other sites already have the operation.
       relay: async ({ operation }) => {
         if (!log.reach.others) await log.publishToOwn(operation, 0)
       },
@@ -217,7 +217,7 @@ class RunningAgent implements Agent {
     }
   }
 
-  /** Keys that were purged or lost while no agent was running have a stamp, but no entry in the bucket. */
+  /** Handles keys that have a stamp but no entry, because they were purged or lost while no agent was running. */
   async #restoreMissing(replica: Replica, policy: AgentOptions['missing']): Promise<void> {
     const { purged, lost } = replica.missing()
     if (purged.length + lost.length === 0) return
@@ -230,7 +230,7 @@ class RunningAgent implements Agent {
     }
     for (const key of isDeleting ? lost : [...purged, ...lost]) {
       replica.forget(key)
-      // If no other site can restore the key before the next start, a lost key must not look purged then.
+      // Drop the stamp too, so that a lost key that is still unrestored is not taken as purged at the next start.
       this.#metas.forget(key)
     }
   }

@@ -6,11 +6,11 @@ export type NatsKvErrorCode =
   | 'NATS_KV_FORBIDDEN'
   /** The bucket does not exist. */
   | 'NATS_KV_BUCKET_MISSING'
-  /** The entries of the bucket have a TTL. Entries that expire at one site would return from another. */
+  /** The bucket has a TTL. Entries that expire at one site would be restored from another. */
   | 'NATS_KV_BUCKET_EXPIRES'
-  /** The bucket is a mirror of another one, or has it as a source: it cannot be written at this site. */
+  /** The bucket mirrors or sources another bucket, so it cannot be written at this site. */
   | 'NATS_KV_BUCKET_COPIED'
-  /** The bucket was deleted or recreated, or lost its last writes, while it was read. Agents and watches stop. */
+  /** The bucket was deleted, recreated or rolled back while in use. Agents and watches stop. */
   | 'NATS_KV_BUCKET_REMADE'
   /** Another agent is running for the bucket at this site. */
   | 'NATS_KV_AGENT_RUNS'
@@ -18,7 +18,7 @@ export type NatsKvErrorCode =
   | 'NATS_KV_NODE_TAKEN'
   /** Another agent has taken over the bucket at this site. This one stops. */
   | 'NATS_KV_REPLACED'
-  /** The operation stream, its consumer or the stored clock was not created by an agent, or belongs to another bucket. */
+  /** The operation stream, its consumer or the stored clock was not created by an agent for this bucket. */
   | 'NATS_KV_STREAM'
   /** The operation stream or its consumer was deleted while the agent was running. The agent stops. */
   | 'NATS_KV_STREAM_GONE'

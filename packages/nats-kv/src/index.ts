@@ -1,4 +1,4 @@
-/** The same NATS KV bucket, writable at every site. */
+/** Replicates a NATS KV bucket between sites, each of which can write to it. */
 export { type Agent, startAgent } from './agent.ts'
 export { NatsKvError, type NatsKvErrorCode, natsKvAdvice } from './errors.ts'
 export { type NatsKvLimits, natsKvLimits } from './limits.ts'

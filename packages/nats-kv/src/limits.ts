@@ -1,35 +1,35 @@
-/** The limits of an agent: name with its unit last, default, reason. */
+/** Default limits of an agent. */
 export const natsKvLimits = {
-  /** The name of a node, which is in a header of each of its entries. */
+  /** Maximum size of a node name, which is stored in a header of each of the node's entries. */
   nodeBytesMax: 128,
-  /** A key. With the name of the bucket it forms a subject, and servers limit the length of the whole protocol line to 4 KiB. */
+  /** Maximum key size. Key and bucket name form a subject, and servers limit a protocol line to 4 KiB. */
   keyBytesMax: 1_024,
   /** The latest valid Lamport time. A time close to the largest integer would make later writes impossible. */
   clockTicksMax: 4_503_599_627_370_496,
-  /** The same for operations of other programs: they can use milliseconds since 1970, with room for all later times. */
+  /** The latest valid Lamport time in third-party operations. Large enough for milliseconds since 1970. */
   foreignTicksMax: 4_398_046_511_104,
-  /** The part of a message that is reserved for headers and the fields around a value. Larger values are not replicated, but logged. */
+  /** Message space reserved for headers and metadata. Values too large for the rest are logged, not replicated. */
   envelopeBytes: 1_024,
-  /** Lamport times that are reserved with one write. A crash skips the rest of them. */
+  /** The number of Lamport times reserved per write. A crash skips the unused rest of a block. */
   clockBlockTicks: 1_000,
-  /** Operations that the server delivers before the first is acknowledged. */
+  /** Maximum unacknowledged operations that the server delivers. */
   ackPendingMax: 5_000,
   /**
-   * Data that a server may have in transit to one reader. A server closes a connection with more than 64 MiB of pending data, and an agent reads
-   * two streams at once.
+   * Maximum data in flight to one reader. A server closes a connection with more than 64 MiB of pending data, and an
+   * agent reads two streams at once.
    */
   readAheadBytes: 25_165_824,
-  /** Entries or operations that are processed concurrently. One with a large value counts as several. */
+  /** Maximum entries or operations processed concurrently. One with a large value counts as several. */
   entriesConcurrentMax: 1_024,
-  /** How long the stamp of a write may wait to be stored, so that several stamps are stored at once. */
+  /** How long stamps are buffered, so that they can be stored in batches. */
   metaDelayMs: 20,
-  /** The interval between two heartbeats of an agent. They also reveal that a broken link works again. */
+  /** The interval between agent heartbeats, which also detect when a broken link has recovered. */
   presenceMs: 500,
   /** An agent without a heartbeat for this time counts as disconnected. */
   absenceMs: 1_500,
-  /** Known peers. */
+  /** Maximum number of tracked peers. */
   peersMax: 256,
-  /** Keys in one response of a comparison. */
+  /** Maximum keys per response during a bucket comparison. */
   rowsMax: 2_000,
   /** How long operations stay in the log for disconnected sites. After that, the sites compare their buckets. */
   logDays: 7,

@@ -4,11 +4,11 @@ import type { NatsKvLimits } from './limits.ts'
 import type { OperationStreamOptions } from './nats/operation-stream.ts'
 
 export interface AgentOptions {
-  /** How to connect to the NATS of this site. */
+  /** Options for connecting to this site's NATS server. */
   readonly connection: NodeConnectionOptions
   /** The replicated bucket. Created if it does not exist. */
   readonly bucket: string
-  /** The unique name of this site. It marks the writes of this site, and decides between writes with equal times. */
+  /** The unique name of this site. It identifies the site's writes and breaks ties between equal times. */
   readonly node: string
   readonly operations: OperationStreamOptions
   /** JetStream domains whose operations are fetched. The domains of running agents are found automatically. */
@@ -26,10 +26,10 @@ export interface AgentOptions {
 
 /** When the bucket is compared with the buckets of other sites. */
 export interface ReconcileOptions {
-  /** With each site, after the agent has started. */
+  /** Whether to compare with each site after the agent starts. */
   readonly onStart: boolean
-  /** With a site that was disconnected and is back. */
+  /** Whether to compare with a site when it reconnects. */
   readonly onReconnect: boolean
-  /** 0 for never. */
+  /** The interval between periodic comparisons. 0 disables them. */
   readonly everyMs: number
 }

@@ -7,9 +7,9 @@ export interface AgentStatus extends Backlog {
   readonly domain?: string
   readonly route: Route
   readonly uptimeMs: number
-  /** Why the agent cannot replicate the bucket now; absent if it can. The backlog may be outdated then. */
+  /** The reason that replication is blocked; absent if healthy. While it is set, the backlog may be stale. */
   readonly trouble?: string
-  /** Lost connections to NATS. */
+  /** The number of times the NATS connection was lost. */
   readonly breaks?: number
   /** Lamport time. */
   readonly clock: number
@@ -18,7 +18,7 @@ export interface AgentStatus extends Backlog {
   /** Deleted keys, whose stamps are kept. */
   readonly tombstones: number
   readonly operations: Readonly<Record<Taken, number>>
-  /** Writes of this site that were not replicated, because the value is too large or the key is unusual. */
+  /** The number of local writes not replicated because the value is too large or the key is unsupported. */
   readonly kept: number
   /** Writes that lost against a concurrent one. */
   readonly overrides: number
@@ -29,11 +29,11 @@ export interface AgentStatus extends Backlog {
 export interface PeerStatus {
   readonly node: string
   readonly domain?: string
-  /** Whether its agent sends heartbeats. */
+  /** Whether the peer has sent a heartbeat recently. */
   readonly isThere: boolean
-  /** The time since its last heartbeat. */
+  /** The time since the peer's last heartbeat. */
   readonly silentMs: number
-  /** Whether its bucket was equal to this one at its last heartbeat. */
+  /** Whether the peer's bucket matched the local one at the last heartbeat. */
   readonly isEqual: boolean
 }
 

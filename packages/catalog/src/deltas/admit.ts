@@ -1,6 +1,6 @@
 /**
- * Checks deltas of other nodes before any of them is applied. A delta that passes is replicated to all nodes, which do not check it again: so
- * the same rules apply as for local writes.
+ * Validates deltas from other nodes before any of them is applied. An accepted delta is replicated to all nodes without
+ * further checks, so it must satisfy the same rules as a local write.
  */
 import {
   actorId,
@@ -31,7 +31,7 @@ const onlyMaps: TypeTable = (tag, place) => (tag === tags.ormap ? new OrMap(plac
 /** A delta that passed all checks. */
 export interface AdmittedDelta {
   readonly shard: Shard
-  /** The same for all deltas with the same bytes. */
+  /** The change name, shared by all deltas with the same bytes. */
   readonly change: string
   readonly bytes: Uint8Array
   /** The last change of each author in the delta. */
@@ -40,7 +40,7 @@ export interface AdmittedDelta {
 
 export interface AdmissionOptions {
   readonly limits: CatalogLimits
-  /** Later times are rejected. Microseconds since 1970. */
+  /** The latest accepted timestamp, in microseconds since 1970. */
   readonly timeMaxMicros: number
   /** Changes of this request that were already checked, by their bytes: several deltas can belong to one change. */
   readonly checked: Map<string, CheckedChange>
@@ -74,12 +74,12 @@ function admitChange(given: object, text: string, options: AdmissionOptions): Ad
   return change.admitted
 }
 
-/** The highest value of the second byte of a change: see docs/protocol/format.md, section 4. */
+/** The highest valid flags value (the second byte of a change): see docs/protocol/format.md, section 4. */
 const FLAGS_KNOWN = 15
 
 function checkChange(text: string, options: AdmissionOptions): CheckedChange {
   const bytes = decodeBase64(text, options.limits)
-  // Their meaning in a later version could not be expressed in the fields of a delta.
+  // Flags added by a later format version cannot be represented in the fields of a delta.
   if ((bytes[1] ?? 0) > FLAGS_KNOWN) refuse('MALFORMED', 'the change has unknown flags')
   const change = readCatalogChange(bytes)
   const { shard, header, effects } = change
@@ -133,12 +133,12 @@ function decodeBase64(text: string, { deltaBytesMax }: CatalogLimits): Uint8Arra
   if (text.length > Math.ceil(deltaBytesMax / 3) * 4)
     refuse('MALFORMED', `a delta can have at most ${deltaBytesMax} bytes`)
   const bytes = Buffer.from(text, 'base64')
-  // Node ignores invalid characters, so that different texts could have the same bytes.
+  // Node skips invalid base64 characters, so different strings could decode to the same bytes.
   if (bytes.toString('base64') !== text) refuse('MALFORMED', 'bytes must be base64 text')
   return new Uint8Array(bytes)
 }
 
-/** Reports a failed check of the content as a delta that does not belong to a catalog. */
+/** Runs a content check and rethrows its `CatalogError` as `CATALOG_DELTA_FOREIGN`. */
 function asForeign(check: () => void): void {
   try {
     check()

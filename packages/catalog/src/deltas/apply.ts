@@ -14,7 +14,7 @@ export interface Applied {
   readonly applied: number
   /** The number of deltas that were already known and are durable. */
   readonly stale: number
-  /** Names of changes that depend on a missing one. They are only in memory: send them again after it. */
+  /** Names of changes with a missing dependency. These are not durable: resend them after the dependency. */
   readonly waiting: readonly string[]
 }
 
@@ -97,7 +97,7 @@ export class DeltaApplier {
     }
     const wasKnown = isKnown()
     try {
-      // Also for known changes, which may not be durable yet.
+      // Submit known changes too, because they may not be durable yet.
       await mapErrors(node.submit(documentOf(shard), [bytes]))
     } catch (error) {
       const { cause } = error as Error

@@ -1,6 +1,6 @@
 /**
- * The changes that a consumer has received or acknowledged: for each shard and author all changes up to a counter, and single ones beyond it,
- * because acknowledgements arrive in any order.
+ * The set of changes that a consumer has received or acknowledged. For each shard and author it stores a contiguous
+ * prefix of counters, plus individual changes beyond it, because acknowledgements arrive in any order.
  */
 import { type ActorId, VersionVector } from '@joinery/core'
 import { type Shard, shards } from '../model/shards.ts'
@@ -12,7 +12,7 @@ export type ChangeRange =
 
 interface Author {
   prefix: number
-  /** Changes beyond the prefix: first counter to last. */
+  /** Changes beyond the contiguous prefix, as a map from first counter to last counter. */
   readonly beyond: Map<number, number>
 }
 
@@ -22,7 +22,7 @@ export type ChangeSetJson = Readonly<Record<Shard, Readonly<Record<string, reado
 export class ChangeSet {
   readonly #shards = new Map<Shard, Map<string, Author>>()
 
-  /** Throws a `TypeError` for anything that `toJSON` does not return. */
+  /** Restores a set from the output of `toJSON`. Throws a `TypeError` for malformed input. */
   static of(json: ChangeSetJson): ChangeSet {
     const set = new ChangeSet()
     for (const [shard, authors] of Object.entries(json)) {
@@ -64,7 +64,7 @@ export class ChangeSet {
     return author !== undefined && (first <= author.prefix || author.beyond.has(first))
   }
 
-  /** The prefix of each author. */
+  /** Returns each author's contiguous prefix in a shard as a version vector. */
   vector(shard: Shard): VersionVector {
     const authors = this.#shards.get(shard) ?? []
     return new VersionVector([...authors].map(([actor, { prefix }]) => [actor as ActorId, prefix]))

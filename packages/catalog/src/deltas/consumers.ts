@@ -1,7 +1,7 @@
 /**
- * The consumers of deltas, and what each has acknowledged. There is no queue for a consumer: its pending deltas are the changes in the documents
- * that it has not acknowledged. So no delta can be lost before it is acknowledged, and consumers that never return cost nothing.
- * Acknowledgements are durable. Which deltas were returned is forgotten by a restart, and they are returned again.
+ * Tracks delta consumers and their acknowledgements. Consumers have no queues: pending deltas are computed from the
+ * documents, so no delta is lost before it is acknowledged, and abandoned consumers cost nothing. Acknowledgements are
+ * durable. Deltas that were returned but not acknowledged are returned again after a restart.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import { CatalogError } from '../errors.ts'
@@ -9,16 +9,16 @@ import type { CatalogLimits } from '../limits.ts'
 import { type ChangeRange, ChangeSet, type ChangeSetJson } from './change-set.ts'
 
 const PREFIX = `${ownValuePrefix}catalog/consumer/`
-/** Set once a catalog has used the store, and may have returned versions. */
+/** Key that is set when a catalog first uses the store. If it exists, page versions may already have been issued. */
 const USED = `${ownValuePrefix}catalog/begun`
 
-/** An acknowledgement: of named changes, of a version, or of everything returned since the last request without a cursor. */
+/** Acknowledges named changes, a page version, or everything returned since the last request without a cursor. */
 export type Clearing = { readonly changes: readonly string[] } | { readonly version: number } | 'returned'
 
-/** One response. */
+/** A page of deltas that was returned to the consumer. */
 interface Page {
   readonly version: number
-  /** The version of the first page: the following pages were requested with a cursor. */
+  /** Identifies the chain of cursor-linked pages by the version of its first page. */
   readonly chain: number
   readonly changes: ReadonlyMap<string, ChangeRange>
 }
@@ -38,8 +38,8 @@ export class Consumer {
   #chain: number
 
   /**
-   * @param firstVersion must differ each time. What was returned before a restart is forgotten, but an acknowledgement of it may still arrive,
-   *   and must not be mistaken for one of a later response.
+   * @param firstVersion must differ on each start, so that a late acknowledgement of a page returned before a restart
+   *   is not mistaken for an acknowledgement of a newer page.
    */
   constructor(acknowledged: ChangeSet, firstVersion: number, limits: ConsumerLimits) {
     this.acknowledged = acknowledged
@@ -49,8 +49,8 @@ export class Consumer {
   }
 
   /**
-   * Starts a new chain of pages. The consumer may have lost the last chain, and the new one may repeat its deltas only on later pages: so no
-   * version of the new chain may acknowledge anything of the last one.
+   * Starts a new chain of pages. Its versions must not acknowledge anything from the previous chain: the consumer may
+   * have lost those deltas, and the new chain may not repeat them until a later page.
    */
   startChain(): void {
     this.#returned = new ChangeSet()
@@ -60,7 +60,7 @@ export class Consumer {
   /** Records a page. Returns the version that acknowledges it and the previous pages of its chain. */
   returned(changes: ReadonlyMap<string, ChangeRange>): number {
     for (const change of changes.values()) this.#returned.add(change)
-    // An empty page needs a new version only if the last one still acknowledges something.
+    // An empty page needs a new version only if unacknowledged pages remain.
     if (changes.size === 0 && this.#pages.length === 0) return this.#lastVersion
     this.#lastVersion += 1
     this.#pages.push({ version: this.#lastVersion, chain: this.#chain, changes })
@@ -88,7 +88,7 @@ export class Consumer {
     return changes.size
   }
 
-  /** Forgets the pages up to a version. Returns the changes of those that belong to a chain. */
+  /** Drops all pages up to `version`. Returns the changes of the dropped pages that belong to `chain`. */
   #dropPages(version: number, chain: number | undefined): ReadonlyMap<string, ChangeRange> {
     const dropped = this.#pages.filter((page) => page.version <= version)
     this.#pages = this.#pages.slice(dropped.length)
@@ -119,7 +119,7 @@ export class Consumers {
   readonly #limits: ConsumerLimits
   /** The most recently active consumer comes last. */
   readonly #byName = new Map<string, Consumer>()
-  /** Whether no outdated acknowledgement can arrive, so that versions can start at 1. */
+  /** True if no stale acknowledgement can arrive, in which case versions can start at 1. */
   #isNew: boolean
 
   private constructor({ store, randomBytes, limits }: ConsumersOptions, isNew: boolean) {
@@ -159,16 +159,16 @@ export class Consumers {
     return consumer
   }
 
-  /** If the consumer returns, it gets all deltas again, which does no harm. */
+  /** Evicts a consumer. If it comes back, it receives all deltas again, which is harmless. */
   #forget(name: string): void {
     this.#byName.delete(name)
     this.#isNew = false
     this.#store.setValue(PREFIX + name, undefined).catch(() => {
-      // The consumer is known again after a restart, and is evicted again when there are too many.
+      // Harmless: the consumer is reloaded after a restart and evicted again if the limit is exceeded.
     })
   }
 
-  /** Resolves with the number of acknowledged changes once that is durable. Throws `CATALOG_VERSION_UNKNOWN`. */
+  /** Stores an acknowledgement durably and returns the number of changes. Throws `CATALOG_VERSION_UNKNOWN`. */
   async clear(name: string, clearing: Clearing): Promise<number> {
     const consumer = this.obtain(name)
     const count = consumer.clear(clearing)

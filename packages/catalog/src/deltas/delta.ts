@@ -1,9 +1,9 @@
 /**
- * Deltas in JSON: readable fields, and the bytes that they were derived from. The bytes are an encoded change, which every node applies as it
- * is, so that nodes with the same deltas are equal byte for byte. A node that receives a delta checks that the fields match the bytes.
+ * The JSON form of deltas: readable fields plus the encoded change they were derived from. Nodes check that the fields
+ * match the bytes and apply the bytes verbatim, so nodes with the same deltas are byte-identical.
  *
- * A change that adds an entry with metadata gives two deltas, `snapshots:ID` and `snapshot_metadata:ID`. Both contain the whole change, so either
- * is enough.
+ * Adding an entry with metadata produces two deltas, `snapshots:ID` and `snapshot_metadata:ID`. Both contain the whole
+ * change, so either one is sufficient.
  */
 import type { JsonValue } from '@joinery/core'
 import type { Metadata } from '../model/checks.ts'
@@ -13,13 +13,13 @@ interface Common {
   /** The name of the change, `shard.actor.counter`: the same for all its deltas. */
   readonly change: string
   readonly key: string
-  /** Microseconds since 1970, by the clock of the author. */
+  /** Microseconds since 1970, according to the author's clock. */
   readonly timestamp: number
   /** The node that made the change. */
   readonly node: string
-  /** Vector clock: this change, and the last change of each other author that its author had seen. */
+  /** Vector clock: this change, plus the latest change from every other author seen when it was made. */
   readonly clock: Readonly<Record<string, number>>
-  /** Base64. */
+  /** The encoded change, in base64. */
   readonly bytes: string
 }
 
@@ -44,7 +44,7 @@ export interface LwwDelta extends Common {
   readonly removed: Readonly<Record<string, readonly string[]>>
 }
 
-/** A whole shard of the catalog, for consumers that were away for so long that single changes were compacted. */
+/** The full state of a shard, sent to consumers whose pending changes have already been compacted. */
 export interface StateDelta {
   readonly change: string
   readonly key: string
@@ -56,7 +56,7 @@ export interface StateDelta {
 
 export type Delta = OrSetDelta | LwwDelta | StateDelta
 
-/** JSON with sorted members: equal values have equal text. */
+/** Serializes to JSON with sorted keys, so that equal values produce equal strings. */
 export function canonicalJson(value: unknown): string {
   return JSON.stringify(value, (_, each: unknown) => {
     if (typeof each !== 'object' || each === null || Array.isArray(each)) return each

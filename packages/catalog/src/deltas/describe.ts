@@ -1,4 +1,4 @@
-/** Describes changes, and states of shards, as deltas. */
+/** Converts changes and shard states to deltas. */
 import { type Change, type ChangeHeader, openChange, replicaOf, type SchemaDoc } from '@joinery/core'
 import { type PlainEffect, plainEffects } from '@joinery/core/plain'
 import { CatalogError } from '../errors.ts'
@@ -21,7 +21,7 @@ export interface CatalogChange {
   readonly effects: readonly RowEffect[]
 }
 
-/** Throws `CORE_DECODE_*` for malformed bytes, and `CATALOG_DELTA_FOREIGN` for a change that is not made of writes to entries of one shard. */
+/** Throws `CORE_DECODE_*` if malformed, `CATALOG_DELTA_FOREIGN` unless the change only writes one shard's entries. */
 export function readCatalogChange(bytes: Uint8Array): CatalogChange {
   const change = openChange(bytes)
   const effects = plainEffects(change).map(rowEffect)
@@ -48,7 +48,7 @@ function shardOfAll(effects: readonly RowEffect[]): Shard {
   return shard
 }
 
-/** Each entry once. */
+/** Returns the distinct entries that the effects touch. */
 function entriesIn(effects: readonly RowEffect[]): EntryKey[] {
   return [...new Map(effects.map(({ kind, id }) => [membershipKey({ kind, id }), { kind, id }])).values()]
 }
@@ -57,7 +57,7 @@ export function changeName(shard: Shard, { actor, first }: Pick<Change['header']
   return `${shard}.${actor}.${first}`
 }
 
-/** For each entry one delta for its addition or removal, and one for its metadata, if the change contains them. */
+/** Returns up to two deltas per entry in the change: one for its addition or removal, one for its metadata. */
 export function deltasOf(change: CatalogChange): (OrSetDelta | LwwDelta)[] {
   const { shard, header, effects } = change
   const common = {
@@ -117,7 +117,7 @@ export function stateOf(shard: Shard, doc: SchemaDoc): StateDelta {
   }
 }
 
-/** Throws `CATALOG_DELTA_FOREIGN` for anything that does not belong into the shard. */
+/** Throws `CATALOG_DELTA_FOREIGN` for anything that does not belong in the shard. */
 function readKind(shard: Shard, doc: SchemaDoc, kind: Kind): StateDelta['entries'][Kind] {
   const map = entriesOf(doc, kind)
   const entries = new Map<string, [string, StateDelta['entries'][Kind][string][string]][]>()

@@ -1,4 +1,4 @@
-/** Pages of deltas that a consumer has not acknowledged, shard by shard. Each change comes after the changes that it depends on. */
+/** Pages through a consumer's unacknowledged deltas, shard by shard, in causal order. */
 import { CoreError, openChange, type SchemaDoc, type VersionVector } from '@joinery/core'
 import { CatalogError } from '../errors.ts'
 import { type Shard, shards } from '../model/shards.ts'
@@ -18,7 +18,7 @@ export interface ShardDocument {
 
 export interface DeltaPage {
   readonly deltas: readonly Delta[]
-  /** Acknowledges this page and the previous ones. */
+  /** The version to send back to acknowledge this page and the previous ones. */
   readonly version: number
   /** Absent on the last page. */
   readonly cursor?: string
@@ -27,7 +27,7 @@ export interface DeltaPage {
 export interface FeedOptions {
   readonly document: (shard: Shard) => ShardDocument | undefined
   readonly limit: number
-  /** The most deltas returned for one change, which may exceed the limit of the page: as many as a node accepts in one request. */
+  /** Maximum deltas returned for one change: as many as a node accepts in one request. May exceed `limit`. */
   readonly changeDeltasMax: number
   readonly bytesMax: number
   readonly cursor?: string | undefined
@@ -74,7 +74,7 @@ class PageWriter {
   add(pending: readonly Pending[], shard: Shard, after: string | undefined): boolean {
     const from = after === undefined ? 0 : pending.findIndex(({ name }) => name === after) + 1
     for (const { name, range, deltas } of pending.slice(from)) {
-      // Each delta contains the whole change, so a part of them is enough.
+      // Each delta contains the whole change, so truncating the list loses nothing.
       const some = deltas().slice(0, this.#limits.changeDeltasMax)
       if (this.#last !== undefined && this.#isFullFor(some.length)) {
         this.next = writeCursor(this.#last)
@@ -103,7 +103,7 @@ function pendingOf(shard: Shard, document: ShardDocument, acknowledged: ChangeSe
   const changes = document.changesSince(vector)
   const own = doc.actor.id
   if (changes === undefined) {
-    // The state contains changes of this node that are not durable yet: it has to wait.
+    // Hold the state back while it contains local changes that are not durable yet.
     if (doc.known(own) > ownDurable) return []
     const state = stateOf(shard, doc)
     return [{ name: state.change, range: { shard, clock: state.clock }, deltas: () => [state] }]

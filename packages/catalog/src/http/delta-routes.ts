@@ -1,4 +1,4 @@
-/** The endpoints by which other programs carry deltas between nodes. */
+/** Endpoints that let external programs transfer deltas between nodes. */
 import { z } from '@hono/zod-openapi'
 import { addJsonEndpoint, headerText } from '@joinery/http'
 import { catalogLoaded } from '../catalog.ts'
@@ -52,7 +52,7 @@ function consumerOf({ header }: { readonly header: (name: string) => string | un
   return raw === undefined ? 'anonymous' : headerText(raw, { name: 'X-Node-ID', bytesMax: NODE_ID_BYTES_MAX })
 }
 
-/** The catalog checks the deltas themselves, with more precise errors. */
+/** Accepts any value: the catalog validates the deltas and reports more precise errors. */
 const deltas = z
   .union([z.array(z.unknown()), z.looseObject({ deltas: z.array(z.unknown()) }), z.unknown()])
   .transform(deltasIn)

@@ -1,4 +1,4 @@
-/** What the endpoints of a catalog share. */
+/** The context shared by all catalog endpoints. */
 import type { Endpoints } from '@joinery/http'
 import type { Scheduler } from '@joinery/sync'
 import type { Catalog } from '../catalog.ts'

@@ -38,7 +38,7 @@ export async function serveCatalog(options: ServeCatalogOptions): Promise<Runnin
   })
 }
 
-/** The path without ids: metrics and the log must not have a label for each entry. */
+/** Replaces ids in a path with placeholders, so that metrics and logs do not get one label per entry. */
 function routeOf(path: string): string {
   const [, first = '', second, third] = path.split('/')
   if (first === 'snapshots' || first === 'images') return `/${first}${third === undefined ? '/{id}' : '/{does}/{id}'}`

@@ -1,7 +1,7 @@
 /**
- * The index of a shard as values of the store: the packed entries, and beside them what has changed since, so that a write does not cause all
- * of them to be written again. Each names the state of the document that it describes. Whatever is damaged or does not fit together is as good
- * as missing: the document has everything.
+ * Persists the index of a shard as two store values: the packed entries, and the changes since they were packed, so
+ * that a write does not rewrite all entries. Each value records the document state it describes. A corrupt or
+ * inconsistent index is treated as missing and rebuilt from the document.
  */
 import { crc32 } from 'node:zlib'
 import type { JsonValue } from '@joinery/core'
@@ -11,33 +11,33 @@ import type { CatalogLimits } from '../limits.ts'
 import type { EntryKey, Kind } from '../model/kinds.ts'
 import type { Shard } from '../model/shards.ts'
 
-/** Values that belong to one store alone: backups leave them out. */
+/** Values under this prefix are local to the store and excluded from backups. */
 const PREFIX = `${ownValuePrefix}catalog/index/`
 const FORMAT = 1
 
-/** What is known of a document without reading it. */
+/** Document properties that are available without loading the document. */
 export interface IndexedDocument {
-  /** Its version hash. */
+  /** The document's version hash. */
   readonly version: string
-  /** Whether it has fields with concurrent writes. */
+  /** Whether the document has fields with concurrent writes. */
   readonly isContested: boolean
 }
 
-/** What an index describes. */
+/** The document state that an index was built from. */
 export interface IndexedState extends IndexedDocument {
-  /** The name of the state that the store has of the document. */
+  /** Identifies the document's durable state in the store. */
   readonly state: string
   /** Entries that exist only because of concurrent updates. */
   readonly unadded: readonly EntryKey[]
 }
 
-/** An entry without metadata was removed. */
+/** A change to an indexed entry. Missing `metadata` means that the entry was removed. */
 export interface IndexedChange extends EntryKey {
   readonly metadata?: Readonly<Record<string, JsonValue>> | undefined
 }
 
 export interface IndexChanges extends IndexedState {
-  /** The state of the packed entries. */
+  /** The `state` of the packed entries on which these changes are based. */
   readonly since: string
   readonly changes: readonly IndexedChange[]
 }
@@ -50,7 +50,7 @@ export interface StoredIndex {
   readonly later: IndexChanges | undefined
 }
 
-/** The form of a value. The packed entries have a checksum of their own. */
+/** The stored JSON format. `sum` covers `about`; the packed entries have their own checksum. */
 interface Value {
   readonly about: string
   readonly sum: number
@@ -59,7 +59,7 @@ interface Value {
 
 export class IndexValues {
   readonly #store: Pick<Store, 'value' | 'setValue'>
-  /** The limits decide which words are indexed. */
+  /** The format id. Includes the word limits, because they determine which words are indexed. */
   readonly #format: string
 
   constructor(store: Pick<Store, 'value' | 'setValue'>, limits: CatalogLimits) {
@@ -115,7 +115,7 @@ function closed({ numbers, texts }: Packed): { readonly numbers: string; readonl
   return { numbers: Buffer.from(buffer, byteOffset, length).toString('base64'), texts }
 }
 
-/** No checksum covers the names of the members. */
+/** Decodes stored packed entries. Checks the shape first, because no checksum covers the property names. */
 function opened(stored: Partial<ReturnType<typeof closed>> | undefined): Packed | undefined {
   if (typeof stored?.numbers !== 'string' || typeof stored.texts !== 'string') return undefined
   return { numbers: Buffer.from(stored.numbers, 'base64'), texts: stored.texts }

@@ -1,6 +1,6 @@
 /**
- * Keeps the stored indexes of the shards up to date, in the background and with little of the time, because writes come first. A shard whose
- * index could not be written before a crash is read from its document at the next start.
+ * Updates the stored shard indexes in the background, throttled so that writes have priority. If a crash leaves an
+ * index out of date, the shard is loaded from its document at the next start.
  */
 import { durableStateOf, type JoineryNode } from '@joinery/node'
 import type { Scheduler } from '@joinery/sync'
@@ -8,17 +8,17 @@ import { documentOf, type Shard } from '../model/shards.ts'
 import type { Table } from '../query/table.ts'
 import type { IndexedDocument, IndexedState, IndexValues } from './index-values.ts'
 
-/** Changes gather for so long. */
+/** How long changes are batched before an index is written. */
 const DELAY_MS = 1_000
-/** After each shard it rests for so many times as long as it took, within these bounds. */
+/** After each shard, the indexer pauses for this multiple of the time spent, within the bounds below. */
 const REST = 10
 const REST_MS_MIN = 20
 const REST_MS_MAX = 1_000
-/** The same after a write that failed. */
+/** The pause after a failed write. */
 const FAILED_MS = 10_000
-/** Up to so many changes of a shard are stored beside the packed entries. */
+/** Maximum changes stored next to a shard's packed entries before it is repacked. */
 const CHANGES_MAX = 64
-/** So long may a catalog that stops write indexes. */
+/** Time limit for writing indexes during shutdown. */
 const STOP_MS = 2_000
 
 export interface IndexerOptions {
@@ -26,7 +26,7 @@ export interface IndexerOptions {
   readonly table: Table
   readonly node: JoineryNode
   readonly scheduler: Scheduler
-  /** The document that the table agrees with; undefined while it may not. */
+  /** Describes the shard's document. Returns undefined while the table may be out of sync with it. */
   readonly describe: (shard: Shard) => IndexedDocument | undefined
 }
 
@@ -34,7 +34,7 @@ export class Indexer {
   readonly #options: IndexerOptions
   /** Shards whose stored index is out of date, the one that has waited longest first. */
   readonly #due = new Set<Shard>()
-  /** The states of the stored packed entries, where the table has the same. */
+  /** The state of each shard's stored packed entries, if the table holds the same packed entries. */
   readonly #stored = new Map<Shard, string>()
   #cancel: (() => void) | undefined
   #isStopped = false
@@ -43,16 +43,16 @@ export class Indexer {
     this.#options = options
   }
 
-  /** Fills the table from the stored index of a shard. Returns what it describes, or undefined if it is of no use. */
+  /** Loads a shard's stored index into the table. Returns its document summary, or undefined if it is unusable. */
   async open(shard: Shard): Promise<IndexedDocument | undefined> {
     const { values, table, node } = this.#options
     const state = durableStateOf(node, documentOf(shard))
     if (state === undefined) return undefined
     const stored = await values.read(shard).catch(() => {
-      // The index is a cache: the shard is read from its document instead, and that reports failures.
+      // The index is only a cache. Fall back to loading the document, which reports any store failure.
       return undefined
     })
-    // A peer may have sent changes meanwhile, which the table has already.
+    // Changes from a peer may have reached the table during the read, making the index stale.
     if (stored === undefined || durableStateOf(node, documentOf(shard)) !== state) return undefined
     const { content, packed, later } = stored
     const isLater = later?.state === state && later?.since === content.state
@@ -64,13 +64,13 @@ export class Indexer {
     return later
   }
 
-  /** The table has changed in a shard. */
+  /** Marks a shard's stored index as out of date and schedules a write. */
   changed(shard: Shard): void {
     this.#due.add(shard)
     if (this.#cancel === undefined && !this.#isStopped) this.#wait(DELAY_MS)
   }
 
-  /** Writes what it can in a short time. A store that hangs must not keep the process running. */
+  /** Flushes pending indexes for at most `STOP_MS`, so that a hung store cannot keep the process running. */
   async stop(): Promise<void> {
     this.#cancel?.()
     this.#isStopped = true
@@ -88,7 +88,7 @@ export class Indexer {
     const endMs = scheduler.nowMs() + STOP_MS
     for (const shard of this.#due) {
       if (scheduler.nowMs() > endMs) return
-      // Submitting nothing resolves once all changes so far are durable.
+      // An empty submit waits until all earlier changes are durable.
       await node
         .submit(documentOf(shard), [])
         .then(() => this.#write(shard))
@@ -111,7 +111,7 @@ export class Indexer {
     if (this.#due.size > 0 && !this.#isStopped) this.#wait(restMs)
   }
 
-  /** Returns how long to rest afterwards. */
+  /** Writes a shard's index. Returns how long to pause afterwards, in milliseconds. */
   async #writeNext(shard: Shard): Promise<number> {
     const { scheduler } = this.#options
     const fromMs = scheduler.nowMs()
@@ -138,7 +138,7 @@ export class Indexer {
       await values.writeChanges(shard, { ...about, since, changes })
       return true
     }
-    // Until it is stored, changes have nothing that they could follow.
+    // Incremental changes have no valid base until the new packed entries are stored.
     this.#stored.delete(shard)
     await values.write(shard, about, table.pack(shard))
     this.#stored.set(shard, state)

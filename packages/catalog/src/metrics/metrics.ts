@@ -3,7 +3,7 @@ import type { CatalogStatus } from '../catalog.ts'
 import { catalogInstruments } from './instruments.ts'
 
 export interface CatalogMetrics {
-  /** In the text format of Prometheus. */
+  /** Returns the metrics in the Prometheus text format. */
   text(): Promise<string>
 }
 

@@ -1,4 +1,4 @@
-/** Checks of entries, before they are written. */
+/** Validates entries before they are written. */
 import { type JsonValue, normalizeJson } from '@joinery/core'
 import { isDotSegment, isUsableText } from '@joinery/http'
 import { CatalogError } from '../errors.ts'
@@ -17,7 +17,7 @@ export function checkId(id: string, { idBytesMax }: Pick<ModelLimits, 'idBytesMa
   if (isDotSegment(id)) throw new CatalogError('ID_INVALID', `${id} cannot be an id: URLs cannot contain it`)
 }
 
-/** Returns the metadata as it is stored. Throws `CATALOG_METADATA_INVALID`. */
+/** Validates metadata and returns it in normalized form. Throws `CATALOG_METADATA_INVALID`. */
 export function checkMetadata(given: unknown, limits: ModelLimits): Metadata {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) refuse('metadata must be a JSON object')
   const entries = Object.entries(given as object)
@@ -46,7 +46,7 @@ function normal(name: string, value: unknown): JsonValue {
   }
 }
 
-/** Throws `CATALOG_NOT_FOUND` for undefined. */
+/** Returns `found`, or throws `CATALOG_NOT_FOUND` if it is undefined. */
 export function requireEntry<T>({ kind, id }: EntryKey, found: T | undefined): T {
   if (found !== undefined) return found
   throw new CatalogError('CATALOG_NOT_FOUND', `there is no entry ${JSON.stringify(id)} among the ${kind} of this node`)

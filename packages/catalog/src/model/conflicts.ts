@@ -23,7 +23,7 @@ export interface ConflictsOptions {
   readonly cursor?: string | undefined
 }
 
-/** Marks the cursors, so that queries reject them. */
+/** A dummy query that conflict cursors are bound to, so that real queries reject them. */
 const request = { q: 'conflicts', sort: 'part' }
 
 interface Contested {
@@ -38,14 +38,14 @@ interface Found {
 
 export class Conflicts {
   readonly #docOf: (shard: Shard) => SchemaDoc | undefined
-  /** The last result for each document. Reading all rows of a large catalog takes long, and most shards have not changed since. */
+  /** Cached results by document: scanning a large catalog is slow, and most shards do not change between calls. */
   readonly #found = new WeakMap<SchemaDoc, Found>()
 
   constructor(docOf: (shard: Shard) => SchemaDoc | undefined) {
     this.#docOf = docOf
   }
 
-  /** In the order of shards, then ids: the same on all nodes. Throws `CATALOG_CURSOR_INVALID`. */
+  /** Returns a page, ordered by shard and then id on every node. Throws `CATALOG_CURSOR_INVALID`. */
   read({ limit, cursor }: ConflictsOptions): ConflictPage {
     const after = cursor === undefined ? undefined : readCursor(cursor, request)
     const first = after === undefined ? 0 : shards.indexOf(shardOf(after))

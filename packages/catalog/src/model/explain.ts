@@ -16,7 +16,7 @@ export interface ExplainedWrite {
 
 /** A concurrent write that lost against the winner. */
 export interface OverriddenWrite extends ExplainedWrite {
-  /** `older`; `node`: same time, smaller node id; `epoch`: same time and node, but another store epoch. */
+  /** Why the write lost. `older`; `node`: same time, smaller node id; `epoch`: same time and node, other epoch. */
   readonly because: 'older' | 'node' | 'epoch'
 }
 
@@ -27,7 +27,7 @@ export interface ExplainedField extends ExplainedWrite {
 export interface Explanation {
   /** Additions that were not removed. Empty if the entry exists only because of concurrent updates. */
   readonly tags: readonly string[]
-  /** The last current write of each author. */
+  /** The highest counter of each author among the entry's current writes. */
   readonly clock: Readonly<Record<string, number>>
   readonly fields: Readonly<Record<string, ExplainedField>>
 }
@@ -68,7 +68,7 @@ export function lastWriteOf(doc: SchemaDoc, entry: EntryKey, fields: readonly st
   return last && { time: timeText(last.timeMicros), node: last.replica }
 }
 
-/** The current writes of some fields. An empty name stands for the additions of the entry. */
+/** Returns the current writes to the given fields. The empty field name selects the entry's additions. */
 function writesOf(doc: SchemaDoc, { kind, id }: EntryKey, fields: readonly string[]): KeyWrite[] {
   const map = entriesOf(doc, kind)
   return fields.flatMap((field) => map.writes(rowKey(id, field)))

@@ -8,7 +8,7 @@ export interface EntryKey {
   readonly id: string
 }
 
-/** By id in the order of code units, then by kind. */
+/** Orders entries by id (in code unit order), then by kind. */
 export function compareNames(a: EntryKey, b: EntryKey): number {
   if (a.id !== b.id) return a.id < b.id ? -1 : 1
   return a.kind === b.kind ? 0 : a.kind < b.kind ? -1 : 1

@@ -1,14 +1,14 @@
 /**
- * Entries are stored as rows of one flat map. Each field of the metadata has a key of its own, so that fields merge one by one, and one more
- * key records that the entry was added. The entry exists while any of its keys does. A nested map for each entry would merge in the same way,
- * but take almost three times the memory.
+ * Entries are stored as rows of one flat map. Each metadata field has its own key, so that fields merge independently,
+ * and one extra key records that the entry was added. The entry exists while any of its keys does. A nested map per
+ * entry would merge the same way but use almost three times the memory.
  */
 import type { EntryKey, Kind } from './kinds.ts'
 
 /** Never part of an id or field. */
 const SEPARATOR = '\u0000'
 
-/** The key of a field, or, without one, the key that records the addition of the entry. */
+/** Returns the row key of a field. Without `field`, returns the key that records the entry's addition. */
 export function rowKey(id: string, field = ''): string {
   return id + SEPARATOR + field
 }
@@ -18,7 +18,7 @@ export interface Row extends EntryKey {
   readonly field: string
 }
 
-/** Undefined for keys that no catalog writes. */
+/** Splits a row key into id and field. Returns undefined for a malformed key. */
 export function parseRow(kind: Kind, key: string): Row | undefined {
   const at = key.indexOf(SEPARATOR)
   if (at <= 0) return undefined

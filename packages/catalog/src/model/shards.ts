@@ -1,7 +1,7 @@
 /**
- * The catalog is spread over 256 documents. A document is compacted and compared as a whole: with 1,000,000 entries in one, each of these
- * would take seconds and hundreds of megabytes. With 256 they take milliseconds, and the versions of all documents together are still small.
- * The number is part of the format, so all nodes must use the same.
+ * The catalog is sharded across 256 documents. Documents are compacted and compared as a whole, which for one document
+ * of 1,000,000 entries would take seconds and hundreds of megabytes. With 256 it takes milliseconds, and the combined
+ * versions are still small. The shard count is part of the format and must be the same on all nodes.
  */
 import { createHash } from 'node:crypto'
 import type { EntryKey } from './kinds.ts'

@@ -5,7 +5,7 @@ export function tagOf({ actor, counter }: Dot): string {
   return `${actor}:${counter}`
 }
 
-/** By author, then by counter. */
+/** Orders tags by author, then by counter. */
 export function compareTags(a: string, b: string): number {
   const [atA, atB] = [a.lastIndexOf(':'), b.lastIndexOf(':')]
   const [actorA, actorB] = [a.slice(0, atA), b.slice(0, atB)]

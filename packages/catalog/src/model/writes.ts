@@ -1,4 +1,4 @@
-/** Writes to the document of a shard. Call each of them inside a change, so that it is applied as a whole or not at all. */
+/** Write operations on a shard's document. Call each inside a change, so that it is applied atomically. */
 import { type OrMap, orMap, type SchemaDoc } from '@joinery/core'
 import type { Metadata } from './checks.ts'
 import type { EntryKey, Kind } from './kinds.ts'
@@ -8,7 +8,7 @@ export function entriesOf(doc: SchemaDoc, kind: Kind): OrMap {
   return doc.field(kind, orMap())
 }
 
-/** Adds an entry, or updates it if it exists. As in an OR-Set, a concurrent removal does not remove an addition that it has not seen. */
+/** Adds an entry, or updates it if it exists. As in an OR-Set, the addition survives a concurrent removal. */
 export function addEntry(doc: SchemaDoc, entry: EntryKey, metadata: Metadata): void {
   entriesOf(doc, entry.kind).setLww(rowKey(entry.id), null)
   setFields(doc, entry, metadata)

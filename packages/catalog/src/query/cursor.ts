@@ -1,11 +1,11 @@
-/** Cursors name the last entry of a page, not its offset, so that entries added or removed meanwhile do not shift the next page. */
+/** A cursor holds the last entry of a page, not an offset, so additions and removals do not shift the next page. */
 import { createHash } from 'node:crypto'
 import type { EntryPlace } from '@joinery/query'
 import { CatalogError } from '../errors.ts'
 import { type EntryKey, isKind, type Kind } from '../model/kinds.ts'
 
 export interface Place extends EntryKey {
-  /** Null for an entry without the field that entries are sorted by. */
+  /** The sort key, or null if the entry does not have the sort field. */
   readonly key: EntryPlace['key']
 }
 
@@ -36,7 +36,7 @@ function parsed(text: string): readonly unknown[] {
     const value: unknown = JSON.parse(Buffer.from(text, 'base64url').toString())
     return Array.isArray(value) ? value : []
   } catch {
-    // The caller refuses the cursor.
+    // An empty result makes the caller reject the cursor.
     return []
   }
 }

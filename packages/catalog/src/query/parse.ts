@@ -1,4 +1,4 @@
-/** The query language of `@joinery/query`, with the errors of the catalog. */
+/** Wraps the `@joinery/query` parser to throw catalog errors. */
 import { type Expression, parseQuery as parse, QueryError, type QueryLimits } from '@joinery/query'
 import { CatalogError } from '../errors.ts'
 
@@ -7,7 +7,7 @@ export function parseQuery(text: string, limits: QueryLimits): Expression | unde
   return refusing(() => parse(text, limits))
 }
 
-/** Throws `CATALOG_QUERY_INVALID` where the table refuses a query. */
+/** Runs `work` and rethrows a `QueryError` as `CATALOG_QUERY_INVALID`. */
 export function refusing<T>(work: () => T): T {
   try {
     return work()

@@ -11,9 +11,9 @@ export interface QueryRequest {
   /** Default: both kinds. */
   readonly kind?: Kind | undefined
   readonly q?: string | undefined
-  /** A field, or `id`; with a minus in descending order. Entries without the field come last. */
+  /** The field to sort by, or `id`. Prefix with `-` for descending order. Entries without the field come last. */
   readonly sort?: string | undefined
-  /** Natural order of ids, `snap2` before `snap10`, instead of the order of code units. */
+  /** Sort ids in natural order (`snap2` before `snap10`) instead of code unit order. */
   readonly natural?: boolean | undefined
   readonly limit?: number | undefined
   readonly cursor?: string | undefined

@@ -1,4 +1,4 @@
-/** The entries of the catalog as a table for each kind, which follow the rows of the documents. */
+/** One queryable table per entry kind, kept in sync with the rows of the shard documents. */
 import type { JsonValue } from '@joinery/core'
 import { createTable, type Table as EntryTable } from '@joinery/query'
 import type { IndexedChange, PackedKinds } from '../index/index-values.ts'
@@ -13,7 +13,7 @@ export interface Entry extends EntryKey {
   readonly metadata: Metadata
 }
 
-/** A changed row; without a value it was removed. */
+/** A changed row. An undefined `value` means that the row was removed. */
 export interface RowChange extends Row {
   readonly value: JsonValue | undefined
 }
@@ -26,7 +26,7 @@ export interface TableOptions {
 
 export class Table {
   readonly ofKind: Readonly<Record<Kind, EntryTable>>
-  /** Entries without fields exist only if they were added. Others may exist because of concurrent updates alone: these are rare. */
+  /** Ids of the rare entries that exist only through concurrent updates. They disappear with their last field. */
   readonly #unadded: Readonly<Record<Kind, Set<string>>> = { snapshots: new Set(), images: new Set() }
 
   constructor(options: TableOptions) {
@@ -101,14 +101,14 @@ export class Table {
     return isWhole
   }
 
-  /** What has changed in a shard since it was packed or opened. */
+  /** Returns the entries of a shard that have changed since it was packed or opened. */
   changes(shard: Shard): IndexedChange[] {
     return kinds.flatMap((kind) =>
       Array.from(this.ofKind[kind].changes(shard), ({ id, fields }) => ({ kind, id, metadata: fields })),
     )
   }
 
-  /** Applies what `changes` returned. */
+  /** Replays changes returned by `changes()`. */
   repeat(changes: readonly IndexedChange[], unadded: readonly EntryKey[]): void {
     for (const { kind, id, metadata } of changes) {
       if (metadata === undefined) this.ofKind[kind].delete(id)
@@ -132,7 +132,7 @@ export class Table {
     for (const { kind, id } of entries) this.#unadded[kind].add(id)
   }
 
-  /** Returns false if there neither was nor is such an entry. */
+  /** Applies rows to one entry. Returns false if the entry exists neither before nor afterwards. */
   #applyTo({ kind, id }: EntryKey, rows: readonly RowChange[]): boolean {
     const [table, unadded] = [this.ofKind[kind], this.#unadded[kind]]
     const before = table.get(id)

@@ -93,7 +93,8 @@ export async function syncNodes({ other, ...target }: PairOptions, { stdout }: E
 
 /** Returns the number of deltas that the receiver applied. */
 async function transfer(from: HostApi, to: HostApi): Promise<number> {
-  // A node that lost its data keeps its name, but gets a new actor: named after the actor, it is a new consumer and receives everything.
+  // Name the consumer after the receiver's actor. A node that lost its data keeps its name but gets a new actor, so it
+  // becomes a new consumer and receives everything again.
   const { actor } = await to.get<{ readonly actor: string }>('/catalog/status')
   const headers = { 'x-node-id': `sync ${actor.slice(actor.lastIndexOf('~') + 1)}` }
   let count = 0

@@ -56,7 +56,7 @@ function addServe(catalog: Command, environment: Environment, done: (status: num
   })
 }
 
-/** `--data` wins over the variable of `--store`, which wins over that of `--data`. */
+/** Picks the store. Precedence: the `--data` or `--store` flag, then the STORE variable, then the DATA variable. */
 function storeOf({ data, store }: ServeFlags, command: Command): string {
   const [hasData, hasStore] = ['data', 'store'].map((name) => command.getOptionValueSource(name) === 'cli')
   if (hasData && hasStore) throw new UsageError('--data and --store exclude each other', 'Give only one of them.')

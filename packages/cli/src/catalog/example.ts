@@ -1,6 +1,6 @@
 /**
- * `joinery catalog example`: two nodes write the same field at the same time. It has its own clock and random numbers, so that the output
- * is always the same.
+ * `joinery catalog example`: two nodes write the same field concurrently. A fake clock and fixed random numbers make
+ * the output deterministic.
  */
 import { type Catalog, type Delta, startCatalog } from '@joinery/catalog'
 import { clusterKeys } from '@joinery/node'
@@ -44,7 +44,7 @@ class Story {
     this.#nowMs += STEP_MS
   }
 
-  /** Prints the entry as each node has it. */
+  /** Prints each node's copy of the entry. */
   show(nodes: readonly Catalog[]): void {
     for (const node of nodes) {
       const found = node.get(snap1)

@@ -9,7 +9,7 @@ export interface GossipOptions {
   readonly serfAuthFile?: string
   /** The multiaddress that the libp2p peer listens on. */
   readonly libp2p?: string
-  /** The multiaddresses that it dials. */
+  /** The multiaddresses of the libp2p peers to dial. */
   readonly libp2pPeers: readonly string[]
 }
 

@@ -6,16 +6,16 @@ import type { Logger } from 'pino'
 import { DEFAULT_CLUSTER } from '../node/peering-flags.ts'
 
 export interface Gossip {
-  /** The name of its option. */
+  /** The name of the command-line option that enables this protocol. */
   readonly name: string
   readonly address: string
-  /** Throws if its address cannot be listened on. */
+  /** Checks that the listen address is available, and throws if it is not. */
   readonly tryListening?: () => Promise<void>
   readonly start: (options: GossipStartOptions) => Promise<GossipBridge>
 }
 
 export interface GossipStartOptions extends GossipBridgeOptions {
-  /** Distinguishes the nodes of one cluster from everything else that uses the same gossip. */
+  /** Separates this cluster's messages from other traffic on the same gossip network. */
   readonly topic: string
   readonly logger: Logger
 }
@@ -28,7 +28,7 @@ export interface GossipParts {
   readonly randomBytes: (count: number) => Uint8Array
 }
 
-/** Returns a function that stops them. */
+/** Starts a bridge for each gossip protocol. Returns a function that stops all bridges. */
 export async function startGossips(
   gossips: readonly Gossip[],
   { cluster, node, logger, scheduler, randomBytes }: GossipParts,

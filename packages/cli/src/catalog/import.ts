@@ -19,7 +19,7 @@ const shape: RecordShape = {
 
 export interface ImportOptions extends QueryOptions {
   readonly file: string
-  /** The type of entries that have none in the file. */
+  /** The default type for entries that do not specify one. */
   readonly type: string | undefined
 }
 

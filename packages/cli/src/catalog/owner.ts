@@ -1,4 +1,4 @@
-/** Writes the id of the process that has a store open next to it, for the error message of other processes. The store itself holds the lock. */
+/** A PID file next to the store lets "locked" errors name the owning process. The store does its own locking. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type StoreUrl, storePath } from '@joinery/storage/url'
@@ -10,13 +10,13 @@ function pathOf(url: StoreUrl): string | undefined {
   return url.kind === 'leveldb' ? join(path, 'owner.pid') : `${path}.pid`
 }
 
-/** Call this only while the store is open, since other processes may write the file otherwise. */
+/** Writes the PID file. Call only while the store is open, so that its lock excludes other writers. */
 export function markOwner(url: StoreUrl, pid: number): void {
   const path = pathOf(url)
   try {
     if (path !== undefined) writeFileSync(path, `${pid}\n`)
   } catch {
-    // Without the file, for example on a full disk, only the error message lacks the process id.
+    // Best effort: if the write fails (e.g. on a full disk), lock errors just omit the process id.
   }
 }
 
@@ -34,7 +34,7 @@ function readPid(path: string | undefined): number | undefined {
     const text = readFileSync(path, 'utf8')
     return /^\d{1,10}\n$/.test(text) ? Number(text) : undefined
   } catch {
-    // The error then only lacks the process id.
+    // The lock error is then reported without a process id.
     return undefined
   }
 }

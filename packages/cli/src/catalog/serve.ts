@@ -63,7 +63,7 @@ async function start(
   }
 }
 
-/** Without a secret or keys, a node has no connections: `joinery catalog sync` and other programs can still transfer its deltas. */
+/** Without a secret or keys, the node has no peers. Deltas can still be transferred, e.g. by `catalog sync`. */
 function peeringIn(options: CatalogServeOptions, gossips: readonly Gossip[], parts: PeeringParts): Peering {
   const { key, nodes, secret, join, cluster } = options
   if (key !== undefined || nodes !== undefined || secret !== undefined) return peeringOf(options, parts)
@@ -74,7 +74,7 @@ function peeringIn(options: CatalogServeOptions, gossips: readonly Gossip[], par
   return { transports: [], digestKey: clusterKeys(cluster).digestKey, publicKey: 'none; this node has no peers' }
 }
 
-/** Opens the store, or names the process that has locked it. */
+/** Opens the store and writes the PID file. If the store is locked, the error names the owning process. */
 async function openOwned(url: StoreUrl): Promise<Store> {
   try {
     const store = await openStore(url)

@@ -1,6 +1,6 @@
 /**
- * `joinery cluster demo`: starts one node per region, each in its own process, connected with TLS. Writes an inventory in one region and
- * waits until all regions have it. Disconnects a region while all keep writing, reconnects it, and shows that all nodes become equal.
+ * `joinery cluster demo`: starts one node process per region, connected over TLS. Writes an inventory in one region and
+ * waits for it to replicate, then partitions a region while all keep writing, and shows that the nodes converge.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -33,11 +33,11 @@ const REGIONS_MAX = 9
 const VMS_MAX = 100_000
 const START_MS = 30_000
 const EQUAL_MS = 120_000
-/** The virtual machines that all nodes write while a region is disconnected. */
+/** The number of VMs that all nodes write concurrently during the partition. */
 const CONTESTED = 10
 const BATCH = 500
 
-/** Returns 0 once all nodes are equal. */
+/** Runs the demo. Returns exit status 0 once all nodes have converged. */
 export async function demo({ regions, vms }: DemoOptions, environment: Environment): Promise<number> {
   if (regions < 2 || regions > REGIONS_MAX) throw new UsageError('--regions is out of range', 'Use 2 to 9.')
   if (vms < CONTESTED || vms > VMS_MAX) throw new UsageError('--vms is out of range', 'Use 10 to 100000.')
@@ -114,7 +114,7 @@ function inventoryEntry(number: number): { readonly id: string } & VmFields {
   }
 }
 
-/** Writes the contested machines, each node with other values, and one machine of its own. */
+/** Writes node-specific values to the contested VMs, and adds one VM that only this node writes. */
 async function writeEverywhere({ name, api }: DemoNode): Promise<void> {
   const contested = Array.from({ length: CONTESTED }, (_, i) => ({
     id: vmName(i),
@@ -164,7 +164,7 @@ async function startNode(name: string, folder: string, joined: string | undefine
   }
 }
 
-/** The output of a node when it has started. */
+/** Waits for a node to start, and resolves with its startup output. */
 function announced(name: string, child: ChildProcess): Promise<string> {
   return new Promise((resolve, reject) => {
     let text = ''

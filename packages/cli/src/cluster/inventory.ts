@@ -18,7 +18,7 @@ const shape: RecordShape = {
   table: { numbers: vmNumbers, texts: vmTexts, othersAreMetadata: false, areCellsExact: false },
 }
 
-/** `inventoryOf` has checked the record. */
+/** The cast is safe because `inventoryOf` has validated the record. */
 function vmOf({ fields }: FileRecord): InventoryRecord {
   return fields as unknown as InventoryRecord
 }
@@ -74,7 +74,7 @@ export interface CompareOptions {
   readonly mirror: boolean
 }
 
-/** Shadow mode: returns 1 if there are differences that are not mirrored. */
+/** Compares an inventory file with the cluster. Returns exit status 1 if they differ and `mirror` is off. */
 export async function compareInventory(
   file: string,
   { mirror }: CompareOptions,

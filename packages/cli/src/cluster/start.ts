@@ -49,7 +49,7 @@ function usageReader(): () => NodeUsage {
         disk = blocks === 0 ? 0 : 1 - bavail / blocks
       },
       () => {
-        // The last value stays, and the next heartbeat asks again.
+        // Keep the previous value; the next heartbeat retries.
       },
     )
   }

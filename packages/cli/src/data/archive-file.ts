@@ -1,4 +1,4 @@
-/** Archive files: they can be read several times, and are written completely or not at all. */
+/** Archive file I/O: repeatable reads and atomic writes. */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { createReadStream, createWriteStream, existsSync } from 'node:fs'
@@ -14,7 +14,7 @@ import { STDOUT } from '../options.ts'
 
 const SAVE_IT = 'An archive is checked before it is used: save it to a file.'
 
-/** Opens an existing file for reading, as often as needed. */
+/** Returns a function that opens a new read stream on each call. Rejects pipes and other read-once sources. */
 export async function fileBytes(path: string): Promise<OpenBytes> {
   const stats = await stat(path).catch((error: Error) => {
     if (path === STDOUT) throw new UsageError('the standard input can be read only once', SAVE_IT)
@@ -26,7 +26,7 @@ export async function fileBytes(path: string): Promise<OpenBytes> {
   return () => createReadStream(path)
 }
 
-/** Where an archive is written to. */
+/** The destination of an archive. */
 export interface Sink {
   write(chunk: Uint8Array): Promise<void>
   /** Resolves when the complete file is on the disk under its final name. */
@@ -41,7 +41,7 @@ export interface WriteOptions extends CheckOptions {
   readonly gzip: boolean
 }
 
-/** Writes an archive and checks it on the way, so that an incomplete source leaves no file. */
+/** Writes an archive, validating it as it streams, so that an incomplete source leaves no file behind. */
 export async function writeArchive(
   chunks: AsyncIterable<Uint8Array>,
   { path, gzip, ...checks }: WriteOptions,
@@ -64,7 +64,7 @@ export async function writeArchive(
   }
 }
 
-/** Opens a new file, which gets its final name when it is complete, or the standard output. */
+/** Opens a sink for standard output or for a new file. The file has a temporary name until it is complete. */
 export function openSink({ path, gzip }: Pick<WriteOptions, 'path' | 'gzip'>, stdout: Output): Sink {
   return path === STDOUT ? outputSink(stdout, gzip) : fileSink(path, gzip || path.endsWith('.gz'))
 }
@@ -80,7 +80,7 @@ function streamSink(target: Writable, gzip: boolean): Sink {
   const first: Writable = compressor ?? target
   const ended = compressor === undefined ? finished(target) : pipeline(compressor, target)
   ended.catch(() => {
-    // The next write or the end reports the error.
+    // The next `write()` or `end()` reports the error.
   })
   return {
     async write(chunk) {
@@ -100,7 +100,7 @@ function streamSink(target: Writable, gzip: boolean): Sink {
 }
 
 function fileSink(path: string, gzip: boolean): Sink {
-  // A name of its own: two commands that write the same file must not mix their output.
+  // Use a unique temporary name, so that two commands writing the same file do not mix their output.
   const partial = `${path}.${randomBytes(4).toString('hex')}.partial`
   const { write, end, discard } = streamSink(createWriteStream(partial, { flags: 'wx', mode: 0o600 }), gzip)
   return {

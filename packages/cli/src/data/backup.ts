@@ -1,4 +1,4 @@
-/** `joinery backup` and `joinery export`: write a store into an archive, directly or through the server that has it open. */
+/** `joinery backup` and `joinery export`: archive a store, directly or through the server that has it open. */
 import { documentShown } from '@joinery/server'
 import { missingWritesNote, withLeftOut, withMissingSettings } from '@joinery/server/internal'
 import { archiveWithFiles, countDocuments, encodeArchive, readStore, type Scope } from '@joinery/storage/archive'
@@ -94,7 +94,7 @@ interface Source {
   readonly total: number | undefined
 }
 
-/** Filled while the store is opened and read. */
+/** Damage found while opening and reading the store. */
 interface Damage {
   readonly records: DamagedRecord[]
   store?: string

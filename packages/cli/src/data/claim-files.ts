@@ -1,4 +1,4 @@
-/** `joinery claim-files`: makes a store the only owner of its place for files, also while a server uses it. */
+/** `joinery claim-files`: makes a store the sole owner of its file storage, even while a server is running. */
 import { claimFiles } from '@joinery/server'
 import { giveUpMissingFiles } from '@joinery/server/internal'
 import { formatFilesUrl } from '@joinery/storage/files'

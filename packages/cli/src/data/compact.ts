@@ -24,7 +24,7 @@ export async function compactStore(options: CompactOptions, environment: Environ
   const signal = interruption(environment)
   const shown = progress(environment)
   const url = lastingStore(options.store)
-  // A job may run before the first server has filled the database, or the file or directory that was prepared for it.
+  // A scheduled job may run before any server has initialized the provisioned database, file or directory.
   const path = storePath(url)
   const isPrepared = path === undefined || existsSync(path)
   const opened = await openOrRunning(url, stderr, isPrepared ? () => openOrWarn(url, stderr) : openExisting)

@@ -1,4 +1,4 @@
-/** `joinery copy-files`: copies the files of documents to another place, also while a server uses them. */
+/** `joinery copy-files`: copies document files to another location, even while a server is using them. */
 import { existsSync } from 'node:fs'
 import { copyFiles, type DamagedFile, hasFiles, UNKNOWN_FILES_PLACE } from '@joinery/server'
 import { type DocumentDeletion, type ExpectedFile, missingFiles } from '@joinery/server/internal'
@@ -21,11 +21,11 @@ export interface CopyFilesOptions {
   readonly json: boolean
 }
 
-/** One end of a copy. */
+/** The source or target of a copy. */
 interface End {
-  /** The place that its address names literally; for a store, the one beside it. */
+  /** The file location given by the address. For a store address, the default location next to the store. */
   readonly named: FilesUrl
-  /** If the address is that of a store. */
+  /** The store's file metadata. Present only if the address refers to a store. */
   readonly of?: Pick<KnownFiles, 'known' | 'owner'> & {
     readonly store: StoreUrl
     readonly listed: readonly DamagedFile[]
@@ -60,7 +60,7 @@ export async function copyFilesBetween({ from, to, json }: CopyFilesOptions, env
     const text = `${totals.files} files: ${totals.copied} pieces copied, ${totals.present} were there already`
     printLine(stdout, json ? totals : text)
     const absent = await missingFiles(source, start.of?.files ?? [])
-    // A server that has moved to the target has put its later files there.
+    // If the server has already switched to the target, newer files exist only there.
     const missing = start.of?.known === formatFilesUrl(targetUrl) ? await missingFiles(target, absent) : absent
     requireIntact(damaged.map(namingBy(start.of?.listed ?? [])), missing)
   } finally {
@@ -84,7 +84,7 @@ async function endAt(address: string, role: 'source' | 'target', { stderr }: Env
       if ('store' in opened) await opened.store.close()
     }
   } catch (error) {
-    // A database may have files and no documents. Otherwise the files beside the store can still be copied.
+    // A database may hold only files and no store. On other errors, warn and use the default file location.
     const { message } = error as Error
     if (!message.includes('has no store in schema')) {
       stderr.write(`Warning: cannot ask the store where its files are (${message}); using ${formatFilesUrl(named)}.\n`)
@@ -93,17 +93,17 @@ async function endAt(address: string, role: 'source' | 'target', { stderr }: Env
   }
 }
 
-/** A store stands for the place that its server uses, unless files are being moved between that and the one beside it. */
+/** Resolves a store to its server's file location, or to the default if that is unusable or the copy's other end. */
 function placeOf({ named, of }: End, other: FilesUrl): FilesUrl {
   const known = of?.known
   if (known === undefined || [UNKNOWN_FILES_PLACE, 'memory:', formatFilesUrl(other)].includes(known)) return named
   return lastingFiles(known)
 }
 
-/** Throws `UsageError` if a source has no files because it is mistyped, not mounted, or not the place of its store. */
+/** Throws `UsageError` if the source is empty because it is mistyped, unmounted or not the store's file location. */
 async function requireEmpty(source: FileStore, { of }: End, url: FilesUrl, environment: Environment): Promise<void> {
   if (of !== undefined) {
-    // The store has marked the place that its server uses, which may be another one.
+    // The ownership marker is in the location that the server uses, so check it only there.
     const owner = of.known === undefined || of.known === formatFilesUrl(url) ? of.owner : undefined
     await requireFilesOf(source, { ...of, owner, url, advice: ADVICE }, environment)
   } else if (url.kind === 'folder' && !existsSync(url.path)) {

@@ -1,4 +1,4 @@
-/** What the commands that read a whole store do about its damage. */
+/** Damage handling for the commands that read a whole store. */
 import type { Finding } from '@joinery/server/internal'
 import { openCheckedStore, openDamagedStore } from '@joinery/storage/internal'
 import type { StoreUrl } from '@joinery/storage/url'
@@ -7,7 +7,7 @@ import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { isMissing, openExisting } from '../existing-store.ts'
 import type { Opened } from '../running.ts'
 
-/** Damage was found, after everything else was done. The exit status is 3. */
+/** Reports damage after the command has processed all intact data. The exit status is 3. */
 export class DamagedDataError extends Error {
   override readonly name = 'DamagedDataError'
   readonly advice: string
@@ -19,8 +19,8 @@ export class DamagedDataError extends Error {
 }
 
 /**
- * Opens an existing store. If the files of an embedded one fail their check, it opens a copy of what is readable.
- * @param onDamaged is told whether the copy is proved to have no outdated records.
+ * Opens an existing store. If an embedded store fails its integrity check, opens a copy of the readable data.
+ * @param onDamaged receives the error, and whether the copy is known to contain no outdated records.
  */
 export async function openDespiteDamage(
   url: StoreUrl,
@@ -37,7 +37,7 @@ export async function openDespiteDamage(
   }
 }
 
-/** A copy of what is readable can be made only of files that do not change. */
+/** Adds advice to stop the server to a damage error: data can be salvaged only while the files are not changing. */
 export function adviseToStop(opened: Opened, error: unknown): unknown {
   if (!('running' in opened && error instanceof DamagedStoreError)) return error
   return new DamagedDataError(

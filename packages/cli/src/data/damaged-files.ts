@@ -1,7 +1,7 @@
 import { type DamagedFile, folderOfScope } from '@joinery/server'
 import { DamagedDataError } from './damage.ts'
 
-/** So many files of each kind are named in the error. */
+/** Maximum number of files listed in the error, for damaged and for missing files. */
 const NAMED_MAX = 5
 
 const ADVICE =
@@ -15,7 +15,7 @@ export const nameOfFile = ({ tenant, document, hash }: DamagedFile): string =>
 
 export const LACKS_FILES_WARNING: string = `Warning: the archive lacks files that were damaged or missing. ${ADVICE}\n`
 
-/** Returns a function that gives a file with a damaged record the ids of its document, in place of folder names. */
+/** Returns a function that recovers tenant and document ids from folder names, for files with a damaged record. */
 export function namingBy(listed: readonly DamagedFile[]): (file: DamagedFile) => DamagedFile {
   let documents: ReadonlyMap<string, DamagedFile> | undefined
   return (file) => {
@@ -31,7 +31,7 @@ function named(what: string, files: readonly DamagedFile[]): string[] {
   return files.length === 0 ? [] : [`${what}: ${names.join(', ')}${more}`]
 }
 
-/** Throws `DamagedDataError` if files were left out because they are gone, or their content has another hash. */
+/** Throws `DamagedDataError` if any files were skipped because they are missing or fail their hash check. */
 export function requireIntact(damaged: readonly DamagedFile[], missing: readonly DamagedFile[]): void {
   if (damaged.length + missing.length === 0) return
   const message = [...named('damaged files were left out', damaged), ...named('files are missing', missing)].join('; ')

@@ -1,4 +1,4 @@
-/** The files of documents, for the commands that move data. */
+/** Reads, writes and copies document files for the commands that move data. */
 import {
   copyFiles,
   type DamagedFile,
@@ -51,7 +51,7 @@ import {
 import type { Progress } from './progress.ts'
 
 export interface FilesFlag {
-  /** The address of their place, or false to leave them out. */
+  /** The URL of the file storage, or false to skip files. */
   readonly files?: string | false
 }
 
@@ -68,29 +68,29 @@ const ADVICE = 'Give their place with --files, or leave them out with --no-files
 export class DocumentFiles {
   readonly #work: Work
   readonly #damaged: DamagedFile[] = []
-  /** The files that the source of a store that is written did not have. */
+  /** Files that were damaged or missing at the source of a restore, import or migration. */
   readonly #lost: LostFile[] = []
   /** The folders of documents whose files are not written. */
   readonly #skipped = new Set<string>()
   /** The folders of the files that were written. */
   readonly #brought = new Set<string>()
-  /** The documents that an archive has files of, by their folders. */
+  /** The documents that have files in the archive, keyed by folder. */
   readonly #documents = new Map<string, DocumentKey>()
-  /** The files that are left out on request. */
+  /** Files skipped because of `--no-files`. */
   #omitted: DamagedFile[] = []
-  /** The files that an import is about to write, or that its archive lacks. */
+  /** Files that the import is about to write, plus those that the archive lists as missing. */
   readonly #coming: DamagedFile[] = []
-  /** The folders of the files that the source withholds until their documents refer to them. */
+  /** Folders of files that the source does not serve until their documents reference them. */
   readonly #awaited = new Set<string>()
-  /** The entries of the source's list of files that go with its documents. */
+  /** Entries of the source's file list that are copied along with its documents. */
   #entries: readonly ListedFile[] = []
   #named = namingBy([])
   #deletions: readonly DocumentDeletion[] = []
   #missing: readonly DamagedFile[] = []
   #store: FileStore | undefined
-  /** The store that files are written for. */
+  /** The document store being restored, imported or migrated into. */
   #target: Store | undefined
-  /** The place that the target does not know of yet. */
+  /** A file location that has not been recorded in the target store yet. */
   #newPlace: string | undefined
   #isMarked = false
   #pieces = 0
@@ -106,7 +106,10 @@ export class DocumentFiles {
     return this.#count
   }
 
-  /** Opens the files of a store, unless they are left out. Throws `UsageError` if they cannot be read, because a backup without them would look complete. */
+  /**
+   * Opens a store's file storage, unless files are skipped. Throws `UsageError` if it is unreadable, because a backup
+   * without the files would look complete.
+   */
   async open(store: StoreUrl, { files, known }: Place, isTarget = false): Promise<FilesUrl | undefined> {
     if (files === false) return undefined
     const url = placeOfFiles(store, files ?? known, ADVICE)
@@ -114,7 +117,7 @@ export class DocumentFiles {
     return url
   }
 
-  /** The same for a store that is read. Also throws if the files that it has written are not there. */
+  /** Opens a source store's file storage. Like `open`, but also throws if the store's files are not there. */
   async openFrom(given: StoreUrl, place: FilesFlag & KnownFiles, scope: FileScope = {}): Promise<void> {
     const store = besideFiles(given, place)
     const url = await this.open(store, place)
@@ -127,21 +130,21 @@ export class DocumentFiles {
     if (await hasFiles(this.#store, scope)) this.#deletions = await place.deletions(scope)
   }
 
-  /** Takes along the names of the files that are left out, so that the copy of the store can tell that it lacks them. */
+  /** Collects the names of skipped files, so that the copied store can report them as missing. */
   async nameOmitted({ listed, expected }: KnownFiles): Promise<void> {
     if (this.#store) return
     this.#omitted = [...(await expected({}))]
     this.#entries = await entriesToCarry(undefined, await listed({}), [])
   }
 
-  /** Throws `UsageError` for a place that cannot take files. Call it before the target store is created. */
+  /** Throws `UsageError` if the target file location is unusable. Call this before creating the target store. */
   async checkTarget(url: StoreUrl, { files }: FilesFlag): Promise<void> {
     if (typeof files !== 'string') return
     const options = { advice: ADVICE, isTarget: true }
     await (await openPlace(placeOfFiles(url, files, ADVICE), this.#work.environment.variables, options)).close()
   }
 
-  /** Opens the place for the files of a store that is written. The store remembers it once it is sure to be written. */
+  /** Opens a target store's file storage. The location is recorded in the store only once writing begins. */
   async openFor(store: Store, url: StoreUrl, { files }: FilesFlag): Promise<void> {
     const opened = await this.open(url, { known: await filesPlace(store), ...(files !== undefined && { files }) }, true)
     if (opened && files !== undefined) this.#newPlace = formatFilesUrl(opened)
@@ -154,7 +157,7 @@ export class DocumentFiles {
     this.#newPlace = undefined
   }
 
-  /** Marks the place before the first file is written to it. */
+  /** Writes the store's ownership marker to the file storage before the first file. */
   async #mark(files: FileStore): Promise<void> {
     const store = this.#target
     if (store === undefined || this.#isMarked) return
@@ -186,7 +189,7 @@ export class DocumentFiles {
     yield* notesOf(this.#damaged, this.#missing)
   }
 
-  /** Leaves out the files of a document from now on. */
+  /** Excludes a document's files from subsequent writes. */
   skip(key: DocumentKey): void {
     this.#skipped.add(folderOfScope(key))
   }
@@ -199,7 +202,7 @@ export class DocumentFiles {
     return this.#isWanted(folderOfScope({ tenant, id }), scope)
   }
 
-  /** Remembers the files that a piece of an archive names, for `announce`. */
+  /** Collects the files referenced by an archive piece, for `announce`. */
   async note(piece: FilePiece, scope: FileScope, guard: ImportGuard): Promise<void> {
     const lost = readNote(piece)
     const lacking = lost ? [lost] : readListPiece(piece)
@@ -216,12 +219,12 @@ export class DocumentFiles {
     return this.#documents.values()
   }
 
-  /** Call it before documents are imported, so that the store misses their files if the import is interrupted. */
+  /** Registers the expected files before documents are imported, so an interrupted import shows them as missing. */
   async announce(): Promise<void> {
     if (this.#target) await announceFiles(this.#target, this.#coming, this.#work.environment.nowMs())
   }
 
-  /** Writes a piece of an archive. A file that the guard withholds gets no record, and so does not exist. */
+  /** Writes an archive piece. If the guard withholds a file, its record is skipped, so the file stays invisible. */
   async write(piece: FilePiece, scope: FileScope = {}, guard?: ImportGuard): Promise<void> {
     const isWanted = (file: DamagedFile) => this.#isWantedFile(file, scope)
     const entries = readEntryPiece(piece)
@@ -268,12 +271,12 @@ export class DocumentFiles {
     for (const note of notesOf(this.#damaged, this.#missing)) await target.write(note)
   }
 
-  /** Notes in the store that was written which files it has or should have, so that `verify` can name those it lacks. */
+  /** Records the files that the target store has or should have, so that `verify` can report missing ones. */
   async list(scope: FileScope = {}, backupMs?: number): Promise<void> {
     if (!this.#target) return
     await this.#rememberPlace(this.#target)
     const nowMs = this.#work.environment.nowMs()
-    // An export does not say what it has left out, and the name of a damaged document may be unknown.
+    // Infer lost documents from their files: exports do not list omissions, and damage may have destroyed the id.
     await markLostGrants(this.#target, this.documents)
     await listLostFiles(this.#target, [...this.#lost, ...this.#omitted], nowMs)
     if (this.#store)
@@ -281,7 +284,7 @@ export class DocumentFiles {
     await withdrawAnnouncedFiles(this.#target, this.#coming)
   }
 
-  /** Names the files that the archive lacks. */
+  /** Prints the files that are missing from the archive. */
   reportLost(): void {
     const { stderr } = this.#work.environment
     for (const file of this.#lost) {
@@ -297,17 +300,17 @@ export class DocumentFiles {
     shown.update(phase, this.#pieces, undefined, 'pieces')
   }
 
-  /** The files that were left out of what was read. */
+  /** Damaged files that were skipped while reading. */
   get damaged(): readonly DamagedFile[] {
     return this.#damaged
   }
 
-  /** The uploaded files that documents refer to, and that are not in their place. */
+  /** Uploaded files that documents reference but that are missing from the file storage. */
   get missing(): readonly DamagedFile[] {
     return this.#missing
   }
 
-  /** Throws `DamagedDataError`. */
+  /** Throws `DamagedDataError` if any file was damaged or missing. */
   requireIntact(): void {
     requireIntact(this.#damaged, this.#missing)
   }

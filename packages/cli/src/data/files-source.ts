@@ -1,4 +1,4 @@
-/** Finds and opens the place of a store's files. A place that is not there never passes for an empty one. */
+/** Locates and opens a store's file storage. A missing location is never mistaken for an empty one. */
 import { existsSync } from 'node:fs'
 import { type FileScope, filesPlace, hasFiles, UNKNOWN_FILES_PLACE } from '@joinery/server'
 import {
@@ -21,9 +21,9 @@ import { UsageError } from '../failure.ts'
 import { mayHaveFiles } from '../files-place.ts'
 import type { Opened } from '../running.ts'
 
-/** What a store knows about its files. */
+/** The file metadata recorded in a store. */
 export interface KnownFiles {
-  /** Their place, as the server has written it into the store; undefined for the place beside it. */
+  /** The file location recorded by the server, or undefined for the default location next to the store. */
   readonly known: string | undefined
   /** Undefined while a server of an earlier release has the store open. */
   readonly owner: FilesOwner | undefined
@@ -31,7 +31,7 @@ export interface KnownFiles {
   readonly listed: (scope: FileScope) => Promise<readonly ListedFile[]>
   /** Lists the uploaded files that documents refer to. The store must still be open. */
   readonly expected: (scope: FileScope) => Promise<readonly ExpectedFile[]>
-  /** Lists the deletions that end files. The store must still be open. */
+  /** Lists the document deletions that invalidate files. The store must still be open. */
   readonly deletions: (scope: FileScope) => Promise<readonly DocumentDeletion[]>
 }
 
@@ -62,7 +62,7 @@ export function lastingFiles(text: string): FilesUrl {
   throw new UsageError('files in memory end with their process', 'Name a folder, a database or a bucket.')
 }
 
-/** Throws `UsageError` for a place that only the server can reach. */
+/** Resolves a store's file location. Throws `UsageError` if only the server process can access it. */
 export function placeOfFiles(store: StoreUrl, place: string | undefined, advice: string): FilesUrl {
   if (place === UNKNOWN_FILES_PLACE) {
     throw new UsageError('the files of this store are kept by a program that embeds the server', advice)
@@ -71,7 +71,7 @@ export function placeOfFiles(store: StoreUrl, place: string | undefined, advice:
   return place === undefined ? filesBeside(store) : lastingFiles(place)
 }
 
-/** The address of a store that its files are beside. If it is given as a symbolic link, they may be beside its target. */
+/** Returns the store URL that has the files folder next to it. For a symbolic link, that may be its target. */
 export function besideFiles(store: StoreUrl, { owner }: KnownFiles): StoreUrl {
   if (!('path' in store) || !owner?.hasWritten) return store
   const hasFolder = (url: StoreUrl): boolean => {
@@ -82,7 +82,7 @@ export function besideFiles(store: StoreUrl, { owner }: KnownFiles): StoreUrl {
   return addresses.find(hasFolder) ?? store
 }
 
-/** Opens a place and reads from it, so that a wrong bucket, key or schema throws `UsageError` before anything is written. */
+/** Opens and probes file storage, so that a wrong bucket, key or schema throws `UsageError` before any write. */
 export async function openPlace(
   url: FilesUrl,
   variables: Environment['variables'],
@@ -106,7 +106,7 @@ interface Source extends Pick<KnownFiles, 'known' | 'owner'> {
   readonly advice: string
 }
 
-/** Throws `UsageError` if the store has files and they are not in this place. Warns where that cannot be decided. */
+/** Throws `UsageError` if the store has files but they are not in this location. Only warns if it is uncertain. */
 export async function requireFilesOf(
   files: FileStore,
   source: Source,
@@ -132,5 +132,5 @@ export async function requireFilesOf(
   stderr.write(`No files are included: there is ${isAbsent ? `no folder ${url.path}` : `none in ${place}`}.\n`)
 }
 
-/** The place is empty, although its store has written to it. */
+/** The file storage is empty even though the store has written files to it. */
 export class MissingFilesError extends UsageError {}

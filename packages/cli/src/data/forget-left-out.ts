@@ -1,4 +1,7 @@
-/** `joinery forget-left-out`: stops closing missing documents that may have been left out of a backup without a name. */
+/**
+ * `joinery forget-left-out`: lifts the precaution taken after a backup omitted damaged documents with unknown ids,
+ * which closes access to every missing document that reappears and could be one of them.
+ */
 import { forgetUnnamed } from '@joinery/server/internal'
 import { requireFinished } from '@joinery/sync'
 import type { Environment } from '../environment.ts'

@@ -5,8 +5,8 @@ import type { Environment } from '../environment.ts'
 export const INTERRUPTED_STATUS = 130
 
 /**
- * Aborts at the first signal, so that the command stops in order. The second signal ends the process at once.
- * @param isListing whether a reader may stop early. Otherwise that is a failure, because it ends the command.
+ * Returns a signal that aborts on the first SIGINT or SIGTERM, for a graceful stop. A second one exits immediately.
+ * @param isListing whether closing the output pipe early (as `head` does) counts as success rather than failure.
  */
 export function interruption(
   { onSignal, requireReader, exit }: Pick<Environment, 'onSignal' | 'requireReader' | 'exit'>,

@@ -1,4 +1,4 @@
-/** Tells whoever reads a backup of a damaged store what it lacks. */
+/** Reports the data that is missing from a backup of a damaged store. */
 import { documentsAmong, type ImportGuard, type LeftOut, unnamedMarksOf } from '@joinery/server/internal'
 import type { Output } from '../output.ts'
 import { printable } from '../printable.ts'
@@ -14,7 +14,7 @@ const CLOSED_BECAUSE = {
   unnamed: 'it may be one that a backup left out without its name (joinery forget-left-out ends this)',
 }
 
-/** Names the documents whose grants an import did not trust with later versions and files. */
+/** Prints the documents that an import closed, or whose versions and files it skipped, as grants may be stale. */
 export function printGuarded(stderr: Output, { closed, withheld }: ImportGuard): void {
   const print = (text: string) => stderr.write(`${printable(text)}\n`)
   for (const { key, reason } of closed) {
@@ -29,7 +29,7 @@ export function printGuarded(stderr: Output, { closed, withheld }: ImportGuard):
   }
 }
 
-/** What to do about the settings that were replaced. */
+/** Returns advice on recovering the documents and settings that an incomplete backup omitted or replaced. */
 export function leftOutAdvice(leftOut: LeftOut): string {
   const { store, records, closedTenants, hasNoKeys, isSignedOut, outdatedRules = {}, outdatedKeys = 0 } = leftOut
   const tenants = closedTenants.map((tenant) => printable(JSON.stringify(tenant))).join(', ')

@@ -1,6 +1,6 @@
 /**
- * How an archive names the files that it lacks. Damage is found only while files are read, after the values, so each
- * note is a last piece. The archive keeps its format, and earlier releases restore a note as a harmless stray piece.
+ * Records in an archive which files are missing from it. Damage is only found while reading the files, so the notes are
+ * appended as extra pieces. The format is unchanged: earlier releases restore a note as a harmless stray piece.
  */
 
 import type { DamagedFile, FilePiece } from '@joinery/server'
@@ -31,13 +31,13 @@ const LIST = 'joinery-file-list/'
 const ENTRIES = 'joinery-file-entries/'
 const FILES_PER_PIECE = 1_000
 
-/** The files that a backup leaves out on request, so that the restored store misses them until they are copied. */
+/** Encodes the files skipped by `--no-files`, so that the restored store reports them as missing until copied. */
 export function listPieces(files: readonly DamagedFile[]): Iterable<FilePiece> {
   const names = files.map(({ tenant, document, hash }) => ({ tenant, document, hash }))
   return inPieces(LIST, names)
 }
 
-/** Entries of the store's list of files. They precede the files, so that none is served before its entry is there. */
+/** Encodes file list entries. They precede the files, so that no file is served before its entry exists. */
 export function entryPieces(entries: readonly ListedFile[]): Iterable<FilePiece> {
   return inPieces(ENTRIES, entries)
 }
@@ -47,23 +47,23 @@ function* inPieces(folder: string, files: readonly DamagedFile[]): Iterable<File
     yield { name: `${folder}${at}`, bytes: Buffer.from(JSON.stringify(files.slice(at, at + FILES_PER_PIECE))) }
 }
 
-/** Returns undefined if the piece has no such entries. */
+/** Decodes a piece written by `entryPieces`. Returns undefined for any other piece. */
 export function readEntryPiece({ name, bytes }: FilePiece): readonly ListedFile[] | undefined {
   return name.startsWith(ENTRIES) ? (JSON.parse(Buffer.from(bytes).toString()) as ListedFile[]) : undefined
 }
 
-/** Returns undefined if the piece is not such a list. */
+/** Decodes a piece written by `listPieces`. Returns undefined for any other piece. */
 export function readListPiece({ name, bytes }: FilePiece): readonly DamagedFile[] | undefined {
   return name.startsWith(LIST) ? (JSON.parse(Buffer.from(bytes).toString()) as DamagedFile[]) : undefined
 }
 
-/** The file whose record is in a piece. */
+/** Extracts a file's tenant, document and hash from the piece that holds its record. */
 export function fileOfRecord({ name, bytes }: FilePiece): DamagedFile {
   const { tenant, document } = JSON.parse(Buffer.from(bytes).toString()) as DamagedFile
   return { tenant, document, hash: name.split('/').at(-2) ?? '' }
 }
 
-/** The document of a record, unless it did not exist yet when the file was added. */
+/** Returns the document of a file record, or undefined if the document did not exist when the file was added. */
 export function boundDocument({ bytes }: FilePiece): DocumentKey | undefined {
   const record = JSON.parse(Buffer.from(bytes).toString()) as DamagedFile & { readonly incarnation?: string }
   return record.incarnation === undefined ? undefined : { tenant: record.tenant, id: record.document }

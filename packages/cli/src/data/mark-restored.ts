@@ -1,4 +1,4 @@
-/** `joinery mark-restored`: gives a new id to a store whose data was set back in a way that it cannot notice. */
+/** `joinery mark-restored`: assigns a new id to a store that was rolled back in a way that it cannot detect. */
 import { discardIdentity } from '@joinery/storage/internal'
 import { formatStoreUrl } from '@joinery/storage/url'
 import type { Environment } from '../environment.ts'

@@ -35,7 +35,7 @@ export async function migrateStore(options: MigrateOptions, environment: Environ
     await files.openFrom(from, { ...known, ...(flag === false && { files: flag }) })
     await files.nameOmitted(known)
     await copies.checkTarget(to, options)
-    // Only now, so that a refused migration creates no store.
+    // Open the target only after all checks, so that a rejected migration creates no store.
     await withStores([() => openStore(to)], (target) => copy(source!, target!))
   }).finally(async () => {
     await files.close()

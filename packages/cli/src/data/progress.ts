@@ -4,12 +4,12 @@ import type { Environment } from '../environment.ts'
 export interface Progress {
   /** @param total undefined if the number is not known. @param unit what is counted; documents by default. */
   update(phase: string, done: number, total?: number, unit?: string): void
-  /** Ends the line of the bar before other output. */
+  /** Terminates the progress line, so that other output starts on a new line. */
   end(): void
 }
 
 const BAR_CHARS = 24
-/** How often a terminal and a file are updated. */
+/** Update intervals for terminal output and for redirected output. */
 const TERMINAL_MS = 100
 const LINES_MS = 5_000
 

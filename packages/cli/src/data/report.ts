@@ -12,7 +12,7 @@ export interface ReportFlags {
 
 export interface Report {
   readonly onHash: (key: DocumentKey, hash: string) => void
-  /** @param files how many came along. */
+  /** Prints the totals. `files` is the number of document files transferred. */
   end(totals: Totals, files: number): void
 }
 

@@ -1,4 +1,4 @@
-/** What a restore rolls back beside the content of documents. */
+/** Warnings about the state that a restore rolls back besides document content. */
 
 function invitationsNote(count: number, areWithdrawn: boolean): string {
   if (count === 0) return ''

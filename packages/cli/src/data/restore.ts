@@ -85,7 +85,7 @@ export async function restoreStore(
   }
 }
 
-/** Reads and removes the list of what the backup has left out: backups of the restored store leave out nothing. */
+/** Reads the backup's list of omitted records and deletes it, so that later backups do not inherit it. */
 async function takeLeftOut(restored: Store): Promise<LeftOut | undefined> {
   const text = await restored.value(leftOutValue)
   if (text === undefined) return undefined
@@ -105,7 +105,7 @@ function requireWhole(leftOut: LeftOut | undefined, { stderr }: Environment): vo
 
 const RULES = 'rules/'
 
-/** An import brings no rules, and without them every document that grants no roles is open. */
+/** Warns about tenants without rules: imports skip rules, which leaves documents without grants open to all. */
 async function warnOfMissingRules(store: Store, tenants: readonly string[], { stderr }: Environment): Promise<void> {
   const present = new Set<string>()
   for (const { name } of await store.values(RULES, ({ record }) => void present.add(record.id))) present.add(name)

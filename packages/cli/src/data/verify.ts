@@ -1,4 +1,4 @@
-/** `joinery verify`: reads a store and its files, directly or through the server that has it open, and reports damage. */
+/** `joinery verify`: checks a store and its files for damage, directly or through the server that has it open. */
 import { type FileHandle, open } from 'node:fs/promises'
 import { acceptLoss, type Finding, type Verified, type VerifyOptions, verifyStore } from '@joinery/server/internal'
 import type { Scope } from '@joinery/storage/archive'
@@ -93,7 +93,7 @@ const KINDS = {
   ],
 } as const
 
-/** What has become of a damaged setting, by the beginning of its name. */
+/** Describes how a damaged setting was repaired, by the prefix of its name. */
 const REPLACED = [
   ['rules/', 'the list of rules is empty now; set the rules again, including those for fields'],
   ['key/', 'the key is removed; create another one with joinery keys create'],
@@ -118,7 +118,7 @@ function kindOf({ record: { type, tenant = '' }, lost, mayBeComplete }: Finding)
   return lost === 'grants' ? 'name' : lost === 'changes' ? 'version' : 'unreadableVersion'
 }
 
-/** Prints each damage, and remembers the kinds that remain. */
+/** Prints each finding and tracks the kinds of damage that remain unrepaired. */
 class Findings {
   readonly #print: (text: string, json: object) => void
   readonly #remaining: Kind[] = []
@@ -145,7 +145,7 @@ class Findings {
     else this.add('writes', 'store', json)
   }
 
-  /** Throws `DamagedDataError`. */
+  /** Throws `DamagedDataError` if any damage remains unrepaired. */
   requireNone(): void {
     const { length } = this.#remaining
     if (length === 0) return
@@ -159,7 +159,7 @@ export async function verify(flags: VerifyFlags, environment: Environment): Prom
   if (flags.extract !== undefined) requireNew(flags.extract)
   const print = (text: string, json: object) => printLine(environment.stdout, flags.json ? json : text)
   const findings = new Findings(print)
-  // No repair makes servers accept a store whose own files are damaged, and they must stay as they are.
+  // Skip repairs if the database files themselves are damaged: servers would still reject them, so leave them intact.
   let { repair } = flags
   const storeDamaged = ({ message }: DamagedStoreError) => {
     repair = false
@@ -248,7 +248,7 @@ async function verifyOpened(
   }
 }
 
-/** A damaged record of the files' place must not keep the other records from being verified and repaired. */
+/** Returns undefined if the file location record is damaged, so other records can still be verified and repaired. */
 async function filesUnlessDamaged(opened: Opened, { stderr }: Environment): Promise<KnownFiles | undefined> {
   try {
     return await filesKnownTo(opened)

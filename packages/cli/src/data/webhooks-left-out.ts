@@ -1,4 +1,4 @@
-/** Webhooks stay in their store, so that a copy of a server does not send events. Commands that copy a store say so. */
+/** Notices that webhooks were not copied. They are skipped so that a cloned server does not send events. */
 import { countWebhooks } from '@joinery/server/internal'
 import { printable } from '../printable.ts'
 import type { Opened } from '../running.ts'
@@ -6,10 +6,10 @@ import type { Opened } from '../running.ts'
 const ADVICE = 'In the new store, add them again with joinery webhooks add.'
 const TENANTS_SHOWN_MAX = 10
 
-/** For when the number is not known. */
+/** The notice to print when the number of webhooks is unknown. */
 export const NO_WEBHOOKS_IN_BACKUPS: string = `Backups contain no webhooks. ${ADVICE}\n`
 
-/** The line that names the webhooks of a store; empty if it has none. */
+/** Returns a notice with the number of skipped webhooks per tenant, or an empty string if there are none. */
 export async function webhooksLeftOut(opened: Opened): Promise<string> {
   const counts = await ('store' in opened ? countWebhooks(opened.store) : opened.running.countWebhooks?.())
   if (counts === undefined) return NO_WEBHOOKS_IN_BACKUPS

@@ -1,4 +1,4 @@
-/** `joinery serve --demo`: the sample application at `/`, with a first list, and another one for pages of rich text at `/pages/`. */
+/** `joinery serve --demo`: serves a to-do app with a sample list at `/`, and a rich-text app at `/pages/`. */
 import type { SiteOptions } from '@joinery/http'
 import type { DocumentService, Operation } from '@joinery/server'
 import type { Store } from '@joinery/sync'
@@ -15,11 +15,11 @@ export const demoSite: SiteOptions = {
 /** The tenant of the application. */
 export const DEMO_TENANT = 'todo'
 
-/** Creates the list, once: a deleted one does not come back. Returns whether it was created. */
+/** Creates the sample list unless it exists or was deleted. Returns whether it was created. */
 export async function seedDemo(service: DocumentService, store: Store, tenant: string = DEMO_TENANT): Promise<boolean> {
   if ((await store.head({ tenant, id: demoList })) !== undefined) return false
   const request = { type: 'doc', since: { version: 0 }, ops: demoOperations(), withoutSnapshot: true } as const
-  // The idempotency key lets only one of several servers that start on the same store create it.
+  // The idempotency key prevents duplicates when several servers start on the same store.
   await service.ops({ tenant, node: 'joinery' }, demoList, {
     ...request,
     idempotency: { key: 'demo', bodyHash: 'demo' },

@@ -1,4 +1,4 @@
-/** The first list of the sample application. */
+/** The initial to-do list of the sample application. */
 
 export interface DemoItem {
   readonly id: string

@@ -1,6 +1,6 @@
 /**
- * Pages of the sample application have their title and place in their own documents, so that their roles apply to these as well. Older versions kept the
- * titles of all pages in one document, which everybody could edit: its content moves to the pages, once.
+ * One-time migration for the sample application. Older versions kept all page titles in one document that everybody
+ * could edit. Each page's title and position now move into its own document, where the page's roles protect them.
  */
 import { defineSchema, lww, SchemaDoc, struct, tree } from '@joinery/core'
 import { fromBase64 } from '@joinery/core/base64'
@@ -11,7 +11,7 @@ import type { Store } from '@joinery/sync'
 const OLD_TREE = 'pages'
 const schema = defineSchema({ pages: tree(struct({ title: lww<string>() })) })
 
-/** Pages that everybody begins with: while nobody has edited them, they are no documents. */
+/** Titles of the default pages, which have no stored document until someone edits them. */
 const firstTitles = new Map([
   ['welcome', 'Welcome'],
   ['ideas', 'Ideas'],
@@ -21,9 +21,9 @@ interface OldPage {
   readonly id: string
   readonly title: string
   readonly parent: string | undefined
-  /** Among its siblings. */
+  /** The position among the page's siblings. */
   readonly index: number
-  /** The same for pages that were deleted together. */
+  /** Pages that were deleted together share the same value. */
   readonly deletedAtMs: number | undefined
 }
 
@@ -37,7 +37,7 @@ export async function movePageTree(service: DocumentService, store: Store, tenan
     const isEdited = (await store.head({ tenant, id })) !== undefined
     if (!isEdited && page.deletedAtMs === undefined && firstTitles.get(page.id) === page.title) continue
     const request = { type: 'doc', since: { version: 0 }, ops: operationsFor(page), withoutSnapshot: true } as const
-    // A server that was stopped in between goes on with the others.
+    // The idempotency key lets an interrupted migration resume with the remaining pages.
     await service.ops(caller, id, { ...request, idempotency: { key: `place of ${id}`, bodyHash: '' } })
   }
   await service.remove(caller, OLD_TREE)
@@ -48,7 +48,7 @@ function pagesIn(bytes: Uint8Array): OldPage[] {
   const doc = SchemaDoc.load(bytes, { schema, actor: newActor('joinery') })
   const { pages } = doc.root
   const deletions = new Map(pages.deleted().map(({ id }, i) => [id, i + 1]))
-  // In this copy, so that they are in their places with all that was deleted with them.
+  // Restore deleted pages in this temporary copy to recover their positions and subtrees.
   doc.change(() => {
     for (const id of deletions.keys()) pages.restore(id)
   })
@@ -64,7 +64,7 @@ function operationsFor({ title, parent, index, deletedAtMs }: OldPage): Operatio
   return [
     { path: ['title'], of: 'text', type: 'insert', index: 0, text: title },
     { path: ['parent'], of: 'lww', set: parent ?? null },
-    // As texts, they sort like the numbers. None ends with a zero, before which nothing would fit.
+    // Padded so that string order matches numeric order. The trailing 1 leaves room to insert before the key.
     { path: ['order'], of: 'lww', set: `${(index + 1).toString(36).padStart(3, '0')}1` },
     ...(deletedAtMs === undefined ? [] : [{ path: ['deletedAtMs'], of: 'lww', set: deletedAtMs } as const]),
   ]

@@ -1,6 +1,6 @@
 /**
- * `joinery serve --demo-people`: people who sign in to the sample application by choosing a name. The server signs their tokens itself, with a secret that
- * ends with the process. Real applications have a sign-in service for this.
+ * `joinery serve --demo-people`: demo users who sign in to the sample application by picking a name. The server signs
+ * their tokens with a per-process secret. Real applications use a sign-in service instead.
  */
 import { createHmac } from 'node:crypto'
 import type { DocumentService, KeyRing, TokenOptions } from '@joinery/server'
@@ -17,24 +17,24 @@ const people = [
   { id: 'dani', name: 'Dani', colour: 6 },
 ] as const
 
-/** Apart from the lists that are open to everybody with a link. */
+/** A separate tenant from the public demo lists, which anybody with a link can open. */
 const TENANT = 'people'
 const ISSUER = 'joinery demo'
-/** Short, so that the application also shows how tokens are renewed. */
+/** Token lifetime. Kept short so that the demo also shows token renewal. */
 const LIFE_S = 600
 
 type Rule = Parameters<NonNullable<DocumentService['rules']>['setRule']>[1]
 
-/** What all of them edit: the first list, and the first pages. */
+/** The documents that all demo users can edit: the sample list and the default pages. */
 const common = [demoList, 'page-welcome', 'page-ideas']
 
-/** Each person owns the lists and pages whose ids begin with their own. */
+/** Each user owns the lists and pages whose ids are prefixed with that user's id. */
 const rules: readonly Rule[] = [
   ...common.map((documents): Rule => ({ documents, who: '*', role: 'writer' })),
   ...people.flatMap(({ id }): Rule[] =>
     [`${id}-*`, `page-${id}-*`].map((documents) => ({ documents, who: `user:${id}`, role: 'owner' })),
   ),
-  // Who comments is shown among the people of the list.
+  // Commenters may also write the member fields, so that they appear among the list's participants.
   {
     documents: '*',
     who: '*',
@@ -45,9 +45,9 @@ const rules: readonly Rule[] = [
 
 export interface DemoPeople {
   readonly tokens: TokenOptions
-  /** Gives them their first list, once, and the rules that they lack. */
+  /** Creates the demo users' sample list (only once) and any missing rules. */
   seed(service: DocumentService, store: Store): Promise<void>
-  /** The people with fresh tokens. Nobody once the store has keys, which others than the user of this machine may hold. */
+  /** Returns the users with fresh tokens, or none if the store has API keys and so may be used by other people. */
   list(keys: Pick<KeyRing, 'required'>): readonly object[]
 }
 
@@ -75,7 +75,7 @@ export function demoPeople({ random, nowMs }: Pick<Environment, 'random' | 'nowM
   }
 }
 
-/** A JSON Web Token. */
+/** Signs the claims as an HS256 JSON Web Token. */
 function sign(claims: object, secret: Uint8Array): string {
   const part = (value: object): string => Buffer.from(JSON.stringify(value)).toString('base64url')
   const signed = `${part({ alg: 'HS256' })}.${part(claims)}`

@@ -39,7 +39,7 @@ export async function init({ folder, template, joinery }: InitOptions, environme
     )
 }
 
-/** Writes into a folder of its own and moves the result, so that a failure removes nothing that others have written. */
+/** Writes to a temporary folder and moves the result into place, so that cleanup never deletes unrelated files. */
 async function fill(target: string, write: (draft: string) => Promise<void>): Promise<void> {
   await mkdir(target, { recursive: true })
   const draft = await mkdtemp(join(target, '.joinery-init-'))

@@ -1,7 +1,7 @@
 /**
- * Finds the `joinery` package that a new application depends on: the one that is running. If it came from a registry, its version is
- * enough. Otherwise (from a git URL, a tarball or a checkout) it is packed into the application, since a registry may have a different
- * package of that name.
+ * Makes a new application depend on the running `joinery` package. A registry install is referenced by version. Any
+ * other install (git URL, tarball or checkout) is vendored into the application, because the registry may hold a
+ * different package with that name.
  */
 import { execFile } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
@@ -24,7 +24,7 @@ export interface RunningPackage {
   readonly isFromRegistry: boolean
 }
 
-/** @param start the path to search from, upwards */
+/** Finds the enclosing `joinery` package, searching upwards from `start`. */
 export function findRunningPackage(start: string = fileURLToPath(import.meta.url)): RunningPackage {
   for (let folder = dirname(start); folder !== dirname(folder); folder = dirname(folder)) {
     const manifest = readJson<Manifest>(join(folder, 'package.json'))
@@ -44,7 +44,7 @@ interface Lockfile {
   readonly packages?: Readonly<Record<string, { readonly resolved?: string; readonly integrity?: string }>>
 }
 
-/** Reads this from the lockfile that npm keeps in `node_modules`. */
+/** Checks npm's lockfile in `node_modules` to see whether the package was installed from a registry. */
 function isFromRegistry(folder: string): boolean {
   const lockfile = readJson<Lockfile>(join(dirname(folder), '.package-lock.json'))
   const entry = lockfile?.packages?.[`node_modules/${PACKAGE}`]
@@ -64,7 +64,7 @@ export async function vendor({ folder, manifest }: RunningPackage, application: 
   // Package managers ignore the name of the outermost folder in a tarball.
   const name = basename(folder)
   await mkdir(join(target, name), { recursive: true })
-  // Only the repository needs these members, and npm would warn about them.
+  // These fields are only needed in the repository, and npm would warn about them.
   const published = { ...manifest, scripts: undefined, devDependencies: undefined, workspaces: undefined }
   await writeFile(join(target, name, 'package.json'), JSON.stringify(published, null, 2))
   const files = [...manifest.files, ...ALWAYS].filter((file) => existsSync(join(folder, file)))

@@ -2,11 +2,11 @@
 
 export interface PackageManager {
   readonly name: string
-  /** The content of its settings files. */
+  /** Configuration files to create, as a map from file name to content. */
   readonly settings: Readonly<Record<string, string>>
 }
 
-/** pnpm fails for packages with install scripts unless they are allowed or denied. These contain prebuilt files and need no script. */
+/** pnpm requires each install script to be allowed or denied. These packages ship prebuilt and need none. */
 const PNPM = `allowBuilds:
   '@photostructure/sqlite': false
   classic-level: false
@@ -14,10 +14,10 @@ const PNPM = `allowBuilds:
   sharp: false
 `
 
-/** TypeScript 7 finds packages only in folders. */
+/** Disables Plug'n'Play, because TypeScript 7 resolves packages only from `node_modules`. */
 const YARN = 'nodeLinker: node-modules\n'
 
-/** @param userAgent the variable `npm_config_user_agent`, which package managers set, such as `pnpm/12.1.0 npm/? node/v24.1.0` */
+/** Detects the package manager from `npm_config_user_agent`, such as `pnpm/12.1.0 npm/? node/v24.1.0`. */
 export function packageManagerOf(userAgent: string): PackageManager {
   const [, name = 'npm', major] = /^(pnpm|yarn|bun)\/(\d+)/.exec(userAgent) ?? []
   if (name === 'pnpm') return { name, settings: { 'pnpm-workspace.yaml': PNPM } }

@@ -4,15 +4,15 @@ import { readdir, stat } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { UsageError } from '../failure.ts'
 
-/** The limit of npm. */
+/** npm's limit on the length of a package name. */
 const NAME_LENGTH_MAX = 214
 
-/** @param own an entry that this command has made */
+/** @param own a directory entry to ignore, because this command created it */
 export async function checkTarget(target: string, own?: string): Promise<void> {
   checkName(basename(target))
   if (!existsSync(target)) return
   if (!(await stat(target)).isDirectory()) throw new UsageError(`${target} is a file`, 'Use another name.')
-  // A git repository may be there first.
+  // A folder that contains only `.git` counts as empty.
   const first = (await readdir(target)).find((entry) => entry !== '.git' && entry !== own)
   if (first !== undefined) throw new UsageError(`${target} is not empty: it contains ${first}`, 'Use a new folder.')
 }

@@ -1,4 +1,4 @@
-/** The applications that `joinery init` can create. Their files are in `templates/`, where shared files exist only once. */
+/** The templates for `joinery init`. Each is assembled from shared parts in `templates/`. */
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { ownFile } from '../own-file.ts'
@@ -8,9 +8,9 @@ export type TemplateName = 'react' | 'next' | 'vanilla' | 'node'
 interface Template {
   /** The framework, for messages. */
   readonly description: string
-  /** The folders in `templates/` that it consists of. */
+  /** The folders in `templates/` that make up the template. */
   readonly parts: readonly string[]
-  /** How to try it as two people. */
+  /** Instructions for trying the application with two users. */
   readonly trial: string
 }
 
@@ -28,10 +28,10 @@ export const templates: Readonly<Record<TemplateName, Template>> = {
 }
 
 const FOLDER = ownFile('templates')
-/** The name of the application in the files. */
+/** The text in template files that is replaced with the application name. */
 const PLACEHOLDER = 'my-app'
 
-/** Writes the files of a template, with the name of the application. */
+/** Copies a template's files to `target`, substituting the application name. */
 export async function writeTemplate(template: TemplateName, name: string, target: string): Promise<void> {
   for (const part of templates[template].parts) {
     const folder = join(FOLDER, part)
@@ -45,7 +45,7 @@ export async function writeTemplate(template: TemplateName, name: string, target
   }
 }
 
-/** npm omits some files from packages, so they have another name there. */
+/** Renames `_gitignore` to `.gitignore`, a name that npm would omit from the published package. */
 function published(path: string): string {
   return basename(path) === '_gitignore' ? join(dirname(path), '.gitignore') : path
 }

@@ -27,7 +27,7 @@ export async function printStatus({ connection, bucket, json }: BucketOptions, {
 function statusText(bucket: string, { node, pending, ackPending, agent }: SiteStatus): string {
   return [
     `${bucket} at ${node}: ${agent === undefined ? 'no agent is running' : 'an agent is running'}`,
-    // Includes messages that were delivered to an agent which then stopped.
+    // The count includes messages delivered to an agent that stopped before acknowledging them.
     `  Unprocessed Messages: ${pending + ackPending}`,
     ...(agent === undefined ? [] : agentLines(agent)),
   ]
@@ -58,7 +58,7 @@ export interface VerifyOptions extends Omit<BucketOptions, 'connection'> {
   readonly b: NodeConnectionOptions
 }
 
-/** Returns 1 if there are differences. */
+/** Compares the bucket at two sites. Returns exit status 1 if they differ. */
 export async function verify({ a, b, bucket, json }: VerifyOptions, { stdout }: Environment): Promise<number> {
   const verified = await withConnection(a, (left) => withConnection(b, (right) => verifySites(left, right, bucket)))
   printLine(stdout, json ? verified : verifiedText(verified))

@@ -14,7 +14,7 @@ const STDIN = '-'
 
 export async function put(options: BucketOptions, key: string, value: string, { stdout }: Environment): Promise<void> {
   checkKey(key)
-  // Node puts this character in place of bytes that are not UTF-8.
+  // Node substitutes U+FFFD for invalid UTF-8 in arguments.
   if (value.includes('\uFFFD')) {
     throw new UsageError('the value is not text', 'Give - as the value, and pass the bytes on the standard input.')
   }
@@ -30,8 +30,8 @@ export interface GetOptions extends BucketOptions {
 }
 
 /**
- * Prints the value. Unless `raw` is set, text without a final line feed gets one, and a terminal gets control
- * characters escaped. Returns 1 if the key has no value.
+ * Prints a key's value, or returns exit status 1 if it has none. Unless `raw` is set, text is terminated with a
+ * newline, and control characters are escaped on a terminal.
  */
 export async function get(
   { connection, bucket, json, raw }: GetOptions,
@@ -59,7 +59,7 @@ export async function remove({ connection, bucket }: BucketOptions, key: string)
   await withConnection(connection, async (site) => await write(await openBucket(site, bucket), { key, value: null }))
 }
 
-/** The keys that NATS clients accept. */
+/** Returns whether NATS clients accept `key` as a KV key. */
 export function isKey(key: unknown): key is string {
   return typeof key === 'string' && /^[-/=\w]+(\.[-/=\w]+)*$/.test(key)
 }

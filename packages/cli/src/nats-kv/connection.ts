@@ -1,4 +1,4 @@
-/** The connection to NATS. Secrets come from files and variables only: other users of the machine can read command lines. */
+/** NATS connection options. Secrets come only from files and the environment, as command lines are not private. */
 import {
   type Authenticator,
   credsAuthenticator,
@@ -13,7 +13,7 @@ import { defined, set } from '../options.ts'
 import { type ConnectionFlags, DEFAULT_NATS_URL } from './connection-flags.ts'
 import { fromFile } from './secret-file.ts'
 
-/** @param url the server, by default the one that the flags name */
+/** @param url the server URL; defaults to `--nats-url` */
 export async function connectionOptions(
   flags: ConnectionFlags,
   { variables }: Environment,
@@ -28,7 +28,7 @@ export async function connectionOptions(
   }
 }
 
-/** Each connection reads the files again, since credentials can change while an agent runs. The client does the same with TLS files. */
+/** Credential files are re-read on every connect, like TLS files, because they can change while an agent runs. */
 function authenticators(
   { creds, nkey, user, passwordFile, tokenFile }: ConnectionFlags,
   variables: Environment['variables'],
@@ -46,7 +46,7 @@ function authenticators(
   return found
 }
 
-/** Comma-separated addresses are the servers of one NATS cluster. */
+/** Splits and validates the comma-separated server addresses of a NATS cluster. */
 function checkedUrls(urls: string): string[] {
   return urls.split(',').map((url) => {
     const text = url.trim()

@@ -1,4 +1,4 @@
-/** Options in the style of Go programs, which operators of such agents are used to. */
+/** Parses Go-style flags, which NATS operators are used to. */
 import { UsageError } from '../failure.ts'
 
 /** Turns `-nats-url x` into `--nats-url x`, as Go accepts both. Arguments after `--` stay as they are. */
@@ -7,7 +7,7 @@ export function longFlags(args: readonly string[]): string[] {
   return args.map((arg, i) => (i < end && /^-[a-z][a-z-]+(=|$)/.test(arg) ? `-${arg}` : arg))
 }
 
-/** `--flag`, `--flag=true` and `--flag=false`. */
+/** Parses a Go-style boolean: `--flag`, `--flag=true` or `--flag=false`. */
 export function goTruth(option: string, value: string | true): boolean {
   if (value === true) return true
   if (/^(1|t|true)$/i.test(value)) return true
@@ -16,7 +16,7 @@ export function goTruth(option: string, value: string | true): boolean {
 }
 
 const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
-/** The longest time of a Node timer. */
+/** The maximum delay of a Node timer. */
 const DURATION_MS_MAX = 2 ** 31 - 1
 
 /** Parses a duration such as `5m`, `1h30m`, `500ms` or `0` into milliseconds. */

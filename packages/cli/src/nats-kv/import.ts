@@ -24,7 +24,7 @@ interface Write {
   readonly value: string | Uint8Array | null
 }
 
-/** `check` has accepted the record. */
+/** Converts a record that `check` has already validated into a write. */
 function writeOf({ fields }: FileRecord): Write {
   const { key, value, encoding } = fields as unknown as Write & { readonly encoding?: string }
   return { key, value: encoding === BASE64 && value !== null ? Buffer.from(value as string, BASE64) : value }

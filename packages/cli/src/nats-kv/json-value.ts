@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 
-/** A value in JSON: UTF-8 as text, anything else in base64. */
+/** The JSON form of a KV value: text if it is valid UTF-8, otherwise base64. */
 export type JsonValue = { readonly value: string } | { readonly value: string; readonly encoding: 'base64' }
 
 export function jsonValue(bytes: Uint8Array): JsonValue {

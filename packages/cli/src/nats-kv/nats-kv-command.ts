@@ -155,7 +155,7 @@ function addTools(natsKv: Command, environment: Environment, done: (status: numb
   )
 }
 
-/** Names of buckets, streams and consumers are parts of NATS subjects. */
+/** Validates a bucket, stream or consumer name, which must be usable as a NATS subject token. */
 function name(option: string, text: string): string {
   if (/^[\w-]{1,128}$/.test(text)) return text
   throw new UsageError(`${option} is ${JSON.stringify(text)}`, 'Use letters, digits, - and _.')

@@ -1,11 +1,11 @@
-/** Secrets in files. They can change while a command runs, so each connection reads them again. */
+/** Reads secrets from files on every connect, so that they can be rotated while a command runs. */
 import { readFileSync } from 'node:fs'
 import { secretText } from '@joinery/node/text-file'
 import type { Auth, Authenticator } from '@nats-io/transport-node'
 import { UsageError } from '../failure.ts'
 
 /**
- * An authenticator that reads its secret from a file for each connection. While the file is incomplete, it uses the previous secret.
+ * Returns an authenticator that re-reads its file on every connect. If the file is invalid, it uses the last secret.
  *
  * @param make creates the authenticator; either this function or the authenticator throws for an invalid secret
  */
@@ -30,12 +30,12 @@ export function fromFile(option: string, path: string, make: (text: string) => A
   }
 }
 
-/** Editors may add line ends to the secret. */
+/** Normalizes line endings and trims the whitespace that editors may add. */
 function secretOf(content: string): string {
   return content.replaceAll('\r\n', '\n').trim()
 }
 
-/** The error never contains the content of the file. */
+/** Throws `UsageError` if the secret file is unreadable or invalid, without revealing its content. */
 function check(option: string, path: string, answer: Authenticator): void {
   try {
     answer('')

@@ -21,13 +21,13 @@ export async function sync(options: SyncOptions, environment: Environment): Prom
   const logger = createLog({ level: options.logLevel, output: { ...stderr, isTTY } })
   const stop = stopRequest(environment, logger)
   if (options.metricsAddr !== undefined) {
-    // Checked before the agent creates anything. Imported on demand, since the agent starts twice as fast without the HTTP server.
+    // Check the address before the agent creates anything. Import lazily: the HTTP server doubles the startup time.
     const { tryAddress } = await import('@joinery/http')
     await tryAddress(options.metricsAddr)
   }
   const agent = await Promise.race([startAgent({ ...options, logger }), stop])
   if (typeof agent === 'number') {
-    // The agent may still wait for its NATS server. It completes unfinished work at the next start, as after a crash.
+    // The agent may still be waiting for NATS. Exiting is safe: the next start recovers as it would after a crash.
     environment.exit(agent)
     return agent
   }

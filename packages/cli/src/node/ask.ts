@@ -121,7 +121,7 @@ function parsed(text: string): Operation {
   return objectArgument(text, {
     rule: `${text} is not a JSON object`,
     advice: 'Give an operation such as \'{"path":["title"],"of":"lww","set":"Hello"}\'.',
-    // Only its microseconds are kept.
+    // Rounding this nanosecond timestamp is harmless, because it is stored with microsecond precision.
     mayBeRounded: ([name]) => name === 'ts_unix_ns',
   }) as Operation
 }

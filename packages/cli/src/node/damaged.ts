@@ -14,13 +14,13 @@ export interface Rebuilding {
   readonly rebuild: boolean | undefined
   /** Whether there are other nodes to fetch the data from. */
   readonly hasPeers: boolean
-  /** The option that names these nodes. */
+  /** The option that specifies peers, for error messages. */
   readonly peersOption: '--join' | '--peers'
   readonly logger: Logger
   readonly nowMs: number
 }
 
-/** Opens the store of a node. The files of a damaged store are kept under another name, so that they can be examined. */
+/** Opens a node's store. With `rebuild`, a damaged store is renamed for inspection and replaced by an empty one. */
 export async function openOrRebuild(
   url: StoreUrl,
   { rebuild, hasPeers, peersOption, logger, nowMs }: Rebuilding,

@@ -10,7 +10,7 @@ export function generateKey(path: string, { stdout }: Environment): void {
   stdout.write(`${identity.publicKey}\n`)
 }
 
-/** Prints nothing, since the secret must stay secret. */
+/** Writes a new cluster secret to a file without printing it. */
 export function generateSecret(path: string, { random }: Environment): void {
   writeSecret(path, random)
 }

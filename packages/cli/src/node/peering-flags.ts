@@ -15,7 +15,7 @@ export interface NodeOptions extends PeeringOptions {
   readonly logLevel: LogLevel
 }
 
-/** Options about the connections to other nodes. */
+/** Adds the options that configure connections to other nodes. */
 export function linkFlags(command: Command): Command {
   return logLevelFlag(
     command
@@ -68,7 +68,7 @@ export function peeringFlags(command: Command, defaultStore: string): Command {
   )
 }
 
-/** @param option where the name comes from */
+/** Returns the node name, or throws a `UsageError` that mentions `option` if it is missing. */
 export function requireName(name: string | undefined, option = '--name'): string {
   if (name !== undefined && name !== '') return name
   throw new UsageError('the node needs a name', `Give ${option}, or set NODE.`)

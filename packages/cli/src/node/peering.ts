@@ -24,7 +24,7 @@ export interface PeeringOptions {
   readonly secret?: string
   /** Sign changes, and reject unsigned ones. */
   readonly sign: boolean
-  /** File with the keys whose signatures count; `nodes` by default. */
+  /** File that lists the trusted signing keys. Defaults to `nodes`. */
   readonly signers?: string
 }
 
@@ -53,7 +53,7 @@ export function peeringOf(options: PeeringOptions, { environment, logger, schedu
 
 type Common = Parameters<typeof tcpTransport>[0]
 
-/** A node can dial TCP and WebSocket addresses, whatever it listens on. */
+/** Creates both transports, so that a node can dial TCP and WebSocket addresses whichever it listens on. */
 function transportsOf(
   { listen, advertise }: PeeringOptions,
   common: Omit<Common, 'listen' | 'advertise'>,

@@ -19,7 +19,7 @@ import type { NodeOptions } from './peering-flags.ts'
 
 export interface HostOptions extends NodeOptions, HttpOptions {}
 
-/** What a host is started with. */
+/** The dependencies needed to start a host. */
 export interface HostParts extends Peering {
   readonly store: Store
   readonly wallMs: () => number
@@ -32,7 +32,7 @@ export interface HostParts extends Peering {
 export interface StartedHost {
   /** Connects to the node at this address. */
   join(address: string): void
-  /** The state of the node below the host. */
+  /** Returns the status of the underlying replication node. */
   status(): NodeStatus
   /** The host's own metrics. */
   readonly metrics: { text(): Promise<string> }
@@ -41,9 +41,9 @@ export interface StartedHost {
 }
 
 export interface HostKind {
-  /** What the command calls the host when it has started, such as "catalog node". */
+  /** The host's label in the startup banner, such as "catalog node". */
   readonly title: string
-  /** Further lines about it. */
+  /** Additional lines for the startup banner. */
   readonly details?: readonly string[]
   readonly peering: (parts: PeeringParts) => Peering
   readonly open: (logger: Logger) => Promise<Store>
@@ -57,7 +57,7 @@ export async function runHost(options: HostOptions, environment: Environment, ki
   const scheduler = nodeScheduler(() => performance.now())
   const peering = kind.peering({ environment, logger, scheduler })
   const tls = await readTls(options)
-  // Before the first write can be acknowledged: from here on, a signal stops the host in order.
+  // Install the graceful shutdown handler before any write can be acknowledged.
   const stop = stopRequest(environment, logger)
   await tryAddress(options.addr)
   // A node without peers does not listen.
@@ -98,7 +98,7 @@ export async function runHost(options: HostOptions, environment: Environment, ki
   }
 }
 
-/** Scripts wait for these lines, and read the addresses from them. */
+/** Prints the startup banner. Scripts wait for these lines and parse the addresses from them. */
 function announce(
   url: string,
   { name, cluster, region, store }: HostOptions,

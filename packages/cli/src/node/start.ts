@@ -24,7 +24,7 @@ export async function startCommand(options: StartOptions, environment: Environme
   const logger = createLog({ level: options.logLevel, output: stderr })
   const scheduler = nodeScheduler(() => performance.now())
   const { publicKey, ...peering } = peeringOf(options, { environment, logger, scheduler })
-  // Before the first write can be acknowledged: from here on, a signal stops the node in order.
+  // Install the graceful shutdown handler before any write can be acknowledged.
   const stop = stopRequest(environment, logger)
   const rebuilding = { rebuild: options.rebuild, hasPeers: options.join.length > 0, peersOption: '--join' } as const
   await Promise.all(options.listen.map(tryListening))

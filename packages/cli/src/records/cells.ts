@@ -2,7 +2,7 @@
 import type { JsonValue } from '@joinery/core'
 import { InexactNumberError, inexactNumber, isExactNumber, parseExactJson } from '@joinery/sync/exact-json'
 
-/** The separator of a table also tells how its numbers are written: files with decimal commas use another separator than the comma. */
+/** The cell separator. It also hints at the number format: files with decimal commas are not comma-separated. */
 export type Separator = ',' | ';' | '\t' | '|'
 
 export class CellError extends Error {
@@ -22,7 +22,7 @@ function isExactExponent(text: string): boolean {
   return exponent !== undefined && Number(exponent) <= decimals.length
 }
 
-/** Throws `CellError`. */
+/** Parses a numeric cell. Throws `CellError` if it is invalid, ambiguous or would lose precision. */
 export function numberIn(cell: string, separator: Separator): number {
   const text = separator === ';' && commas.test(cell) ? cell.replace(',', '.') : cell
   if (isExactExponent(text)) return Number(text)
@@ -34,7 +34,7 @@ export function numberIn(cell: string, separator: Separator): number {
   return Number(text)
 }
 
-/** Throws `CellError`. */
+/** Returns a text cell. Throws `CellError` if it looks like a number that a spreadsheet has rounded. */
 export function textIn(cell: string): string {
   if (!shortened.test(cell)) return cell
   throw new CellError(
@@ -42,7 +42,7 @@ export function textIn(cell: string): string {
   )
 }
 
-/** Throws `CellError`. */
+/** Parses a JSON cell. Throws `CellError` if it is invalid or would lose precision. */
 export function jsonIn(cell: string): JsonValue {
   try {
     return parseExactJson(cell)

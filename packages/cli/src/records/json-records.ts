@@ -26,7 +26,7 @@ function isJson(line: string): boolean {
     JSON.parse(line)
     return true
   } catch {
-    // A failed parse is the result.
+    // Not valid JSON.
     return false
   }
 }
@@ -85,18 +85,18 @@ function* valuesIn(text: string, depth: 0 | 1): Generator<Span> {
   let from = 0
   for (const { 0: token, index } of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{}]|[^\s[\]{}",:]+/gs)) {
     const isClosing = token === '}' || token === ']'
-    // A bracket that closes nothing: the JSON parser has the better error message.
+    // Yield an unmatched closing bracket, so that the JSON parser reports the error.
     if (isClosing && open === 0) yield { from: index, to: index + 1 }
     else if (isClosing) open -= 1
     else if (open === depth) from = index
     if (token === '{' || token === '[') open += 1
     else if (open === depth) yield { from, to: index + token.length }
   }
-  // The last value is incomplete: the JSON parser has the better error message.
+  // Yield an incomplete last value, so that the JSON parser reports the error.
   if (open > 0) yield { from, to: text.length }
 }
 
-/** Returns the line of a position. The positions must ascend from call to call. */
+/** Returns a function that maps a text offset to a line number. Call it with ascending offsets. */
 function lineCounter(text: string): (at: number) => number {
   const ends = /\r\n?|\n/g
   let line = 1

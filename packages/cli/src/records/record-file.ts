@@ -8,19 +8,19 @@ import type { FileRecord, RecordShape } from './record.ts'
 import { tableRecords } from './table-records.ts'
 
 const STDIN = '-'
-/** Commands check a whole file before they write anything, so it has to fit into one string, whose length is limited. */
+/** The whole file is validated before anything is written, so it must fit within the maximum string length. */
 const BYTES_MAX = 500_000_000
 const TOO_LARGE = `has more than ${BYTES_MAX} bytes`
 
-/** The first bytes of file formats that people give by mistake. */
+/** Magic numbers of file formats that users pass by mistake. */
 const otherFormats: readonly (readonly [string, string])[] = [
   ['504b0304', 'a workbook or another ZIP file'],
   ['d0cf11e0', 'a workbook'],
 ]
 
 /**
- * Reads the records of a file, or of the standard input. The result can be iterated several times. For an invalid file, this function or
- * the iteration throws a `UsageError` with the line.
+ * Reads records from a file or standard input. The result can be iterated repeatedly. For invalid input, this function
+ * or the iteration throws a `UsageError` with the line number.
  */
 export async function readRecords(path: string, shape: RecordShape): Promise<Iterable<FileRecord>> {
   const text = textOf(path, decompressed(path, await bytesOf(path)))

@@ -14,14 +14,14 @@ export interface FileRecord {
   readonly line: number
 }
 
-/** The meaning of the columns of a table. In JSON, values have their types already. */
+/** How to interpret CSV columns. JSON input does not need this, because its values are typed. */
 export interface TableShape {
   /** Fields with numbers; all others are text. */
   readonly numbers: readonly string[]
   readonly texts: readonly string[]
-  /** Columns with other names are metadata, even without the prefix `metadata.`. */
+  /** Whether unknown columns are treated as metadata even without the `metadata.` prefix. */
   readonly othersAreMetadata: boolean
-  /** Cells are kept as they are: with the spaces around them, and an empty cell is an empty text. */
+  /** Whether cells are read verbatim: surrounding spaces are kept, and an empty cell is an empty string. */
   readonly areCellsExact: boolean
 }
 

@@ -1,4 +1,4 @@
-/** Which texts a spreadsheet keeps unchanged when it opens and saves a CSV file. In doubt, a text is not kept. */
+/** Predicts whether a spreadsheet preserves a string when it opens and saves a CSV file. If unsure, assumes not. */
 
 const formula = /^[-+=@'"]/
 const errorValue = /^#(?:N\/?[AV]|[\p{L}/0]+[!?])$/iu
@@ -8,7 +8,7 @@ const shortInteger = /^(?:0|[1-9]\d{0,10})$/
 
 const month = /^(?:jan|feb|mar|mär|mrz|apr|may|mai|jun|jul|aug|sep|oct|okt|nov|dec|dez)\p{L}*$/iu
 const weekday = /^(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|sat(?:ur)?|sun)(?:day)?$/i
-/** Exponents, `T` and `Z` of ISO 8601, halves of the day, ordinals, currencies, and the units of East Asian dates. */
+/** Letters found in numbers and dates: exponents, ISO 8601 `T`/`Z`, AM/PM, ordinals, currencies, CJK date units. */
 const numberPart = /^(?:e|t|z|[ap]m?|m|st|nd|rd|th|r|kr|zł|chf|eur|usd|gbp|[年月日時时分秒])$/iu
 
 export function survivesSpreadsheet(text: string): boolean {
@@ -16,7 +16,7 @@ export function survivesSpreadsheet(text: string): boolean {
   return shortInteger.test(text) || !mayBeNumber(text)
 }
 
-/** Whether all letters of a text, if it has any, may belong to a number, a date or a time. */
+/** Returns whether a spreadsheet might parse the text as a number, date or time, judging by its letters. */
 function mayBeNumber(text: string): boolean {
   const words = text.match(/\p{L}+/gu) ?? []
   const isDate = (word: string): boolean => month.test(word) || weekday.test(word)

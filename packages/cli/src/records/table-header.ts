@@ -2,7 +2,7 @@
 import type { Separator } from './cells.ts'
 
 const separators: readonly Separator[] = [',', ';', '\t', '|']
-/** A header may be below a title and some empty rows, but not further down. */
+/** How many lines to search for the header, which may follow a title and empty rows. */
 const HEADER_LINE_MAX = 50
 
 export interface Header {
@@ -10,11 +10,11 @@ export interface Header {
   readonly at: number
   readonly line: number
   readonly separator: Separator
-  /** There is a space after each separator, which is not part of the cell. */
+  /** Whether separators are followed by padding spaces that are not part of the cell. */
   readonly isPadded: boolean
 }
 
-/** Undefined if no line has a column with the name of the key. */
+/** Finds the first line that has a column named `key`. Returns undefined if there is none. */
 export function findHeader(text: string, key: string): Header | undefined {
   let line = 0
   for (const { 0: row, index } of text.matchAll(/([^\r\n]*)(?:\r\n?|\n|$)/g)) {

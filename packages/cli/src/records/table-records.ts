@@ -7,7 +7,7 @@ import { type FileRecord, type RecordShape, refuseLine, type TableShape } from '
 import { findHeader, type Header } from './table-header.ts'
 
 const METADATA = 'metadata.'
-/** The cells of such a column are JSON. Cells of other columns are text, unless the field is a number. */
+/** Header suffix that marks a column of JSON values. Other columns hold text, unless the field is numeric. */
 const JSON_COLUMN = ':json'
 
 interface Row {
@@ -38,7 +38,7 @@ export function tableRecords(text: string, shape: RecordShape): FileRecord[] {
   return filled.map((row) => recordOf(row, columns, shape))
 }
 
-/** The last row of a table may be a sum, which is not a record. */
+/** Throws if the last row looks like a totals row rather than a record. */
 function refuseSum(last: Row | undefined): void {
   const isSum = last?.cells.some((cell) => /^(?:(?:grand |sub)?totals?|sum|summe|gesamt):?$/i.test(cell.trim()))
   if (last === undefined || !isSum || !last.cells.some((cell) => cell.trim() === '')) return
@@ -72,7 +72,7 @@ function columnsOf({ cells, line }: Row, separator: Separator, shape: RecordShap
   const seen = new Set<string>()
   return cells.map((cell, i) => {
     if (cell.trim() === '') return undefined
-    // Otherwise the parser has trimmed the cells, and the remaining spaces were in quotes.
+    // Without `areCellsExact` the parser has already trimmed the cell, so any remaining spaces were quoted.
     const title = shape.table.areCellsExact ? cell.trim() : cell
     const column = columnOf(title, separator, shape)
     if (column === undefined) {
@@ -88,7 +88,7 @@ function columnsOf({ cells, line }: Row, separator: Separator, shape: RecordShap
   })
 }
 
-/** Undefined for an unknown name. */
+/** Maps a header title to a column. Returns undefined for an unknown title. */
 function columnOf(title: string, separator: Separator, { key, table }: RecordShape): Column | undefined {
   const isJson = title.toLowerCase().endsWith(JSON_COLUMN)
   const name = isJson ? title.slice(0, -JSON_COLUMN.length) : title
@@ -98,7 +98,7 @@ function columnOf(title: string, separator: Separator, { key, table }: RecordSha
   const asText = table.areCellsExact ? (cell: string) => cell : textIn
   const read = isJson ? jsonIn : number !== undefined ? (cell: string) => numberIn(cell, separator) : asText
   if (field !== undefined) return { title, field, isMetadata: false, read }
-  // The name of the field keeps its case.
+  // The prefix is case-insensitive, but the field name keeps its case.
   if (name.toLowerCase().startsWith(METADATA))
     return { title, field: name.slice(METADATA.length), isMetadata: true, read }
   return table.othersAreMetadata ? { title, field: name, isMetadata: true, read } : undefined

@@ -1,14 +1,14 @@
-/** Writes the records of a file, many at a time. If a write fails, the error tells exactly which records are written. */
+/** Writes a file's records concurrently. On failure, the error reports exactly which records were written. */
 import { type Failure, UsageError } from '../failure.ts'
 import type { FileRecord } from './record.ts'
 
-/** Records that are written all together or not at all. */
+/** A batch of records that is written atomically. */
 export interface WriteJob {
   readonly records: readonly FileRecord[]
   readonly write: () => Promise<unknown>
 }
 
-/** Not a wrong use of the command: the same command may succeed later. */
+/** A failed write. Exits with 1 rather than the usage status 2, because a retry may succeed. */
 class StoppedError extends UsageError {
   override get failure(): Failure {
     return { ...super.failure, exitCode: 1 }
@@ -47,7 +47,7 @@ function stopped(cause: unknown, { written, failed, last }: Outcome): Error {
   return error
 }
 
-/** Line numbers as `3 to 7, 9`. */
+/** Formats line numbers as ranges, such as `3 to 7, 9`. */
 function ranges(lines: readonly number[]): string {
   const all: [number, number][] = []
   for (const line of lines) {
@@ -58,7 +58,7 @@ function ranges(lines: readonly number[]): string {
   return all.map(([from, to]) => (from === to ? `${from}` : `${from} to ${to}`)).join(', ')
 }
 
-/** Groups records that can be written concurrently: records with the same name are in different groups, so that they stay in order. */
+/** Splits records into concurrent batches. A repeated name starts a new batch, so that its writes stay in order. */
 export function* concurrentGroups<T extends FileRecord>(
   records: Iterable<T>,
   nameOf: (record: T) => string,

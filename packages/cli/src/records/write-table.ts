@@ -1,6 +1,6 @@
 /**
- * Writes records as CSV that survives being opened and saved in a spreadsheet. A text that a spreadsheet would change into a formula, a
- * number or a date is written as JSON, in quotes: `"007"`. So is everything that is not text.
+ * Writes records as CSV that survives a round trip through a spreadsheet. Non-string values are written as JSON, as are
+ * strings that a spreadsheet would turn into a formula, number or date (such as `"007"`).
  */
 import type { JsonValue } from '@joinery/core'
 import { stringify } from 'csv-stringify/sync'
@@ -12,7 +12,7 @@ export interface TableRow {
 }
 
 /**
- * Starts with a byte order mark, by which spreadsheets recognise UTF-8.
+ * Formats rows as CSV, with a byte order mark so that spreadsheets recognise UTF-8.
  *
  * @param first the names of the first columns
  */

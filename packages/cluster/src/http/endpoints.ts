@@ -1,4 +1,4 @@
-/** What the endpoints of a cluster share. */
+/** The context shared by all cluster endpoints. */
 import type { Endpoints } from '@joinery/http'
 import type { EditOptions } from '@joinery/node'
 import type { Scheduler } from '@joinery/sync'

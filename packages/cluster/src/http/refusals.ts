@@ -1,4 +1,4 @@
-/** Errors of the layers below, as errors of the HTTP API. */
+/** Maps errors from lower layers to HTTP API errors. */
 import { asRefusal, type Refusal } from '@joinery/http'
 import { ClusterError, type ClusterErrorCode } from '../errors.ts'
 

@@ -51,7 +51,7 @@ export async function serveCluster(options: ServeClusterOptions): Promise<Runnin
 
 const kinds = /^(vms|nodes|counters|credits|reclaim|resources|conflicts|stats|watch|join|drill|inventory)$/
 
-/** The path without names: metrics and the log must not have a label for each virtual machine. */
+/** Replaces names in a path with placeholders, so that metrics and logs do not get one label per virtual machine. */
 function routeOf(path: string): string {
   const [, version, kind = '', name, more] = path.split('/')
   if (version !== 'v1') return 'other'

@@ -13,12 +13,12 @@ export interface Difference {
 }
 
 export interface Comparison {
-  /** Records without a difference. */
+  /** The number of records that match the cluster. */
   readonly same: number
   readonly differences: readonly Difference[]
 }
 
-/** Compares only the fields that a record names. */
+/** Compares records with the cluster, considering only the fields present in each record. */
 export function compareInventory(cluster: Pick<Cluster, 'getVm'>, records: readonly InventoryRecord[]): Comparison {
   const differences: Difference[] = []
   let same = 0
@@ -52,7 +52,7 @@ function isSame(a: JsonValue | undefined, b: JsonValue | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && canonical(a) === canonical(b))
 }
 
-/** JSON text with sorted members. */
+/** Serializes to JSON with sorted keys. */
 function canonical(value: JsonValue): string {
   return JSON.stringify(value, (_, member: unknown) =>
     typeof member === 'object' && member !== null && !Array.isArray(member)

@@ -8,7 +8,7 @@ import type { VmFields } from '../model/types.ts'
 
 export type InventoryRecord = { readonly id: string } & VmFields
 
-/** Fields of a record beside `id` and `metadata`, by type. */
+/** The text and numeric fields of a record, other than `id` and `metadata`. */
 export const vmTexts = ['status', 'ipAddress'] as const
 export const vmNumbers = ['cpuCores', 'memoryMb', 'diskGb'] as const
 
@@ -22,7 +22,7 @@ function explainUnknown(name: string): string {
   return `a virtual machine has no field ${JSON.stringify(name.slice(0, 100))}; it has ${[...names].join(', ')}`
 }
 
-/** Finds everything that a node would reject, before a record is sent. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`. */
+/** Validates a record as a node would, before it is sent. Throws `ID_INVALID`, `CLUSTER_FIELD_INVALID`. */
 export function checkRecord(record: InventoryRecord, limits: ClusterLimits = clusterLimits): void {
   const { id, ...fields } = record
   checkId('virtual machine', id, limits)

@@ -3,7 +3,7 @@ import type { ClusterStats } from '../stats.ts'
 import { clusterInstruments } from './instruments.ts'
 
 export interface ClusterMetrics {
-  /** In the text format of Prometheus. */
+  /** Returns the metrics in the Prometheus text format. */
   text(): Promise<string>
 }
 

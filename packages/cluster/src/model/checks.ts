@@ -1,4 +1,4 @@
-/** Checks of everything that callers write, before any of it is written. */
+/** Validates caller input before anything is written. */
 import type { JsonValue } from '@joinery/core'
 import { isUsableText } from '@joinery/http'
 import { ClusterError } from '../errors.ts'

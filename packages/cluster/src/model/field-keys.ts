@@ -1,7 +1,7 @@
 /**
- * Records are stored in one flat map: each field of a record has a key of its own, `FIELD:ID`, whose value is a last-writer-wins register. So
- * records merge field by field, and plain values need far less memory than a container for each record. A record exists while it has a field:
- * if one node updates a field while another removes the record, the updated field remains.
+ * Records are stored in one flat map, with a last-writer-wins register per field under the key `FIELD:ID`. Records thus
+ * merge field by field and use far less memory than with a container each. A record exists as long as it has a field:
+ * if one node updates a field while another removes the record, the updated field survives.
  */
 
 /** Never part of the name of a field. */
@@ -22,12 +22,12 @@ export function parseFieldKey(key: string): FieldOf | undefined {
   return at <= 0 ? undefined : { field: key.slice(0, at), id: key.slice(at + 1) }
 }
 
-/** The field for an entry of the metadata. Its name may contain the separator, which is encoded. */
+/** Returns the stored field name for a metadata key, percent-encoding any separator in it. */
 export function metadataField(name: string): string {
   return METADATA + name.replaceAll(/[%:]/g, encodeURIComponent)
 }
 
-/** The name of an entry of the metadata; undefined for other fields. */
+/** The inverse of `metadataField`. Returns undefined for non-metadata fields. */
 export function metadataName(field: string): string | undefined {
   if (!field.startsWith(METADATA)) return undefined
   return field.slice(METADATA.length).replaceAll(/%(25|3A)/g, decodeURIComponent)

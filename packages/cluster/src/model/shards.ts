@@ -1,6 +1,6 @@
 /**
- * The number of documents that records are spread over. Nodes compact, compare and send whole documents: with a hundred thousand virtual
- * machines in one, each of these would block the node for a moment. The number is part of the format, so all nodes must use the same.
+ * The number of documents that records are sharded across. Nodes compact, compare and send whole documents, which would
+ * briefly block a node if one document held 100,000 VMs. Part of the format: all nodes must use the same value.
  */
 export const SHARDS = 32
 

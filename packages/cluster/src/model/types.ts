@@ -1,7 +1,7 @@
 /** The records of a cluster. */
 import type { JsonValue } from '@joinery/core'
 
-/** The fields that callers write. They merge one by one: the latest of several concurrent writes wins. */
+/** The writable fields of a virtual machine. Each merges independently: the latest concurrent write wins. */
 export interface VmFields {
   readonly status?: string
   readonly cpuCores?: number
@@ -15,9 +15,9 @@ export interface VmFields {
 export interface Vm {
   readonly id: string
   readonly status?: string
-  /** The node that it is assigned to. */
+  /** The node that the virtual machine is assigned to. */
   readonly nodeId?: string
-  /** Region of that node. */
+  /** The region of the assigned node. */
   readonly region?: string
   readonly cpuCores?: number
   readonly memoryMb?: number
@@ -42,7 +42,7 @@ export interface VmFilter {
   readonly node?: string | undefined
   /** Only ids that start with this text. */
   readonly prefix?: string | undefined
-  /** Natural order, `vm2` before `vm10`, instead of the order of code units. */
+  /** Sort ids in natural order (`vm2` before `vm10`) instead of code unit order. */
   readonly natural?: boolean | undefined
   /** The last id of the previous page. */
   readonly after?: string | undefined
@@ -51,14 +51,14 @@ export interface VmFilter {
 
 export interface VmPage {
   readonly vms: readonly Vm[]
-  /** The `after` of the next page; absent on the last page. */
+  /** Pass this as `after` to get the next page. Absent on the last page. */
   readonly next?: string
 }
 
-/** The declared fields of a node, which are stored. */
+/** The persistent, user-settable fields of a node. */
 export interface NodeFields {
   readonly region?: string
-  /** Any text, such as `draining` or `retired`; `active` until one is declared. */
+  /** Free-form text, such as `draining` or `retired`. Default: `active`. */
   readonly status?: string
   readonly endpoint?: string
 }
@@ -74,10 +74,10 @@ export interface ClusterNode extends NodeFields {
   readonly id: string
   /** Whether there is a recent heartbeat. */
   readonly alive: boolean
-  /** The time of the last heartbeat, as RFC 3339, by the clock of that node. */
+  /** The time of the last heartbeat in RFC 3339 format, according to that node's clock. */
   readonly lastHeartbeat?: string
   readonly usage?: NodeUsage
-  /** Over all data at the last heartbeat: equal on nodes with the same data. */
+  /** A digest of all the node's data at its last heartbeat. Equal on nodes with the same data. */
   readonly digest?: string
   /** Virtual machines assigned to the node. */
   readonly vmCount: number
@@ -86,7 +86,7 @@ export interface ClusterNode extends NodeFields {
 /** One of the current writes of a field. */
 export interface ConcurrentWrite {
   readonly value: JsonValue
-  /** RFC 3339, by the clock of the writing node. */
+  /** The RFC 3339 time of the write, according to the writing node's clock. */
   readonly time: string
   readonly by: string
 }
@@ -102,7 +102,7 @@ export interface Conflict {
   readonly because: 'later' | 'larger name'
 }
 
-/** Anything that the cluster shares, such as networks, pools or licences. Its fields have any names and merge one by one. */
+/** A shared resource such as a network, pool or licence. Its fields have arbitrary names and merge independently. */
 export interface Resource {
   readonly id: string
   readonly fields: Readonly<Record<string, JsonValue>>
@@ -110,9 +110,9 @@ export interface Resource {
 
 export interface Credits {
   readonly resource: string
-  /** In the whole cluster, as far as this node knows. */
+  /** The total credits in the cluster, as far as this node knows. */
   readonly available: number
-  /** Credits that this node can take without asking others. */
+  /** Credits that this node can spend without coordination. */
   readonly held: number
 }
 

@@ -1,8 +1,8 @@
 /**
- * The node of each virtual machine. An assignment can exist without its machine for two reasons: the node that removed the machine did not
- * know the assignment, or the machine has not arrived here yet. In the first case the assignment is stale, and a new machine with the same
- * id must not inherit it. To tell the cases apart, an assignment records the last write to the machine that its author knew: if this node
- * has received that write and does not have the machine, the machine was removed.
+ * Assignments of virtual machines to nodes. An assignment can exist without its VM either because the VM was removed by
+ * a node that had not seen the assignment, or because the VM has not arrived yet. In the first case it is stale, and a
+ * new VM with the same id must not inherit it. To distinguish them, an assignment records the last VM write its author
+ * had seen: if this node has that write but not the VM, the VM was removed.
  */
 import type { ActorId, Dot } from '@joinery/core'
 import type { EditOptions } from '@joinery/node'
@@ -20,7 +20,7 @@ const cleared: FieldWrites = new Map([
 ])
 const unchanged: FieldWrites = new Map()
 
-/** Fields of other names may come from later versions. */
+/** Returns whether this is a known assignment field. Later releases may write others. */
 export function isAssignmentField(field: string): boolean {
   return cleared.has(field)
 }
@@ -51,7 +51,7 @@ export async function unassign(
   await assignments.edit(assigned, (id) => (vms.get(id) === undefined ? cleared : unchanged), options)
 }
 
-/** Machines that were removed and still have an assignment; not those that have yet to arrive. */
+/** Returns the ids of removed machines that still have an assignment, excluding machines not yet replicated. */
 export async function staleAssignments(
   { vms, assignments }: AssignmentSources,
   ids: readonly string[],
@@ -69,7 +69,7 @@ function formatDot({ actor, counter }: Dot): string {
   return counter + SEPARATOR + actor
 }
 
-/** Malformed text gives a dot that no document contains. */
+/** Parses the output of `formatDot`. Malformed text yields a dot that no document contains. */
 function parseDot(text: string): Dot {
   const at = text.indexOf(SEPARATOR)
   return { actor: text.slice(at + 1) as ActorId, counter: Number(text.slice(0, at)) }

@@ -3,7 +3,7 @@ import type { KeyWrite } from '@joinery/core'
 import type { FieldOf } from '../model/field-keys.ts'
 import type { ConcurrentWrite, Conflict } from '../model/types.ts'
 
-/** @param writes all current writes of a field, the winner first. Undefined if there is only one. */
+/** Describes a conflict from a field's current writes (winner first). Returns undefined for fewer than two. */
 export function conflictOf(
   kind: Conflict['kind'],
   { id, field }: FieldOf,
@@ -11,13 +11,13 @@ export function conflictOf(
 ): Conflict | undefined {
   const [won, ...others] = writes
   if (won === undefined || others.length === 0) return undefined
-  // Each replica has its own order.
+  // Sort the losing writes, because their order differs between replicas.
   const lost = others.toSorted((a, b) => b.timeMicros - a.timeMicros || (a.replica < b.replica ? 1 : -1))
   const because = lost.every(({ timeMicros }) => timeMicros < won.timeMicros) ? 'later' : 'larger name'
   return { kind, id, field, won: shown(won), lost: lost.map(shown), because }
 }
 
-/** In ascending order of kind, id and field: the same on all nodes. */
+/** Orders conflicts by kind, id and field, identically on all nodes. */
 export function byName(a: Conflict, b: Conflict): number {
   return compare(a.kind, b.kind) || compare(a.id, b.id) || compare(a.field, b.field)
 }

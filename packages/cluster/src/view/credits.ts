@@ -1,6 +1,6 @@
 /**
- * Credits: numbers that never fall below zero, not even during a network partition, because a node can only take credits that it holds. The
- * node that adds credits holds them, and can transfer them to others.
+ * Credits are counters that never go negative, even during a network partition, because a node can only spend credits
+ * that it holds. The node that adds credits holds them, and can transfer them to others.
  */
 import { type ActorId, type BoundedCounter, boundedCounter, CoreError, type Doc } from '@joinery/core'
 import type { EditOptions, JoineryNode } from '@joinery/node'

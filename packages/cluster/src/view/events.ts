@@ -1,4 +1,4 @@
-/** Events for watchers: one per turn of the event loop and record, however many of its fields changed. */
+/** Batches watcher events: one event per changed record per tick, however many of its fields changed. */
 import type { ClusterEvent } from '../model/types.ts'
 
 export type ClusterListener = (event: ClusterEvent) => void
@@ -12,7 +12,7 @@ export class ClusterEvents {
     return () => void this.#listeners.delete(listener)
   }
 
-  /** @param key replaces a pending event with the same key. @param read returns the record as it is when the event is sent. */
+  /** Queues an event, replacing a pending one with the same `key`. `read` builds the event at dispatch time. */
   add(key: string, read: () => ClusterEvent): void {
     if (this.#listeners.size === 0) return
     if (this.#pending.size === 0) queueMicrotask(() => this.#send())

@@ -1,8 +1,8 @@
 /**
- * Credits that a node held before its store was restored, copied or moved. They belong to the actor that wrote at that time, and only a change
- * by that actor can transfer them: this node makes that change on its behalf. If the previous store is still in use, or other nodes know later
- * changes of that actor, the actor gets two conflicting histories, and both can spend the credits. So only an operator who knows that the
- * previous store is gone may request this.
+ * Reclaims credits that a node held before its store was restored, copied or moved. Only the former actor can transfer
+ * them, so this node writes a change on its behalf. If the old store is still in use, or other nodes have later changes
+ * from that actor, its history forks and the credits can be spent twice. Therefore only an operator who knows that the
+ * old store is gone may request this.
  */
 import { type ActorId, boundedCounter, Doc, replicaOf } from '@joinery/core'
 import { isRenamedActor } from '@joinery/sync/replication'
@@ -26,7 +26,7 @@ export function transfersFromFormerActors(now: Doc): Uint8Array[] {
   })
 }
 
-/** Without renamed actors, which can make no changes: their credits are lost. */
+/** Returns this node's previous actors, except renamed ones: those cannot write, so their credits are lost. */
 function formerActors(doc: Doc): ActorId[] {
   const { id } = doc.actor
   const all = [...doc.version().entries()].map(([actor]) => actor)

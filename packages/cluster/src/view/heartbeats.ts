@@ -1,13 +1,13 @@
-/** Heartbeats: small messages that are never stored, by which nodes report that they are alive, and their usage. */
+/** Heartbeats: small, ephemeral messages in which nodes report liveness and resource usage. */
 import { type ActorId, parseActorId } from '@joinery/core'
 import type { NodeUsage } from '../model/types.ts'
 
 export interface Heartbeat {
-  /** Milliseconds since 1970, by the clock of the sender. */
+  /** Milliseconds since 1970, according to the sender's clock. */
   readonly atMs: number
   /** The actor that holds the credits of the sender. */
   readonly actor: ActorId
-  /** Over all data of the sender: equal on nodes with the same data. */
+  /** A digest of all the sender's data. Equal on nodes with the same data. */
   readonly digest: string
   readonly usage: NodeUsage | undefined
 }
@@ -18,7 +18,7 @@ const MS_MAX = 8.64e15
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
-/** As JSON: `{"at":…,"actor":"…","digest":"…","usage":[cpu,memory,disk]}`. */
+/** Encodes a heartbeat as JSON: `{"at":…,"actor":"…","digest":"…","usage":[cpu,memory,disk]}`. */
 export function encodeHeartbeat({ atMs, actor, digest, usage }: Heartbeat): Uint8Array {
   const parts = usage && [usage.cpu, usage.memory, usage.disk].map((part) => Math.round(part * 1000) / 1000)
   return encoder.encode(JSON.stringify({ at: Math.round(atMs), actor, digest, ...(parts && { usage: parts }) }))
@@ -32,7 +32,7 @@ export function decodeHeartbeat(bytes: Uint8Array): Heartbeat | undefined {
     if (typeof digest !== 'string' || !/^[0-9a-f]{16}$/.test(digest)) return undefined
     return { atMs: at, actor: parseActorId(actor), digest, usage: usageOf(usage) }
   } catch {
-    // The presence of a node that is not part of a cluster, or of another version.
+    // This presence data came from a non-cluster node or from a different release.
     return undefined
   }
 }

@@ -12,14 +12,14 @@ export async function readOr<T>(read: Promise<T>, fallback: () => T): Promise<T>
   }
 }
 
-/** The node has no room for the request now, and may have later. */
+/** Returns whether the error means temporary overload, so that a retry may succeed. */
 export function isBusy(error: unknown): boolean {
   return error instanceof ReplicationError && (error.code === 'REPLICATION_BUSY' || error.code === 'REPLICATION_FULL')
 }
 
 /**
- * The document cannot be read from the store. The node fetches it from its peers, reports the changes as they arrive, and rejects writes
- * to the document until then.
+ * Returns whether the error means that the stored document is damaged. The node then fetches it from its peers, reports
+ * the changes as they arrive, and rejects writes to the document in the meantime.
  */
 export function isBeingRepaired(error: unknown): boolean {
   return error instanceof ReplicationError && error.code === 'REPLICATION_DAMAGED'

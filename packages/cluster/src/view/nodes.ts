@@ -1,4 +1,4 @@
-/** Nodes with their declared fields, which are stored, and their last heartbeats, which are not. */
+/** Combines each node's stored fields with its last heartbeat, which is kept only in memory. */
 import type { ActorId } from '@joinery/core'
 import type { ClusterNode, NodeFields } from '../model/types.ts'
 import { decodeHeartbeat, type Heartbeat } from './heartbeats.ts'
@@ -10,10 +10,10 @@ export function isNodeField(field: string): boolean {
   return declared.has(field)
 }
 
-/** This node, as compared with others. */
+/** The local state that other nodes' heartbeats are compared with. */
 export interface OwnState {
   readonly startedMs: number
-  /** Over all current data. */
+  /** Returns a digest of all data on this node. */
   readonly digest: () => string
 }
 
@@ -29,7 +29,7 @@ export class Nodes {
     this.#own = own
   }
 
-  /** @param state the heartbeat of the node; undefined once there has been none for too long. */
+  /** Records a node's heartbeat. `state` is undefined when its heartbeats have timed out. */
   heard(node: string, state: Uint8Array | undefined): void {
     const heartbeat = state && decodeHeartbeat(state)
     if (heartbeat === undefined) this.#heartbeats.delete(node)
@@ -38,7 +38,7 @@ export class Nodes {
     if (heartbeat.digest === this.#own.digest()) this.#inSync.add(node)
   }
 
-  /** Nodes that may have data which this one has lacked since its start. */
+  /** Returns the nodes that this node has not been in sync with since it started. */
   neverInSync(): string[] {
     return this.#ids().filter((id) => !this.#inSync.has(id))
   }

@@ -1,5 +1,6 @@
 /**
- * All records of one kind, in memory. Reads use only this copy. Writes go to the documents, whose change events update the copy.
+ * An in-memory view of all records of one kind. It serves all reads; writes go to the documents, whose change events
+ * update the view.
  */
 import {
   type Doc,
@@ -33,11 +34,11 @@ export interface RecordsOptions {
   /** Whether the records are spread over several documents. */
   readonly isSharded?: boolean
   readonly kind: Conflict['kind']
-  /** Other fields are kept, but hidden from readers. */
+  /** Selects the fields visible to readers. Other fields are kept but hidden. */
   readonly isShown: (field: string) => boolean
   /** Whether concurrent writes to a field are conflicts. Default: all are. */
   readonly isContested?: (field: string) => boolean
-  /** Called when a record has changed; without an id if any of them may have. */
+  /** Called when a record changes. `id` is undefined if any record may have changed. */
   readonly onChange: (id: string | undefined, origin: Origin) => void
   readonly onConflict: (conflict: Conflict) => void
 }
@@ -51,12 +52,12 @@ const fieldsSpec = orMap()
 
 export class Records {
   readonly #options: RecordsOptions
-  /** By document, then id. */
+  /** Records keyed by document, then by id. */
   readonly #rows = new Map<string, Map<string, Record<string, JsonValue>>>()
-  /** By key of the field. */
+  /** Conflicts keyed by `FIELD:ID`. */
   readonly #conflicts = new Map<string, Conflict>()
   #ids: string[] | undefined
-  /** The sorted ids, and the ids that they were sorted from. */
+  /** The cached natural-order ids, and the `ids()` array they were computed from. */
   #natural: { readonly ids: readonly string[]; readonly sorted: readonly string[] } | undefined
   #unwatch: (() => void)[] = []
   /** Fields that have had concurrent writes since the start. */
@@ -96,13 +97,13 @@ export class Records {
     return this.#rowsOf(this.#documentOf(id)).get(id)
   }
 
-  /** In ascending order. Sorted again only after a record was added or removed. */
+  /** Returns the ids in ascending order. The result is cached until a record is added or removed. */
   ids(): readonly string[] {
     this.#ids ??= [...this.#rows.values()].flatMap((rows) => [...rows.keys()]).sort()
     return this.#ids
   }
 
-  /** In natural order: `vm2` before `vm10`. */
+  /** Returns the ids in natural order: `vm2` before `vm10`. */
   naturalIds(): readonly string[] {
     const ids = this.ids()
     if (this.#natural?.ids !== ids) this.#natural = { ids, sorted: sortIds(ids) }
@@ -132,7 +133,7 @@ export class Records {
     return await readOr(read, () => false)
   }
 
-  /** Writes fields of records, with one change per document. @param write receives the current record and returns its new fields. */
+  /** Updates records, with one change per document. `write` maps the current record to the fields to write. */
   async edit(
     ids: readonly string[],
     write: (id: string, now: Row | undefined) => FieldWrites,
@@ -185,10 +186,10 @@ export class Records {
     for (const patch of patches) this.#take(document, patch, { doc, origin })
   }
 
-  /** A node that is busy with writes refuses reads, too. Until one succeeds, the rows are out of date. */
+  /** Reloads a document, retrying while the node is overloaded. The rows are stale until a read succeeds. */
   #readAgain(document: string): void {
     this.#readAll(document).catch((error: unknown) => {
-      // Otherwise the node is stopping, has lost its store and reports that, or will send another reset.
+      // Other errors need no retry: the node is stopping, reports a store failure itself, or will reset again.
       if (!isBusy(error)) return
       this.#options.scheduler.after(RETRY_MS, () => {
         if (this.#unwatch.length > 0) this.#readAgain(document)

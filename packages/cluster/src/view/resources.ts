@@ -7,7 +7,7 @@ export function isResourceField(field: string): boolean {
   return metadataName(field) !== undefined
 }
 
-/** The fields of a record whose names users have chosen. */
+/** Returns the user-defined fields of a record. */
 export function metadataOf(row: Row): Record<string, JsonValue> {
   const fields = Object.entries(row).map(([field, value]) => [metadataName(field), value] as const)
   return Object.fromEntries(fields.filter(([name]) => name !== undefined))

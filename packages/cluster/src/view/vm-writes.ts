@@ -21,12 +21,12 @@ export async function writeVms(
   await sources.vms.edit(ids, write, options)
 }
 
-/** Removes the machine first: if that fails, it keeps its assignment. */
+/** Removes the machine before its assignment, so that a failed removal leaves it assigned. */
 export async function deleteVm(sources: AssignmentSources, id: string, options: EditOptions): Promise<void> {
   try {
     await sources.vms.remove(id, options)
   } catch (error) {
-    // The machine may be gone although no other node has confirmed it: a new one with this id must not inherit the assignment.
+    // The removal may have succeeded locally without peer confirmation. A new VM must not inherit the assignment.
     await unassign(sources, [id], {})
     throw error
   }

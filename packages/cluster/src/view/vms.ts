@@ -22,7 +22,7 @@ const vmFields: ReadonlySet<string> = new Set([
   'updatedAt',
 ])
 
-/** Fields of other names may come from later versions: they are kept, but not shown. */
+/** Returns whether this is a known VM field. Unknown fields from later releases are kept but hidden. */
 export function isVmField(field: string): boolean {
   return vmFields.has(field) || metadataName(field) !== undefined
 }
@@ -47,7 +47,7 @@ export function* assignedNodes({ vms, assignments }: Pick<VmSources, 'vms' | 'as
   }
 }
 
-/** In ascending order of id. Takes time for each machine that does not match. */
+/** Returns a page of VMs, sorted by id. Filtering is a linear scan. */
 export function listVms(sources: VmSources, filter: VmFilter, limits: ClusterLimits): VmPage {
   const { after, prefix = '', natural = false, limit = limits.pageSizeDefault } = filter
   const ids = natural ? sources.vms.naturalIds() : sources.vms.ids()

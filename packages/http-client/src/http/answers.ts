@@ -1,4 +1,4 @@
-/** Reads the members of answers, and refuses answers that lack them: a proxy may have made them up. */
+/** Parses responses and rejects those with missing fields, which may come from a proxy rather than the server. */
 import type { JsonValue } from '@joinery/core'
 import { type DocumentType, documentTypes } from '@joinery/sync'
 import { ClientError } from '../errors.ts'
@@ -10,7 +10,7 @@ import { Unavailable } from './failure.ts'
 import type { JsonObject } from './transport.ts'
 
 export interface OpsAnswer extends DocumentState {
-  /** Undefined where the answer says what changed. */
+  /** The full value. Undefined if the response contains `changes` instead. */
   readonly snapshot: JsonValue | undefined
   readonly changes: Changes | undefined
   readonly ids: readonly string[] | undefined
@@ -49,8 +49,8 @@ export function readPage(json: JsonObject): DocumentPage {
 }
 
 /**
- * The state that a 409 carries, to start over from; undefined when it carries none. In a problem document `type` is that of the
- * problem, so the document's is the one that was asked for.
+ * Returns the state to resynchronize from in a 409 response, or undefined if there is none. The document type is passed
+ * in, because the `type` field of a problem document identifies the problem.
  */
 export function readReset(json: JsonObject, type: DocumentType): DocumentValue | undefined {
   try {
@@ -61,7 +61,7 @@ export function readReset(json: JsonObject, type: DocumentType): DocumentValue |
   }
 }
 
-/** The server's time in a `CLOCK_SKEW`, in milliseconds; undefined when it says none. */
+/** Returns the server time from a `CLOCK_SKEW` error in milliseconds, or undefined if it is missing. */
 export function readServerTime({ serverTime }: JsonObject): number | undefined {
   const ms =
     typeof serverTime === 'string' ? Date.parse(serverTime) : typeof serverTime === 'number' ? serverTime : Number.NaN

@@ -1,4 +1,4 @@
-/** One request and its answer. */
+/** Sends a single HTTP request and parses its response. */
 
 import type { JsonValue } from '@joinery/core'
 import { encodeUtf8 } from '@joinery/core/internal/utf8'
@@ -9,7 +9,7 @@ import type { ClientLimits } from '../limits.ts'
 import { isPermanent, refusedError } from './failure.ts'
 
 export interface TransportOptions {
-  /** Where the server is, without `/v1`. */
+  /** The server's base URL, without `/v1`. */
   readonly url: string
   readonly tenant: string
   readonly nodeId: string
@@ -21,11 +21,11 @@ export interface TransportOptions {
 
 export interface WireRequest {
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE'
-  /** Below `/v1`, with its query. */
+  /** The path relative to `/v1`, including the query string. */
   readonly path: string
   readonly body?: string
   readonly idempotencyKey?: string
-  /** The version whose value is known here: the answer may say what changed instead of the whole value. */
+  /** The version that the client has. The server may respond with the changes since then instead of the value. */
   readonly changesFrom?: number | undefined
 }
 
@@ -36,7 +36,7 @@ export async function exchange(
   { method, path, body, idempotencyKey, changesFrom }: WireRequest,
   signal: AbortSignal,
 ): Promise<{ readonly answer: FetchAnswer; readonly text: string }> {
-  // Parameters of `Accept`: servers that do not know them answer as ever, and pages may send them anywhere.
+  // Sent as `Accept` parameters, which older servers ignore and which need no CORS permission.
   const changes = changesFrom === undefined ? '' : `;changes=${changesFrom}`
   const headers = callerHeaders(caller)
   headers.Accept = `application/json;ids=runs${changes}`
@@ -52,7 +52,7 @@ export async function exchange(
   return { answer, text: await answer.text() }
 }
 
-/** Who sends a request, for whom. */
+/** Returns the headers that identify the tenant, the node and the API key. */
 export function callerHeaders({
   tenant,
   nodeId,
@@ -63,12 +63,12 @@ export function callerHeaders({
   return headers
 }
 
-/** A header carries bytes, and `fetch` takes them as characters of Latin-1: the server reads UTF-8 from them. */
+/** Encodes a header value as UTF-8 with one character per byte, because `fetch` treats headers as Latin-1. */
 function headerOf(value: string): string {
   return Array.from(encodeUtf8(value), (byte) => String.fromCharCode(byte)).join('')
 }
 
-/** Reads an answer. Throws `CLIENT_REFUSED`, `CLIENT_OFFLINE`, `CLIENT_BAD_ANSWER`. */
+/** Parses a response. Throws `CLIENT_REFUSED`, `CLIENT_OFFLINE` or `CLIENT_BAD_ANSWER`. */
 export function accept({ status }: Pick<FetchAnswer, 'status'>, text: string, bytesMax: number): JsonObject {
   const json = text.length <= bytesMax ? parseObject(text) : undefined
   if (status >= 200 && status < 300 && json !== undefined && isOurs(json)) return json
@@ -78,7 +78,7 @@ export function accept({ status }: Pick<FetchAnswer, 'status'>, text: string, by
     const message = `${problem.code}: ${problem.detail ?? problem.title ?? 'later'}`
     throw new ClientError('CLIENT_OFFLINE', message, { problem })
   }
-  // A proxy, a captive portal, another server: whatever it said, it was not about our request. Browsers show the status of a redirect as 0.
+  // The response came from a proxy, captive portal or unrelated server. Browsers report redirects as status 0.
   const what =
     status < 400 && (status === 0 || status >= 300)
       ? 'a redirect that writes do not follow: use the URL it leads to'
@@ -86,12 +86,12 @@ export function accept({ status }: Pick<FetchAnswer, 'status'>, text: string, by
   throw new ClientError('CLIENT_BAD_ANSWER', what)
 }
 
-/** Every answer about documents names its store, or lists such answers. Earlier servers name none for a migration. */
+/** Recognizes a Joinery response by its store id or document list, or by `accepted` for older servers' migrations. */
 function isOurs({ storeId, documents, accepted }: JsonObject): boolean {
   return typeof storeId === 'string' || Array.isArray(documents) || typeof accepted === 'boolean'
 }
 
-/** Gateways answer in JSON as well, with codes and problem documents of their own: a problem is named by its `type` (RFC 9457). */
+/** Recognizes a Joinery error by its RFC 9457 `type`, because gateways send JSON errors and codes of their own. */
 function problemIn(json: JsonObject, status: number): Problem | undefined {
   const { type, code } = json
   return typeof code === 'string' && type === `urn:joinery:error:${code}` ? { ...json, code, status } : undefined
@@ -102,7 +102,7 @@ function parseObject(text: string): JsonObject | undefined {
     const value: unknown = JSON.parse(text)
     return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as JsonObject) : undefined
   } catch {
-    // Not a response of the sync server, which the caller reports.
+    // Not JSON, so not from the sync server. The caller reports this.
     return undefined
   }
 }
@@ -112,7 +112,7 @@ export function unreachable(cause: unknown, timedOut: boolean): ClientError {
   return new ClientError('CLIENT_OFFLINE', message, { cause })
 }
 
-/** Runs a request that nothing repeats, and aborts it when its time is over. Throws a `ClientError`. */
+/** Runs a request once, without retries, and aborts it on timeout. Throws a `ClientError`. */
 export async function withDeadline<A>(
   { host, requestTimeoutMs }: { readonly host: Host; readonly requestTimeoutMs: number },
   send: (signal: AbortSignal) => Promise<A>,

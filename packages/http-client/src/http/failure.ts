@@ -1,12 +1,12 @@
-/** What came of a request that did not succeed, and what is to be done about it. */
+/** Classifies request failures as retryable or permanent. */
 import { ClientError, type Problem } from '../errors.ts'
 
-/** No answer, or one that says "later": the same request is sent again. */
+/** A retryable failure: no response, or a temporary error. */
 export class Unavailable extends Error {
   override readonly name = 'Unavailable'
   readonly reason: ClientError
   readonly retryAfterMs: number | undefined
-  /** Whether the server itself answered. */
+  /** Whether the response came from the Joinery server itself. */
   readonly answered: boolean
 
   constructor(
@@ -20,7 +20,7 @@ export class Unavailable extends Error {
   }
 }
 
-/** The server refused, and would refuse again. */
+/** A permanent rejection by the server. Retrying would not help. */
 export class Refusal extends Error {
   override readonly name = 'Refusal'
   readonly problem: Problem
@@ -32,19 +32,19 @@ export class Refusal extends Error {
 }
 
 /**
- * Refusals that say nothing about the request: a key that is missing or wrong, a url that leads elsewhere, a server that is
- * busy. Whoever runs the client mends them; what is queued must not be set aside for them.
+ * Statuses that are not caused by the request's content: a missing or invalid key, a wrong URL, or an overloaded
+ * server. They can be fixed externally, so queued requests must stay in the queue.
  */
 const LATER_STATUSES = new Set([401, 403, 405, 407, 408, 421, 425, 429])
 
-/** Whether a problem is a permanent refusal of this very request. */
+/** Returns whether the server has permanently rejected this particular request. */
 export function isPermanent({ code, status }: Problem): boolean {
-  // About what is asked for, unlike the other refusals of this status, which are about who asks.
+  // Unlike other 403 errors, this one concerns the requested action rather than the credentials.
   if (code === 'PERMISSION_DENIED') return true
   return status >= 400 && status < 500 && !LATER_STATUSES.has(status) && code !== 'ROUTE_UNKNOWN'
 }
 
-/** What the caller of a request sees of its failure. */
+/** Converts an internal request failure to the `ClientError` that callers see. */
 export function toClientError(error: unknown): unknown {
   if (error instanceof Unavailable) return error.reason
   return error instanceof Refusal ? refusedError(error.problem) : error

@@ -1,11 +1,11 @@
 import type { Problem } from '../errors.ts'
 
-/** What common proxies allow for a whole request line. */
+/** The request line limit of common proxies. */
 const ENCODED_MAX = 8_192
 
 /**
- * Why no request can name a document; undefined if one can. A URL drops an empty or dot segment, cannot hold a lone
- * surrogate, and is turned away unread if it is very long. The server judges all other ids.
+ * Returns a problem if the id cannot be used in a URL: empty and dot segments are dropped, lone surrogates cannot be
+ * encoded, and very long URLs are rejected. All other ids are left for the server to validate.
  */
 export function idProblem(id: string): Problem | undefined {
   if (!/^\.{0,2}$|\p{Cs}/u.test(id) && encodeURIComponent(id).length <= ENCODED_MAX) return undefined

@@ -1,11 +1,11 @@
-/** How long to wait before the next attempt: exponential back-off with full jitter, and at least what the server asks for. */
+/** Retry delays: exponential back-off with full jitter, added to the server's `Retry-After`. */
 import { backoffMs } from '@joinery/sync/backoff'
 import type { Host } from '../host.ts'
 import type { ClientLimits } from '../limits.ts'
 
 /**
- * @param failures attempts that failed in a row, at least 1.
- * @param retryAfterMs what the server asked for.
+ * @param failures the number of consecutive failed attempts, at least 1.
+ * @param retryAfterMs the delay requested by the server, if any.
  */
 export function retryWaitMs(
   failures: number,
@@ -14,6 +14,6 @@ export function retryWaitMs(
 ): number {
   const { backoffMsMin: minMs, backoffMsMax: maxMs, retryAfterMsMax } = limits
   const jitter = Math.floor(host.random() * backoffMs(failures - 1, { minMs, maxMs }))
-  // Jitter on top: clients that were told the same time must not all come back in the same instant.
+  // Add jitter, so that clients given the same `Retry-After` do not all retry at once.
   return retryAfterMs === undefined ? jitter : Math.min(retryAfterMs, retryAfterMsMax) + jitter
 }

@@ -3,7 +3,7 @@ import { ClientError } from '../errors.ts'
 import { accept, exchange, type JsonObject, type TransportOptions, type WireRequest, withDeadline } from './exchange.ts'
 import { refusedError } from './failure.ts'
 
-/** A page of history may have what one change added, which is as much as a change can be. */
+/** A history page can contain the full content of a change, so allow for the maximum change size. */
 const answerBytesMax = 33_554_432
 
 export interface DocumentRequestOptions extends Omit<TransportOptions, 'limits'> {
@@ -16,7 +16,7 @@ export async function send(request: WireRequest, options: DocumentRequestOptions
     const { answer, text } = await withDeadline(options, (signal) => exchange(options, request, signal))
     return accept(answer, text, answerBytesMax)
   } catch (error) {
-    // A queue waits for other credentials, but nothing repeats a single request.
+    // A queued request can wait for new credentials, but a one-off request is never retried, so this is final.
     const problem = error instanceof ClientError ? error.problem : undefined
     throw problem?.code === 'FORBIDDEN' ? refusedError(problem) : error
   }

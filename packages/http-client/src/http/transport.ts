@@ -1,4 +1,4 @@
-/** The requests of a client that repeats them: says of each failure whether another attempt may succeed. Nothing is repeated here. */
+/** Sends requests and classifies each failure as retryable or permanent. Retrying is up to the caller. */
 import { parseRetryAfter } from '@joinery/sync/internal/retry-after'
 import { ClientError } from '../errors.ts'
 import type { FetchAnswer } from '../host.ts'
@@ -8,9 +8,9 @@ import { Refusal, Unavailable } from './failure.ts'
 export type { JsonObject, WireRequest }
 
 export interface Transport {
-  /** Throws `Unavailable`, `Refusal`; never anything else. */
+  /** Sends one request. Throws only `Unavailable` or `Refusal`. */
   send(request: WireRequest): Promise<JsonObject>
-  /** Ends what is under way and refuses what comes after, with `CLIENT_CLOSED`. */
+  /** Aborts in-flight requests and rejects later ones with `CLIENT_CLOSED`. */
   close(): void
 }
 

@@ -1,4 +1,4 @@
-/** Requests about versions. Pages load the code that sends them on demand, so it is not imported here. */
+/** Builds version requests. `send` is not imported here, because browsers load it on demand. */
 import { fromBase64 } from '@joinery/core/base64'
 import type { JsonObject, WireRequest } from './exchange.ts'
 

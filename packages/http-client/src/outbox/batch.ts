@@ -1,4 +1,4 @@
-/** The operations of one request: consecutive entries of the queue, as many as fit. */
+/** Batches as many consecutive queue entries as fit into one request. */
 import type { Operation } from '@joinery/sync'
 import type { ClientLimits } from '../limits.ts'
 import type { Base, OpsEntry, Seal } from './records.ts'
@@ -12,12 +12,12 @@ export interface Batch {
 /** The operations of a request. */
 export interface WireOps {
   readonly ops: readonly Operation[]
-  /** Number of the last operation in it. */
+  /** The sequence number of the last operation. */
   readonly upTo: number
   readonly created?: Seal['created']
 }
 
-/** Takes operations as long as the request has room. Answers the number of the last one taken, undefined where it is none. */
+/** Calls `take` until the request is full or it returns false. Returns the last accepted sequence number, if any. */
 export function takeOperations(
   { entries }: Batch,
   { requestBytesMax, requestOpsMax }: ClientLimits,

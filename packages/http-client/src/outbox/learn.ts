@@ -1,4 +1,4 @@
-/** Takes note of what the server says a document is. */
+/** Updates the local cache with document state received from the server. */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentState } from '../types.ts'
 import { packIds, unpackIds } from '../view/packed-ids.ts'
@@ -11,9 +11,9 @@ export interface Learned {
   readonly value: JsonValue
   readonly ids?: readonly string[] | undefined
   readonly own?: DocumentRecord['own'] | undefined
-  /** The application is told the value and all that led to it. */
+  /** Whether this version is being returned to the application, which makes it the start of the next `pull`. */
   readonly tells?: boolean
-  /** Keep it even if it looks older: the server said that what is known here counts for nothing. */
+  /** Store the value even if it looks older, because the server has invalidated the cached version. */
   readonly force?: boolean
 }
 
@@ -22,8 +22,8 @@ export function baseOf({ version, storeId, incarnation }: DocumentState): Base {
 }
 
 /**
- * Keeps a value as the last known one, unless a later one of the same store is known already: answers may overtake each other.
- * To be committed by the caller.
+ * Caches a server value, unless a newer version from the same store is already cached (responses can arrive out of
+ * order). The caller must commit the outbox.
  */
 export function learn(outbox: Outbox, { state, value, ids, own, tells, force }: Learned): void {
   const before = outbox.record(state.id)
@@ -51,7 +51,7 @@ function withOwn({ own: _, ...record }: DocumentRecord, own: DocumentRecord['own
   return own === undefined ? record : { ...record, own }
 }
 
-/** Notes that the document was deleted; what is queued for it is refused when it is sent. */
+/** Records that the document was deleted. Operations still queued for it will be refused when they are sent. */
 export function learnDeleted(outbox: Outbox, state: DocumentState): void {
   const before = outbox.record(state.id)
   if (before?.base.storeId === state.storeId && before.base.version > state.version) return
@@ -59,8 +59,8 @@ export function learnDeleted(outbox: Outbox, state: DocumentState): void {
 }
 
 /**
- * For elements that queued insertions follow and that are gone now: the nearest earlier element that is still there. The
- * server places them exactly; until then they are shown where they were typed.
+ * Maps each deleted element that a queued insertion follows to its nearest surviving predecessor. This keeps the
+ * insertion visible where it was typed until the server determines its exact position.
  */
 function anchorsOf(
   outbox: Outbox,

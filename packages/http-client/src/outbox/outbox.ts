@@ -1,9 +1,9 @@
 /**
- * The outbox: queued requests in one line, refused ones, and the last known value of each document, in memory and in the
- * queue. Everything changes in memory at once and becomes durable in the order of the changes.
+ * The outbox holds pending requests, refused requests and the last known value of each document. Changes apply to
+ * memory immediately and are persisted to the queue in order.
  *
- * There is one line for all documents because the server remembers the highest `SEQ` of a node: requests are sent one after
- * the other, or a repetition of an earlier one would be refused as stale.
+ * All documents share one FIFO, because the server tracks the highest `SEQ` per node: if requests were sent
+ * concurrently, a retry of an earlier one would be refused as stale.
  */
 import type { ClientError } from '../errors.ts'
 import type { Host } from '../host.ts'
@@ -28,7 +28,7 @@ import {
 } from './records.ts'
 import type { Writer } from './writer.ts'
 
-/** What `saved()` of a request waits for. */
+/** The deferred promise behind a request's `saved()`. */
 export interface Waiter {
   readonly promise: Promise<DocumentState>
   resolve(state: DocumentState): void
@@ -40,7 +40,7 @@ export interface OutboxOptions {
   readonly writer: Writer
   readonly host: Host
   readonly limits: ClientLimits
-  /** Called after every change that a view or the status may show. */
+  /** Called after every change that may affect a view or the status. */
   readonly changed: () => void
 }
 
@@ -52,14 +52,14 @@ export class Outbox {
   readonly entries: Entry[]
   readonly refused: Map<number, RefusedRecord>
   readonly waiters: Map<number, Waiter> = new Map()
-  /** In the order of use, the least recent first. */
+  /** Cached documents, least recently used first. */
   readonly #documents: Map<string, { record: DocumentRecord; bytes: number }>
   readonly #views = new Map<string, DocumentView | undefined>()
   readonly #writer: Writer
   readonly #changed: () => void
   #seal: Seal | undefined
   #changes: QueueChange[] = []
-  /** Size of each queued or refused entry, by handle, so that the bound costs nothing to check. */
+  /** The size of each queued or refused entry by handle, cached so that limit checks are cheap. */
   readonly #sizes = new Map<number, { readonly ops: number; readonly bytes: number }>()
   #documentBytes = 0
   queuedOps = 0
@@ -109,7 +109,7 @@ export class Outbox {
     this.#changes.push([entryKey(entry.uid), json])
   }
 
-  /** Takes an entry out of the queue. */
+  /** Removes an entry from the queue. */
   dropEntry(entry: Entry): void {
     const at = this.entries.indexOf(entry)
     if (at >= 0) this.entries.splice(at, 1)
@@ -117,7 +117,7 @@ export class Outbox {
     this.#changes.push([entryKey(entry.uid), undefined])
   }
 
-  /** Cuts operations off the front of an entry: they have been sent. */
+  /** Removes the first `count` operations of an entry after they have been sent. */
   trimEntry(entry: Extract<Entry, { kind: 'ops' }>, count: number): void {
     this.#changes.push([entryKey(entry.uid), undefined])
     entry.ops = entry.ops.slice(count)
@@ -184,7 +184,7 @@ export class Outbox {
     this.#views.delete(record.id)
   }
 
-  /** Forgets values of documents that were not used for longest and have nothing queued. */
+  /** Evicts the least recently used documents without queued requests until the cache is within its limits. */
   #evict(): void {
     const { documentsMax, documentsBytesMax } = this.limits
     if (this.#documents.size <= documentsMax && this.#documentBytes <= documentsBytesMax) return
@@ -200,14 +200,14 @@ export class Outbox {
     }
   }
 
-  /** The value shown for a document. The caller may apply to it the operations that it appends. */
+  /** Returns a document's optimistic view. Callers may mutate it by applying the operations they are queuing. */
   view(id: string): DocumentView | undefined {
     if (!this.#views.has(id)) this.show(id, buildView(this.record(id), this.entriesOf(id)))
     return this.#views.get(id)
   }
 
   show(id: string, view: DocumentView | undefined): void {
-    // Views are built again from record and entries when needed, so any bound will do.
+    // Views are rebuilt on demand, so simply clearing the cache is enough.
     if (this.#views.size >= this.limits.documentsMax) this.#views.clear()
     this.#views.set(id, view)
   }
@@ -229,7 +229,7 @@ export class Outbox {
     return waiter
   }
 
-  /** Makes all changes so far durable, together. */
+  /** Persists all pending changes atomically. */
   commit(): Promise<void> {
     const changes = this.#changes
     this.#changes = []
@@ -246,7 +246,7 @@ function createWaiter(): Waiter {
     reject = onReject
   })
   promise.catch(() => {
-    // An application that does not ask whether a request was saved must not crash when it was not.
+    // Avoid an unhandled rejection if the application never calls `saved()`.
   })
   return { promise, resolve, reject }
 }

@@ -1,4 +1,4 @@
-/** Queues requests: checked, numbered, translated to ids and shown at once; durable when the promise resolves. */
+/** Queues requests: validates and numbers them, translates positions to ids, and updates the view immediately. */
 import { CoreError, type JsonValue, normalizeJson } from '@joinery/core'
 import { type DocumentType, documentTypes, type Operation, OperationError } from '@joinery/sync'
 import { ClientError, refuse } from '../errors.ts'
@@ -13,7 +13,7 @@ export interface Pushed {
   readonly durable: Promise<void>
 }
 
-/** Queues operations. Throws `CLIENT_ARGUMENT`, `CLIENT_OP_INVALID`, `CLIENT_QUEUE_FULL`; queues nothing then. */
+/** Queues all operations or none. Throws `CLIENT_ARGUMENT`, `CLIENT_OP_INVALID` or `CLIENT_QUEUE_FULL`. */
 export function pushOps(outbox: Outbox, id: string, type: DocumentType, given: readonly Operation[]): Pushed {
   requireType(type)
   if (!Array.isArray(given) || given.length === 0) refuse('CLIENT_ARGUMENT', 'operations are an array of at least one')
@@ -28,7 +28,7 @@ export function pushOps(outbox: Outbox, id: string, type: DocumentType, given: r
     micros: nextMicros(outbox),
     since: sinceOf(outbox, id),
   }
-  // The view is changed before the entry is queued; it is built again if an operation does not fit.
+  // The view is updated before the entry is queued, so it must be discarded if an operation is invalid.
   try {
     entry.ops = ops.map((op, index) => showOne(outbox, entry, op, index))
   } catch (error) {
@@ -58,13 +58,13 @@ function showOne(outbox: Outbox, entry: OpsEntry, op: Operation, index: number):
   try {
     checked(() => applyToView(target, stamped(type, kept, entry.micros), entry.uid + index), 'CLIENT_OP_INVALID')
   } catch (error) {
-    // What the server knows may allow what an unknown or old value here does not.
+    // The local value may be stale or unknown, so leave state-dependent checks to the server.
     if (!dependsOnState(error)) throw error
   }
   return kept
 }
 
-/** Positions in sequences below the root cannot be translated: the API shows no ids for those. */
+/** Detects positions in nested sequences, which cannot be translated because the API exposes no ids for them. */
 function mentionsPosition(op: Operation): boolean {
   const inner = op.op
   if (typeof inner === 'object' && inner !== null && 'index' in inner) return true
@@ -115,12 +115,12 @@ function requireRoom({ queuedOps, queuedBytes, limits }: Outbox, ops: number, by
   }
 }
 
-/** What the author of a new request sees: the last known value. */
+/** Returns the base version for a new request: that of the last known server value. */
 export function sinceOf(outbox: Outbox, id: string): Base {
   return outbox.record(id)?.base ?? NOTHING_SEEN
 }
 
-/** A time by the server's clock as far as it is known, larger than all before. */
+/** Returns a strictly increasing timestamp, adjusted by the known offset to the server's clock. */
 export function nextMicros({ meta, host }: Outbox): number {
   meta.lastMicros = Math.max(meta.lastMicros + 1, Math.floor((host.nowMs() + meta.offsetMs) * 1000))
   return meta.lastMicros

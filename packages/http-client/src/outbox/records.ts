@@ -1,18 +1,18 @@
 /**
- * What the outbox keeps in the stored queue. Keys of entries sort in the order in which they are sent:
+ * The records that the outbox persists in the queue. Entry keys sort in sending order:
  *
- *     meta                  who the queue belongs to, counters, clock
- *     document/ID           last known value of the server
- *     entry/0000000000042   a queued request, by the number of its first operation
+ *     meta                  queue owner, counters, clock offset
+ *     document/ID           last known server value
+ *     entry/0000000000042   a queued request, by the sequence number of its first operation
  *     refused/000...        a refused request, by its handle
- *     seal                  the request that was sent or is about to be
+ *     seal                  the request that is in flight or about to be sent
  */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentType, Operation } from '@joinery/sync'
 import type { Problem } from '../errors.ts'
 import type { WireRequest } from '../http/transport.ts'
 
-/** The version that an author had seen, and where that number comes from; version 0: nothing. */
+/** The server version that an edit is based on, with its store and incarnation. Version 0 means none was seen. */
 export interface Base {
   readonly version: number
   readonly storeId: string
@@ -21,14 +21,14 @@ export interface Base {
 
 export const NOTHING_SEEN: Base = { version: 0, storeId: '', incarnation: '' }
 
-/** Every operation takes one number of the sequence, so that a request may be cut anywhere. */
+/** Each operation has its own sequence number, so that an entry can be split across requests at any point. */
 interface EntryBase {
-  /** Number of the first operation; with `Meta.shift` added it is the `SEQ` of the idempotency key. */
+  /** The first operation's sequence number. Adding `Meta.shift` gives the `SEQ` used in idempotency keys. */
   uid: number
   readonly id: string
-  /** Sent in a request of its own: something in a common request was refused. */
+  /** Send this entry in its own request, because a batch that contained it was refused. */
   alone?: boolean
-  /** Times it was issued anew on another base. */
+  /** How often the entry was resent with a new base version. */
   reissued?: number
 }
 
@@ -36,12 +36,12 @@ export interface OpsEntry extends EntryBase {
   readonly kind: 'ops'
   readonly type: DocumentType
   ops: readonly Operation[]
-  /** Time of the writes that name none, in microseconds. */
+  /** The timestamp for writes that do not specify one, in microseconds. */
   micros: number
-  /** Whether the time was corrected by the server's once. */
+  /** Whether the timestamp has already been corrected to the server's clock. */
   restamped?: boolean
   since: Base
-  /** Has positions that could not be translated to ids: they mean something at `since` only. */
+  /** Whether the entry has positions that could not be translated to ids and so are valid only at `since`. */
   positional?: boolean
 }
 
@@ -57,34 +57,34 @@ export interface RemoveEntry extends EntryBase {
 
 export type Entry = OpsEntry | PutEntry | RemoveEntry
 
-/** How many numbers an entry takes. */
+/** Returns how many sequence numbers an entry uses. */
 export function lengthOf(entry: Entry): number {
   return entry.kind === 'ops' ? entry.ops.length : 1
 }
 
-/** Names the entry to the application: the number of its last operation, which cutting does not change. */
+/** Returns an entry's public handle: its last sequence number, which is stable when the entry is trimmed. */
 export function handleOf(entry: Entry): number {
   return entry.uid + lengthOf(entry) - 1
 }
 
-/** What an insertion in a sealed request created, in order. */
+/** An element inserted by a sealed request, with its temporary reference. */
 export interface Created {
   readonly ref: string
   readonly value: JsonValue
 }
 
 /**
- * A request as it goes over the wire. It is stored before it is sent and never changed: a repetition must have the same key
- * and the same body, also after a restart, or the server could not know it again.
+ * A request in its final wire form. It is persisted before sending and never modified: the server can deduplicate a
+ * retry, even after a client restart, only if its key and body are identical.
  */
 export interface Seal {
   readonly id: string
-  /** Number of the last operation in it. */
+  /** The sequence number of the request's last operation. */
   readonly upTo: number
   readonly request: WireRequest
-  /** Elements that it inserts into an `rga` or `text`, as far as they still show after it. */
+  /** The elements that the request inserts into an `rga` or `text`, except those that it also deletes. */
   readonly created?: readonly Created[]
-  /** What it touches, for requests after it that were made without seeing its result. */
+  /** The parts of the document that the request modifies, used to find queued requests that depend on it. */
   readonly touched: readonly string[]
 }
 
@@ -102,29 +102,29 @@ export interface DocumentRecord {
   readonly value: JsonValue
   /** Element ids, packed; absent when they are not known. */
   readonly ids?: readonly PackedIds[]
-  /** The incarnation was ended. */
+  /** Whether this incarnation of the document was deleted. */
   readonly deleted?: boolean
-  /** Where elements stood that are named by queued operations and gone by now: after which they are shown. */
+  /** Maps deleted elements that queued insertions refer to onto the element to display the insertion after. */
   readonly anchors?: Readonly<Record<string, string | null>>
-  /** The version up to which the application was told what others did; answers to pushes go further without telling. */
+  /** The last version returned by `get` or `pull`. Responses to writes advance `base` but not this. */
   readonly told?: Base
-  /** What own requests did after the versions that queued ones have as `since`. */
+  /** The version and modified parts of this client's writes that were accepted after the queued entries' `since`. */
   readonly own?: { readonly base: Base; readonly touched: readonly string[] }
 }
 
-/** Ids `counter@actor`, and so many that follow it. */
+/** A single `counter@actor` id, or a run of consecutive ids given as its first id and its length. */
 export type PackedIds = string | readonly [first: string, count: number]
 
 export interface Meta {
   readonly tenant: string
   readonly nodeId: string
-  /** The next number. */
+  /** The next sequence number to assign. */
   nextUid: number
-  /** Difference between numbers and the `SEQ` on the wire; grows when the server knows larger ones. */
+  /** The offset from local sequence numbers to the wire `SEQ`. Increased if the server has seen higher ones. */
   shift: number
-  /** Server time minus local time, as far as a refusal told. */
+  /** Server time minus local time, as learned from the last `CLOCK_SKEW` error. */
   offsetMs: number
-  /** The last time that was stamped. */
+  /** The last timestamp assigned to a write. */
   lastMicros: number
 }
 
@@ -150,7 +150,7 @@ function pad(value: number): string {
   return String(value).padStart(16, '0')
 }
 
-/** Everything in a queue. */
+/** The parsed contents of a queue. */
 export interface Contents {
   readonly meta: Meta | undefined
   readonly seal: Seal | undefined
@@ -159,7 +159,7 @@ export interface Contents {
   readonly documents: readonly DocumentRecord[]
 }
 
-/** Parses what `Queue.read` answers. */
+/** Parses the result of `Queue.read`. */
 export function parseRecords(records: ReadonlyMap<string, string>): Contents {
   const below = <T>(prefix: string): T[] =>
     [...records]

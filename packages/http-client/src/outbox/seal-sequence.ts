@@ -1,7 +1,7 @@
 /**
- * Operations on lists and texts for the wire. Ids of the server go as they are. An element inserted earlier in the same request
- * has no id yet: it is named by its position in the document as of `since` plus the request so far, which the server counts
- * in the same way. Where that position cannot be known the request ends before the operation, and the answer brings the id.
+ * Converts list and text operations to wire form. Server-assigned ids are sent unchanged. An element inserted earlier
+ * in the same request has no id yet, so it is addressed by its position in the document at `since` plus the preceding
+ * operations. If that position is unknown, the request ends before the operation, and the response supplies the id.
  */
 import type { JsonValue } from '@joinery/core'
 import type { Operation } from '@joinery/sync'
@@ -11,7 +11,7 @@ import { insertedUnits, isRef, refOf, type SequenceType } from '../view/sequence
 import { type Batch, takeOperations, type WireOps } from './batch.ts'
 import type { Created, DocumentRecord } from './records.ts'
 
-/** Undefined when the first operation names an element that is neither on the server nor in this request. */
+/** Builds a request. Returns undefined if the first operation refers to an element that was never inserted. */
 export function sequenceRequest(
   type: SequenceType,
   batch: Batch,
@@ -24,8 +24,8 @@ export function sequenceRequest(
 }
 
 /**
- * Ids of the document as of `since`; undefined when they are not known. Of a document that was never seen nothing is known but
- * that own elements stand at its start.
+ * Returns the document's element ids at `since`, or undefined if they are unknown. A document that was never fetched is
+ * treated as empty, because the client's own elements are then at its start.
  */
 function idsAt({ since }: Batch, record: DocumentRecord | undefined): string[] | undefined {
   if (since.version === 0) return record === undefined ? [] : undefined
@@ -36,12 +36,12 @@ function idsAt({ since }: Batch, record: DocumentRecord | undefined): string[] |
 class Draft {
   readonly ops: Operation[] = []
   readonly #type: SequenceType
-  /** The sequence as the server will see it; undefined once a position in it could not be told. */
+  /** The element ids as the server will see them. Undefined once a position could not be determined. */
   #ids: string[] | undefined
   readonly #created = new Map<string, JsonValue>()
-  /** A deletion by position hit something unknown: what shows of the own elements cannot be told. */
+  /** True after a positional delete on unknown ids, which makes it unclear which inserted elements survive. */
   #isVague = false
-  /** The last element of the last insertion, which the next may continue. */
+  /** The last element of the previous insertion. An insertion right after it is merged into that operation. */
   #end: string | undefined
 
   constructor(type: SequenceType, ids: string[] | undefined) {
@@ -54,7 +54,7 @@ class Draft {
     return { ops: this.ops, upTo, ...(this.#isVague ? {} : { created }) }
   }
 
-  /** Answers false for an operation that must wait for the answer to those before it. */
+  /** Adds an operation. Returns false if it must wait for the response to the preceding ones. */
   add(op: Operation, uid: number): boolean {
     return op.type === 'insert' ? this.#insert(op, uid) : this.#delete(op)
   }
@@ -75,7 +75,7 @@ class Draft {
     return true
   }
 
-  /** Continued typing: one insertion instead of one per key. */
+  /** Merges an insertion into the previous one, so that continuous typing becomes a single operation. */
   #extend(op: Operation): void {
     const last = this.ops.pop() as Operation
     const joined: Operation =
@@ -124,7 +124,7 @@ class Draft {
     this.#ids?.splice(index, 1)
     this.#created.delete(ref)
     const last = this.ops.at(-1)
-    // Neighbours from left to right end up as one deletion.
+    // Merge left-to-right deletions of adjacent elements into one operation.
     if (last?.type === 'delete' && last.index === index && last.ids === undefined) {
       this.ops[this.ops.length - 1] = { ...last, count: ((last.count as number | undefined) ?? 1) + 1 }
     } else this.ops.push({ type: 'delete', index, count: 1 })

@@ -1,4 +1,4 @@
-/** Makes the next request: as many queued entries as may share one, as the HTTP API takes them. */
+/** Builds the next HTTP request from as many queued entries as can be batched. */
 import type { Operation } from '@joinery/sync'
 import type { Problem } from '../errors.ts'
 import { idProblem } from '../http/id-problem.ts'
@@ -19,13 +19,13 @@ import {
 import { sequenceRequest } from './seal-sequence.ts'
 import { unresolvedProblem } from './settle.ts'
 
-/** An entry that cannot be sent: no URL can name its document, or it names an element that was never inserted. */
+/** An entry that cannot be sent: its document id is invalid in a URL, or it refers to a never-inserted element. */
 export interface Unsendable {
   readonly entry: Entry
   readonly problem: Problem
 }
 
-/** Undefined when nothing is queued. */
+/** Builds the next request. Returns undefined if the queue is empty. */
 export function nextSeal(outbox: Outbox): Seal | Unsendable | undefined {
   const [first] = outbox.entries
   if (first === undefined) return undefined
@@ -89,14 +89,14 @@ function batchOf(outbox: Outbox, first: OpsEntry, record: DocumentRecord | undef
 }
 
 /**
- * The version an entry was made on, or that of an own request after it which it builds on: the server counts as seen what had
- * arrived by `since` and what comes earlier in the same request, and knows of no other order between requests.
+ * Returns an entry's base version, advanced past this client's accepted writes if it depends on them. This is needed
+ * because the server infers causality only from `since` and from the order within a request.
  */
 function effectiveSince(entry: OpsEntry, record: DocumentRecord | undefined): Base {
   const own = record?.own
   if (own === undefined || !overlaps(own.touched, touchesOf(entry))) return entry.since
   const isLater = own.base.version > entry.since.version || own.base.incarnation !== entry.since.incarnation
-  // Nothing seen means "the document as it is now", which includes the own request.
+  // Without a base version the server uses the current document, which already includes this client's write.
   if (sameBase(entry.since, NOTHING_SEEN) && !own.touched.includes(EVERYTHING)) return entry.since
   return isLater ? own.base : entry.since
 }

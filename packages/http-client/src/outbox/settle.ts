@@ -1,4 +1,4 @@
-/** What becomes of a sealed request once the server has answered. All of it is to be committed by the caller. */
+/** Updates the outbox with the server's response to a sealed request. The caller must commit the changes. */
 import type { JsonValue } from '@joinery/core'
 import type { Problem } from '../errors.ts'
 import { refusedError } from '../http/failure.ts'
@@ -10,7 +10,7 @@ import { baseOf, learn, learnDeleted } from './learn.ts'
 import type { Outbox } from './outbox.ts'
 import { type DocumentRecord, type Entry, handleOf, type OpsEntry, type Seal } from './records.ts'
 
-/** Touched things remembered per document; beyond it every later request counts as touching them. */
+/** Maximum modified parts tracked per document. Beyond it, every later request is assumed to overlap. */
 const TOUCHED_MAX = 10_000
 
 export interface Accepted {
@@ -18,11 +18,11 @@ export interface Accepted {
   /** The document right after the request; undefined after a deletion. */
   readonly value: JsonValue | undefined
   readonly ids: readonly string[] | undefined
-  /** A later state that came along. */
+  /** A newer document state, fetched after the request. */
   readonly later?: DocumentValue | undefined
 }
 
-/** The server has stored the request. */
+/** Dequeues a request that the server has stored, and caches the resulting state. */
 export function accept(outbox: Outbox, seal: Seal, { state, value, ids, later }: Accepted): void {
   const before = outbox.record(seal.id)
   outbox.seal = undefined
@@ -51,7 +51,7 @@ function dequeue(outbox: Outbox, seal: Seal, state: DocumentState): void {
   }
 }
 
-/** Queued operations that name elements of this request by reference name them by id from here on. */
+/** Replaces temporary references in queued operations with the ids the server gave this request's new elements. */
 function nameCreated(
   outbox: Outbox,
   { id, created }: Seal,
@@ -84,8 +84,8 @@ export function sealedEntries(outbox: Outbox, { id, upTo }: Seal): Entry[] {
 }
 
 /**
- * The server refused the request. Of several entries in it perhaps one is at fault: they are sent again one by one, and the one
- * that is refused alone leaves the queue.
+ * Handles a refused request. A single entry moves to the refused list. The entries of a batch are resent one by one to
+ * find the one at fault.
  */
 export function refuseSealed(outbox: Outbox, seal: Seal, problem: Problem): void {
   const entries = sealedEntries(outbox, seal)
@@ -102,13 +102,13 @@ export function refuseSealed(outbox: Outbox, seal: Seal, problem: Problem): void
   }
 }
 
-/** Nobody knows whether the request was stored: it must not be sent again unasked. */
+/** Marks a request as refused when it is unknown whether it was stored, so that it is not resent automatically. */
 export function refuseUncertain(outbox: Outbox, seal: Seal, problem: Problem): void {
   outbox.seal = undefined
   for (const entry of sealedEntries(outbox, seal)) setAside(outbox, entry, problem)
 }
 
-/** Takes an entry out of the queue and keeps it with its reason. */
+/** Moves an entry from the queue to the refused list and rejects its `saved()` promise. */
 export function setAside(outbox: Outbox, entry: Entry, problem: Problem): void {
   const handle = handleOf(entry)
   outbox.dropEntry(entry)
@@ -117,12 +117,12 @@ export function setAside(outbox: Outbox, entry: Entry, problem: Problem): void {
   outbox.invalidate(entry.id)
 }
 
-/** The reason of an entry that names what never came to be. */
+/** Returns the problem for an entry that refers to an element that was never inserted. */
 export function unresolvedProblem(): Problem {
   return { code: 'CLIENT_UNRESOLVED', status: 0, detail: 'an element it names was never inserted on the server' }
 }
 
-/** Refusals that mean: the version you are at counts for nothing here. */
+/** Error codes meaning that the client's base version is no longer valid on the server. */
 export const RESETS: ReadonlySet<string> = new Set([
   'STORE_MISMATCH',
   'INCARNATION_MISMATCH',
@@ -131,9 +131,9 @@ export const RESETS: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Starts over from the state in a refusal. What names elements, keys or ids means the same there and is sent again on the new
- * version; what counts positions means nothing there and is set aside. So is everything that was meant for an incarnation that
- * has ended: its author edited a document that somebody deleted.
+ * Rebases queued entries onto the server's current state after a reset. Operations that refer to elements, keys or ids
+ * are resent against the new version. Positional operations have lost their meaning and move to the refused list, as do
+ * edits to an incarnation that has since been deleted.
  */
 export function startOver(outbox: Outbox, seal: Seal, problem: Problem, now: DocumentValue): void {
   outbox.seal = undefined
@@ -141,7 +141,7 @@ export function startOver(outbox: Outbox, seal: Seal, problem: Problem, now: Doc
   learn(outbox, { state: now, value: now.value, ids: now.ids, force: true })
   const base = baseOf(now)
   for (const entry of outbox.entriesOf(seal.id)) {
-    // What follows a queued PUT builds on that, not on what was there before.
+    // Entries after a queued PUT or DELETE do not depend on the old base version.
     if (entry.kind !== 'ops') break
     const reissued = (entry.reissued ?? 0) + 1
     const isOver = problem.code === 'INCARNATION_MISMATCH' && entry.since.incarnation !== base.incarnation
@@ -158,7 +158,7 @@ export function startOver(outbox: Outbox, seal: Seal, problem: Problem, now: Doc
   outbox.invalidate(seal.id)
 }
 
-/** The clock was wrong: all queued times move by the difference. Answers false when that was tried before. */
+/** Shifts all queued timestamps to correct clock skew. Returns false if this request was already corrected. */
 export function restamp(outbox: Outbox, seal: Seal, serverMs: number): boolean {
   const sealed = sealedEntries(outbox, seal).filter((entry): entry is OpsEntry => entry.kind === 'ops')
   if (sealed.length === 0 || sealed.some(({ restamped }) => restamped === true)) return false
@@ -169,7 +169,7 @@ export function restamp(outbox: Outbox, seal: Seal, serverMs: number): boolean {
   meta.lastMicros = 0
   for (const entry of outbox.entries) {
     if (entry.kind !== 'ops') continue
-    // A wrong clock that was set right in between must not leave times of the future behind.
+    // Cap at the server's time, in case the local clock was corrected after the entry was queued.
     entry.micros = Math.min(Math.max(1, entry.micros + shiftMicros), Math.floor(serverMs * 1000))
     meta.lastMicros = Math.max(meta.lastMicros, entry.micros)
     if (sealed.includes(entry)) entry.restamped = true
@@ -180,7 +180,7 @@ export function restamp(outbox: Outbox, seal: Seal, serverMs: number): boolean {
   return true
 }
 
-/** Moves all numbers on the wire beyond those that the server has seen of this node. */
+/** Shifts the wire sequence numbers past the highest one that the server has seen from this node. */
 export function renumber(outbox: Outbox, highest: number): void {
   const { meta, entries } = outbox
   const first = entries[0]?.uid ?? meta.nextUid

@@ -1,9 +1,9 @@
-/** Writes to the queue one after the other, in the order of the calls. Changes that wait for the same write share it. */
+/** Serializes queue writes in call order. Changes that arrive during a write are batched into the next one. */
 import { type ClientError, queueError } from '../errors.ts'
 import type { Queue, QueueChange } from '../queue/port.ts'
 
 export interface Writer {
-  /** Resolves when these changes are durable. All of one call become durable together. */
+  /** Writes the changes atomically, and resolves when they are durable. */
   write(changes: readonly QueueChange[]): Promise<void>
   /** Resolves when nothing is being written. */
   idle(): Promise<void>
@@ -11,7 +11,7 @@ export interface Writer {
 
 function settled(write: Promise<void>): Promise<void> {
   return write.catch(() => {
-    // The callers of that write have its error, and `broken` repeats it to later ones.
+    // That write's callers already receive the error, and later callers get it through `broken`.
   })
 }
 
@@ -31,7 +31,7 @@ export function createWriter(queue: Queue): Writer {
     try {
       await queue.write(changes)
     } catch (error) {
-      // What is durable is unknown from here on; what was promised before stays in the queue for the next process.
+      // The stored state is now unknown, so fail all later writes. Earlier ones survive for the next process.
       broken = queueError(error, 'cannot write the queue')
       throw broken
     }

@@ -1,11 +1,11 @@
-/** A queue in memory: for tests, and for applications that may forget what was not sent when they end. */
+/** An in-memory queue, for tests and for applications that can afford to lose unsent requests on exit. */
 import { refuse } from '../errors.ts'
 import type { Queue } from './port.ts'
 
-/** What outlives a memory queue. Hand the same one to a second queue and it continues where the first stopped. */
+/** The backing storage of a memory queue. Pass it to a new queue to resume where the previous one stopped. */
 export interface MemoryQueueMedium {
   readonly records: Map<string, string>
-  /** Whether a queue has it open. */
+  /** Whether a queue is currently using this storage. */
   open: boolean
 }
 
@@ -34,7 +34,7 @@ export function memoryQueue(medium: MemoryQueueMedium = memoryQueueMedium()): Qu
       }
     },
     async close() {
-      // Only the first close lets go: the medium may belong to a later queue by now.
+      // Release the medium only on the first close, because another queue may have opened it since.
       if (!closed) medium.open = false
       closed = true
     },

@@ -1,20 +1,18 @@
 /**
- * The port of the offline queue: a small ordered map of text that is durable and atomic. What the records mean is the business
- * of the outbox, so an adapter is a page of code.
+ * The storage interface of the offline queue: a small, ordered, durable string map with atomic writes. Only the outbox
+ * interprets the records, which keeps adapters short.
  */
 
-/** One record to be set, or removed where the value is undefined. */
+/** Sets a record, or removes it if the value is undefined. */
 export type QueueChange = readonly [key: string, value: string | undefined]
 
 /**
- * What an adapter promises:
+ * An adapter must guarantee the following:
  *
- * - `write` makes all its changes durable before it resolves, and after a crash at any moment all of them are there or none.
- *   The client calls it again only after it has resolved.
- * - `read` answers everything written, also by an earlier process.
- * - One client at a time: opening a queue that another one has open is refused with `CLIENT_QUEUE_LOCKED`, and a process that
- *   died does not keep it locked.
- * - It throws `ClientError` with `CLIENT_QUEUE_*` only. After `write` has failed, it fails until the queue is opened again.
+ * - `write` is atomic, even across a crash, and durable once it resolves. The client never overlaps calls to it.
+ * - `read` returns everything written, including by earlier processes.
+ * - Opening a queue that another client has open throws `CLIENT_QUEUE_LOCKED`. A dead process does not keep the lock.
+ * - It throws only `ClientError` with a `CLIENT_QUEUE_*` code. After a failed `write`, it fails until reopened.
  */
 export interface Queue {
   read(): Promise<ReadonlyMap<string, string>>

@@ -1,4 +1,4 @@
-/** The little of SQLite that the queue calls: the API of `node:sqlite`, or of the package that stands in for it. */
+/** The subset of the `node:sqlite` API that the queue uses. A compatible package serves as a fallback. */
 export interface SqliteDatabase {
   exec(sql: string): void
   prepare(sql: string): {
@@ -14,6 +14,6 @@ interface SqliteModule {
 
 export async function loadSqlite(): Promise<SqliteModule> {
   const builtIn = process.getBuiltinModule?.('node:sqlite') as SqliteModule | undefined
-  // Imported only when needed: where Node has SQLite, a platform without a prebuilt binary works as well.
+  // Import the fallback lazily, so that platforms without its prebuilt binary can still use built-in SQLite.
   return builtIn ?? ((await import('@photostructure/sqlite')) as SqliteModule)
 }

@@ -1,10 +1,10 @@
-/** The value of a document from the one before it and what the server says of the difference. */
+/** Applies a diff from the server to a cached document value. */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentRecord, PackedIds } from '../outbox/records.ts'
 import type { DocumentState } from '../types.ts'
 import { slicePacked, unpackIds } from './packed-ids.ts'
 
-/** An operation of JSON Patch, or what takes the place of a stretch of a text or list. */
+/** A JSON Patch operation, or a `splice` that replaces a range of a text or list. */
 interface Step {
   readonly op: string
   readonly path: string
@@ -19,7 +19,7 @@ export interface Changes {
   readonly steps: readonly Step[]
 }
 
-/** Undefined where what is known is not what the difference is to. */
+/** Returns the patched value and ids, or undefined if the diff is not based on the cached version. */
 export function changed(
   record: DocumentRecord | undefined,
   { from, steps }: Changes,
@@ -42,7 +42,7 @@ export function changed(
 
 const unescaped = (step: string): string => step.replaceAll('~1', '/').replaceAll('~0', '~')
 
-/** What is on the way to the change is copied, the rest shared. */
+/** Applies a step immutably: copies the containers along the path and shares the rest. */
 function patched(value: JsonValue | undefined, [name, ...rest]: readonly string[], step: Step): JsonValue {
   if (name === undefined) return step.op === 'splice' ? spliced(value, step) : (step.value as JsonValue)
   const isHere = rest.length === 0

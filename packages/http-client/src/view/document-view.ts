@@ -1,4 +1,4 @@
-/** The value of one document as this client shows it, kept up to date operation by operation. */
+/** The optimistic view of a document, updated incrementally as operations are queued. */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentType, Operation, OperationType } from '@joinery/sync'
 import type { DocumentRecord, Entry } from '../outbox/records.ts'
@@ -20,12 +20,12 @@ export type DocumentView =
   | { readonly kind: 'tree'; readonly type: DocumentType; readonly tree: JsonTree }
   | { readonly kind: 'leaf'; readonly type: DocumentType; readonly leaf: Leaf }
 
-/** Not `structuredClone`, which Jest's jsdom lacks. */
+/** Deep-copies through JSON, because Jest's jsdom environment has no `structuredClone`. */
 function copyOf<T extends JsonValue>(value: T): T {
   return JSON.parse(JSON.stringify(value)) as T
 }
 
-/** @param value undefined when nothing is known. */
+/** Creates a view of a value. `value` is undefined if the document's content is unknown. */
 export function viewOf(type: DocumentType, value: JsonValue | undefined, ids?: readonly string[]): DocumentView {
   if (isSequenceType(type)) {
     return {
@@ -40,7 +40,7 @@ export function viewOf(type: DocumentType, value: JsonValue | undefined, ids?: r
   return { kind: 'leaf', type, leaf: leafOf(type, value) }
 }
 
-/** Applies one queued operation. Throws `OperationError`, `ClientError`; a leaf is unchanged then. */
+/** Applies one queued operation. Throws `OperationError` or `ClientError`, leaving a leaf view unchanged. */
 export function applyToView(view: DocumentView, op: Operation, uid: number, anchors?: Anchors): void {
   if (view.kind === 'sequence') applyToSequence(view.sequence, op, uid, anchors)
   else if (view.kind === 'leaf') view.leaf.apply(op)
@@ -48,13 +48,13 @@ export function applyToView(view: DocumentView, op: Operation, uid: number, anch
   else evaluate(view.type as OperationType, view.tree, copyOf(op))
 }
 
-/** The value, the caller's own copy. */
+/** Returns a copy of the view's value. */
 export function viewJson(view: DocumentView): JsonValue {
   if (view.kind === 'sequence') return sequenceJson(view.sequence)
   return view.kind === 'leaf' ? view.leaf.json() : copyOf(view.tree)
 }
 
-/** The value of a document with these queued requests on top; undefined when there is no document. */
+/** Builds a view from the cached value and the queued requests. Returns undefined if there is no document. */
 export function buildView(record: DocumentRecord | undefined, entries: readonly Entry[]): DocumentView | undefined {
   let view =
     record === undefined || record.deleted === true
@@ -69,7 +69,7 @@ export function buildView(record: DocumentRecord | undefined, entries: readonly 
         try {
           applyToView(view, stamped(entry.type, op, entry.micros), entry.uid + index, record?.anchors)
         } catch {
-          // Fitted what was known when it was queued and no longer does, such as spending what others spent: the server says so.
+          // The operation has become invalid, e.g. others depleted a bounded counter. The server will report it.
         }
       }
     }
@@ -77,7 +77,7 @@ export function buildView(record: DocumentRecord | undefined, entries: readonly 
   return view
 }
 
-/** The value of a queued PUT. A `doc` is written with its types and read without them. */
+/** Builds the view for a queued PUT, stripping the field type annotations from a `doc` value. */
 export function viewOfPut(type: DocumentType, value: JsonValue, uid: number): DocumentView {
   if (isSequenceType(type)) {
     const sequence = sequenceOf(type, value, undefined)

@@ -1,7 +1,7 @@
 /**
- * Applies operations to values as JSON. Registers, sets, counters and flags are filled into a stand-alone value and changed by
- * the same code as on the server; maps and documents are walked as JSON, because the value of a document over HTTP does not say
- * which types are inside it, and the operations do.
+ * Applies operations to JSON values. Registers, sets, counters and flags are loaded into a stand-alone container and
+ * updated by the same code as on the server. Maps and documents are traversed as plain JSON, because their HTTP values
+ * carry no type information; only the operations do.
  */
 import { actorId, type Container, HybridClock, type JsonValue, replicaId } from '@joinery/core'
 import { standAloneField } from '@joinery/core/internal'
@@ -21,19 +21,19 @@ import { typeAtEnd } from './stamp.ts'
 
 export type JsonTree = { [key: string]: JsonValue }
 
-/** Times are the server's to judge: here every one is believed. */
+/** Accepts every timestamp. Validating them is left to the server. */
 const context: OperationContext = { node: 'view', nowMicros: Number.MAX_SAFE_INTEGER, driftMsMax: 0 }
 
-/** A value of a type without parts. */
+/** A value without nested containers, such as a register, set, counter or flag. */
 export interface Leaf {
-  /** Throws `OperationError`; changes nothing then. */
+  /** Applies an operation, or throws `OperationError` and leaves the value unchanged. */
   apply(op: Operation): void
   json(): JsonValue
 }
 
-/** @param value undefined when nothing is known of it. */
+/** Creates a leaf. `value` is undefined if the current value is unknown. */
 export function leafOf(type: OperationType, value: JsonValue | undefined): Leaf {
-  // Concurrent values of a register are shown as an array, which as a value to write would be one of them.
+  // A multi-value register reads as an array. Keep it aside: writing it back would make the array a single value.
   const shown = type === 'mvreg' ? value : undefined
   const applied: Operation[] = []
   const build = (): Container => {
@@ -50,7 +50,7 @@ export function leafOf(type: OperationType, value: JsonValue | undefined): Leaf 
       try {
         applyOperation(field, op, context)
       } catch (error) {
-        // It may have failed halfway, and only documents can roll back.
+        // Rebuild, because the operation may be partly applied and stand-alone containers cannot roll back.
         field = build()
         throw error
       }
@@ -60,7 +60,7 @@ export function leafOf(type: OperationType, value: JsonValue | undefined): Leaf 
   }
 }
 
-/** The value of a type after an operation. May change `value` where it is a map. Throws `OperationError`. */
+/** Returns the value after an operation. May mutate `value` if it is a map. Throws `OperationError`. */
 export function evaluate(type: OperationType, value: JsonValue | undefined, op: Operation): JsonValue {
   if (type === 'ormap') return evaluateMap(isTree(value) ? value : {}, op)
   if (isSequenceType(type)) return evaluateSequence(type, value, op)
@@ -69,7 +69,7 @@ export function evaluate(type: OperationType, value: JsonValue | undefined, op: 
   return leaf.json()
 }
 
-/** The same for any type that `of` can name. */
+/** Like `evaluate`, but accepts any type name from an operation's `of` field, including `record`. */
 function evaluateNamed(name: JsonValue | undefined, value: JsonValue | undefined, op: Operation): JsonValue {
   if (name === 'richtext') refuse('CLIENT_OP_INVALID', 'rich text cannot be queued: write it with setRichText()')
   if (name !== 'record') return evaluate(operationType(name), value, op)
@@ -98,7 +98,7 @@ function evaluatePatch(map: JsonTree, op: Operation): JsonTree {
   return leaf.json() as JsonTree
 }
 
-/** Nested sequences have no ids over HTTP: positions count in what is shown, and ids take effect when saved. */
+/** Nested sequences have no ids over HTTP: positions refer to the view, and ids take effect only on the server. */
 function evaluateSequence(type: 'rga' | 'text', value: JsonValue | undefined, op: Operation): JsonValue {
   const sequence = sequenceOf(type, value ?? (type === 'text' ? '' : []), undefined)
   if (op.type === 'create') {
@@ -108,7 +108,7 @@ function evaluateSequence(type: 'rga' | 'text', value: JsonValue | undefined, op
   return sequenceJson(sequence)
 }
 
-/** An operation of a document: `path` leads to the value, `of` names its type. Changes `root`. Throws `OperationError`. */
+/** Applies an operation in place to the value at `path`, whose type is given by `of`. Throws `OperationError`. */
 export function evaluateDocument(root: JsonTree, { path, of, ...op }: Operation): void {
   if (!Array.isArray(path) || typeof path[0] !== 'string') {
     refuse('CLIENT_OP_INVALID', '"path" is an array that begins with the name of a field')
@@ -121,11 +121,11 @@ export function evaluateDocument(root: JsonTree, { path, of, ...op }: Operation)
   const target = op.type === 'update' ? 'ormap' : typeAtEnd(of)
   if (Array.isArray(at) && typeof last === 'number') at[last] = evaluateNamed(target, at[last] as JsonValue, nested)
   else if (isTree(at)) setMember(at, String(last), evaluateNamed(target, ownMember(at, String(last)), nested))
-  // The view has no ids, so the operation is only checked.
+  // The view cannot resolve element ids, so only validate the operation.
   else if (['record', 'richtext'].includes(target as string)) evaluateNamed(target, undefined, nested)
 }
 
-/** The part of a value below a step, made an object where there is none yet. */
+/** Returns the child at one path step, creating an empty object if it is missing. */
 function descend(at: JsonValue, step: JsonValue): JsonValue {
   if (Array.isArray(at)) return (at as readonly JsonValue[])[step as number] ?? {}
   if (!isTree(at)) return {}
@@ -139,7 +139,7 @@ function descend(at: JsonValue, step: JsonValue): JsonValue {
 const isCount = (value: unknown): boolean => typeof value === 'number' && value >= 0
 const isFlag = (value: unknown): boolean => typeof value === 'boolean'
 
-/** Whether a value can be of a type; the key may have held another type before. */
+/** Checks whether a JSON value matches a type, because the key may previously have held another type. */
 const fits: Readonly<
   Record<Exclude<OperationType, 'ormap' | 'rga' | 'text'> | LaterType, (value: unknown) => boolean>
 > = {
@@ -164,7 +164,7 @@ function ownMember(tree: JsonTree, key: string): JsonValue | undefined {
   return Object.hasOwn(tree, key) ? tree[key] : undefined
 }
 
-/** Assignment would take a key named `__proto__` for something else. */
+/** Sets an own property. Plain assignment would change the prototype for the key `__proto__`. */
 function setMember(tree: JsonTree, key: string, value: JsonValue): void {
   Object.defineProperty(tree, key, { value, writable: true, enumerable: true, configurable: true })
 }

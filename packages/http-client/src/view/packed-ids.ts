@@ -1,4 +1,4 @@
-/** Element ids `counter@actor` as runs: a text of 100 000 units that was typed in one go takes one of them. */
+/** Run-length encoding of `counter@actor` element ids: 100,000 consecutively typed characters form a single run. */
 import type { PackedIds } from '../outbox/records.ts'
 
 export interface ElementId {
@@ -6,7 +6,7 @@ export interface ElementId {
   readonly actor: string
 }
 
-/** Undefined for what is not an id of the server. */
+/** Parses a server-assigned element id. Returns undefined for any other string. */
 export function parseElementId(id: string): ElementId | undefined {
   const split = id.indexOf('@')
   const counter = Number(id.slice(0, Math.max(0, split)))
@@ -34,7 +34,7 @@ export function packIds(ids: readonly string[]): readonly PackedIds[] {
   return packed
 }
 
-/** The ids of the elements from one position to before another. O(runs). */
+/** Returns the ids at positions `from` (inclusive) to `to` (exclusive). O(runs). */
 export function slicePacked(packed: readonly PackedIds[], from: number, to: number): PackedIds[] {
   const part: PackedIds[] = []
   let at = 0

@@ -1,9 +1,9 @@
 /**
- * Finds the ids that the server gave to elements inserted by a request.
+ * Finds the ids that the server assigned to the elements inserted by a request.
  *
- * Its answer shows the document right after the request, and the request's own elements are the youngest of the server's
- * actor, numbered in the order in which they were inserted. The values must agree, and no other actor may fit as well: a wrong
- * match would move somebody's text, no match only sets a request aside.
+ * The response shows the document right after the request, so those elements are the newest ones of the server's actor,
+ * numbered in insertion order. The values must match for exactly one actor: a wrong match would misplace text, whereas
+ * no match only causes dependent requests to be refused.
  */
 import type { JsonValue } from '@joinery/core'
 import type { Created } from '../outbox/records.ts'
@@ -16,8 +16,8 @@ interface Candidate {
 }
 
 /**
- * @param known ids that were there before the request, to tell the server's actor from earlier ones where several fit.
- * @returns ids by reference; undefined when they cannot be told.
+ * @param known the ids that existed before the request, used to disambiguate if several actors match.
+ * @returns a map from temporary reference to id, or undefined if there is no unique match.
  */
 export function resolveCreated(
   created: readonly Created[],

@@ -1,8 +1,8 @@
 /**
- * A list or text as this client has it: its units and beside each its id. Elements of the server have the id it gave them, own
- * ones that it has not confirmed yet a reference `~UID.N`: the Nth element of the operation with that number.
+ * The client's view of a list or text: its elements and their ids. Confirmed elements have server-assigned ids.
+ * Unconfirmed ones have a temporary reference `~UID.N`, meaning element N of the operation numbered UID.
  *
- * Operations are queued in terms of these ids, so they mean the same elements whatever others do before they arrive.
+ * Queued operations use these ids, so they target the same elements regardless of concurrent edits.
  */
 import type { JsonValue } from '@joinery/core'
 import type { Operation } from '@joinery/sync'
@@ -10,7 +10,7 @@ import { refuse } from '../errors.ts'
 
 export type SequenceType = 'rga' | 'text'
 
-/** The id of an element whose id is not known: the value came without ids. */
+/** The placeholder id for elements of a value that was received without ids. */
 export const UNKNOWN_ID = ''
 
 export interface Sequence {
@@ -33,12 +33,12 @@ export function isRef(id: string): boolean {
 }
 
 export function unitsOf(type: SequenceType, value: JsonValue): JsonValue[] {
-  // Not by code point: positions count UTF-16 units.
+  // Split into UTF-16 code units rather than code points, because positions count code units.
   if (type === 'text') return typeof value === 'string' ? value.split('') : []
   return Array.isArray(value) ? [...value] : []
 }
 
-/** @param ids of as many elements; absent when they are not known. */
+/** @param ids one id per element, or undefined if they are unknown. */
 export function sequenceOf(type: SequenceType, value: JsonValue, ids: readonly string[] | undefined): Sequence {
   const units = unitsOf(type, value)
   const known = ids !== undefined && ids.length === units.length
@@ -49,7 +49,7 @@ export function sequenceJson({ type, units }: Sequence): JsonValue {
   return type === 'text' ? units.join('') : [...units]
 }
 
-/** What an insertion inserts, unit by unit. Throws `CLIENT_OP_INVALID`. */
+/** Returns the list elements or text code units that an insertion adds. Throws `CLIENT_OP_INVALID`. */
 export function insertedUnits(type: SequenceType, op: Operation): JsonValue[] {
   const content = type === 'text' ? op.text : op.values
   const fits = type === 'text' ? typeof content === 'string' : Array.isArray(content)
@@ -57,13 +57,13 @@ export function insertedUnits(type: SequenceType, op: Operation): JsonValue[] {
   return unitsOf(type, content as JsonValue)
 }
 
-/** An operation in terms of ids where they are known. `positional` when they are not. */
+/** An operation rewritten to use element ids. `positional` is true if the ids were unknown. */
 export interface Translated {
   readonly op: Operation
   readonly positional: boolean
 }
 
-/** Says by id what an operation says by index. Throws `CLIENT_OP_INVALID`. */
+/** Rewrites an index-based operation to use element ids. Throws `CLIENT_OP_INVALID`. */
 export function translate(sequence: Sequence, op: Operation): Translated {
   if (op.type === 'insert') {
     insertedUnits(sequence.type, op)
@@ -103,15 +103,15 @@ function without(op: Operation, members: Operation): Operation {
   return { ...rest, ...members }
 }
 
-/** Elements that are gone, and after which one they are shown; null is the start. */
+/** Maps each deleted element to its nearest surviving predecessor, or to null for the start of the sequence. */
 export type Anchors = Readonly<Record<string, string | null>>
 
-/** Applies a queued operation. What it cannot place it puts at the end: this is a view, the server decides. */
+/** Applies a queued operation. An insertion at an unknown position is shown at the end until the server places it. */
 export function applyToSequence(sequence: Sequence, op: Operation, uid: number, anchors: Anchors = {}): void {
   if (op.type === 'insert') {
     const units = insertedUnits(sequence.type, op)
     const at = insertionPoint(sequence, op, anchors)
-    // Not by spreading: a pasted text may have more units than a call takes arguments.
+    // Avoid spreading into `splice`: a long pasted text could exceed the argument limit.
     const tail = { units: sequence.units.splice(at), ids: sequence.ids.splice(at) }
     for (const [index, unit] of units.entries()) {
       sequence.units.push(unit)

@@ -1,11 +1,11 @@
 /**
- * Times of writes. "The last write wins" must mean the last one made, not the last one that got through, so every write takes
- * its time when it is queued. The time is kept apart from the operation until that goes out, because the server may correct it.
+ * Write timestamps. Writes are stamped when queued, so that last-writer-wins follows edit order rather than arrival
+ * order. The timestamp is kept separate from the operation until sending, because it may need a clock skew correction.
  */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentType, Operation } from '@joinery/sync'
 
-/** The operation with a time where it can have one and names none. */
+/** Adds a timestamp to an operation that supports one and does not have one yet. */
 export function stamped(type: DocumentType, op: Operation, micros: number): Operation {
   const target = type === 'doc' ? typeAtEnd(op.of) : type
   if (op.type === 'update' && typeof op.of === 'string' && isObject(op.op)) {
@@ -16,7 +16,7 @@ export function stamped(type: DocumentType, op: Operation, micros: number): Oper
   return isWrite && !hasTime ? { ...op, ts_unix_ns: `${micros}000` } : op
 }
 
-/** The type that `of` gives the container at the end of a path. */
+/** Returns the type of the last container in an operation's path, as given by its `of` field. */
 export function typeAtEnd(of: JsonValue | undefined): DocumentType | undefined {
   const last: unknown = Array.isArray(of) ? of.at(-1) : of
   return typeof last === 'string' ? (last as DocumentType) : undefined

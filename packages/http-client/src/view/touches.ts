@@ -1,12 +1,12 @@
 /**
- * What an operation touches, as text that can be compared. A request made before an earlier one of its own was answered has a
- * `since` from before that one; where both touch the same thing it must be told the later version, or a removal would spare
- * what the same client had just added. Coarse answers are safe.
+ * Describes the part of a document that an operation modifies, as a comparable string. A request queued before an
+ * earlier one was acknowledged has an outdated `since`. If the two overlap, it must use the newer version, or a removal
+ * would miss an element that the same client had just added. Over-approximating is safe.
  */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentType, Operation } from '@joinery/sync'
 
-/** Touches everything. */
+/** The wildcard that overlaps with every part of a document. */
 export const EVERYTHING = '*'
 
 export function touchOf(type: DocumentType, op: Operation): string {

@@ -1,6 +1,6 @@
 /**
- * A Lamport clock that never returns a time twice, not even after a crash. Times are reserved in blocks: the end of a block is stored before any
- * of its times is used or written to the bucket. After a restart, the clock continues after the last block.
+ * A Lamport clock that never repeats a time, even after a crash. Times are reserved in blocks, and a block's end is
+ * stored before any of its times is used or written to the bucket. A restarted clock resumes after the last block.
  */
 import { LamportClock } from '@joinery/core'
 
@@ -9,7 +9,7 @@ export interface BlockClockOptions {
   readonly reserved: number
   /** Stores the end of the next block. */
   readonly reserve: (end: number) => Promise<void>
-  /** The number of times in a block. */
+  /** The number of ticks reserved per block. */
   readonly size: number
 }
 
@@ -37,14 +37,14 @@ export class BlockClock {
     return this.#clock.tick()
   }
 
-  /** Makes later local events come after an event of another site. */
+  /** Advances the clock, so that later local events are ordered after the given remote time. */
   observe(time: number): void {
     this.#clock.observe(time)
   }
 
   /**
-   * Resolves once later local events come after this time even if the clock is restarted. Await it before an event with this time becomes visible
-   * at this site: a user may respond to the event while no agent is running.
+   * Like `observe`, but resolves only once the advance would survive a restart. Await it before making an event with
+   * this time visible locally, because a user may react to the event while no agent is running.
    */
   async secure(time: number): Promise<void> {
     this.observe(time)

@@ -35,7 +35,7 @@ export function rowsIn(table: KeyTable, ranges: ReadonlySet<number>): Row[] {
   return rows
 }
 
-/** @param ours and `theirs`: all keys of the same ranges. */
+/** Determines which side has the newer write for each key. Both lists must cover the same key ranges. */
 export function differencesOf(ours: readonly Row[], theirs: readonly Row[]): Differences {
   const left = new Map(theirs.map((row) => [row.key, row]))
   const later: Row[] = []
@@ -52,7 +52,7 @@ export function differencesOf(ours: readonly Row[], theirs: readonly Row[]): Dif
   return { ours: later, theirs: [...earlier, ...left.values()] }
 }
 
-/** Differences that were the same in two comparisons. Others were only in transit. */
+/** Returns the differences found by both comparisons. The others were just writes in transit. */
 export function stillDiffering(first: Differences, second: Differences): Differences {
   const same = (rows: readonly Row[], others: readonly Row[]): Row[] => {
     const before = new Map(rows.map((row) => [row.key, row.digest]))

@@ -1,6 +1,6 @@
 /**
- * The state of every key, in typed arrays instead of objects, which saves memory. The table also has a checksum for each range of keys, so that two
- * sites find their differences by comparing a few thousand numbers.
+ * The state of every key, stored in typed arrays rather than objects to save memory. The table also keeps a checksum
+ * per key range, so that two sites can find their differences by comparing a few thousand numbers.
  */
 import type { Stamp } from './stamp.ts'
 
@@ -9,7 +9,7 @@ export interface Known {
   readonly revision: number
   readonly stamp: Stamp
   readonly deleted: boolean
-  /** Over key, stamp and value. */
+  /** A hash of the key, stamp and value. */
   readonly digest: Digest
 }
 
@@ -24,7 +24,7 @@ export function isLarger(a: Digest, b: Digest): boolean {
   return a[1] === b[1] ? a[0] > b[0] : a[1] > b[1]
 }
 
-/** The number of ranges that keys are assigned to by their hash. All sites must use the same. */
+/** The number of hash ranges that keys are partitioned into. Must be the same at all sites. */
 export const RANGES = 4_096
 
 const ROWS_FIRST = 1_024
@@ -35,19 +35,19 @@ export class KeyTable {
   readonly #nodeNumbers = new Map<string, number>()
   #revisions = new Float64Array(ROWS_FIRST)
   #times = new Float64Array(ROWS_FIRST)
-  /** Twice the number of the node, plus one if the key was deleted. */
+  /** Per row: the node's index in `#nodes` shifted left by one, with the low bit set if the key was deleted. */
   #marks = new Uint32Array(ROWS_FIRST)
   #digests = new Uint32Array(2 * ROWS_FIRST)
-  /** For each range the sums of the digests of its keys. */
+  /** The sum of the key digests in each range, as two 32-bit halves. */
   readonly #sums = new Uint32Array(2 * RANGES)
   #live = 0
 
-  /** Keys, deleted ones included. */
+  /** The number of keys, including deleted ones. */
   get size(): number {
     return this.#rows.size
   }
 
-  /** Keys that have a value. */
+  /** The number of keys that have a value. */
   get live(): number {
     return this.#live
   }
@@ -79,7 +79,7 @@ export class KeyTable {
     return this.#rows.keys()
   }
 
-  /** Two numbers for each range: equal for equal keys, stamps and values. */
+  /** Returns a two-number checksum per range. Ranges with equal keys, stamps and values have equal checksums. */
   sums(): Uint32Array {
     return this.#sums.slice()
   }
@@ -137,7 +137,7 @@ function copied<Column extends Float64Array | Uint32Array>(from: Column, to: Col
   return to
 }
 
-/** The range of a key: FNV-1a over its units (Fowler, Noll, Vo), folded. */
+/** Returns a key's range: the XOR-folded FNV-1a (Fowler, Noll, Vo) hash of its UTF-16 code units. */
 export function rangeOf(key: string): number {
   let hash = 0x811c9dc5
   for (let i = 0; i < key.length; i += 1) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193)

@@ -11,9 +11,9 @@ export interface BucketEntry extends Content {
   readonly key: string
   /** Increases with every write to the bucket. */
   readonly revision: number
-  /** Undefined for writes of users: only agents add stamps. */
+  /** Undefined for user writes, because only agents add stamps. */
   readonly stamp: Stamp | undefined
-  /** The time of the write by the clock of the bucket, in milliseconds, if known. */
+  /** The time of the write in milliseconds according to the NATS server, if known. */
   readonly writtenMs?: number
 }
 
@@ -28,8 +28,8 @@ export interface Operation extends Content {
 /** The bucket of this site, which users also write to. */
 export interface Bucket {
   /**
-   * Writes only if the last revision of the key is `expected`, or 0 for a key without an entry. Returns the new revision, or undefined if the
-   * revision was another one.
+   * Compare-and-set: writes only if the key's last revision is `expected` (0 for a key without an entry). Returns the
+   * new revision, or undefined on a mismatch.
    */
   write(entry: Omit<BucketEntry, 'revision'>, expected: number): Promise<number | undefined>
   /** The last entry of a key; undefined if there is none, not even a deletion. */
@@ -56,6 +56,6 @@ export interface Meta {
 
 /** Stores the stamps of entries, because entries written by users have none. */
 export interface MetaStore {
-  /** Stores the state after a short delay; an earlier one of the same key may be skipped. */
+  /** Stores a key's state after a short delay, superseding any pending state for the same key. */
   set(key: string, meta: Meta): void
 }

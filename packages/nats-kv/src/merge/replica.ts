@@ -1,9 +1,9 @@
 /**
- * The replica of a bucket at one site. It stamps the writes of local users and publishes them; a write of another site wins if its stamp is larger.
- * So each key is a last-writer-wins register (Johnson, Thomas, RFC 677, 1975) with Lamport times.
+ * The replica of a bucket at one site. It stamps and publishes local writes; a remote write wins if its stamp is
+ * larger. Each key is thus a last-writer-wins register (Johnson, Thomas, RFC 677, 1975) with Lamport times.
  *
- * Users can write to the bucket at any time. To never overwrite an entry that it has not seen, the replica names the revision that each of its writes
- * replaces. All its state can be restored from the bucket, the stored stamps and the log, so it can stop at any moment.
+ * Users can write to the bucket at any time, so the replica uses compare-and-set and never overwrites an unseen entry.
+ * Its state can be rebuilt from the bucket, the stored stamps and the log, so it can stop at any moment.
  */
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { BlockClock } from './block-clock.ts'
@@ -31,27 +31,27 @@ export interface ReplicaOptions {
 }
 
 /**
- * The result of an operation of another site: it was written to the bucket; its result was already there; it lost against a larger stamp; or a
- * different write had the same stamp, and the winner was published with a new one.
+ * The result of a remote operation. `applied`: written to the bucket. `known`: already present. `beaten`: lost to a
+ * larger stamp. `settled`: tied with a different write, so the winner was republished with a new stamp.
  */
 export type Outcome = 'applied' | 'known' | 'beaten' | 'settled'
 
-/** The last known revision of a bucket, and when it was stored, by the clock of the bucket. */
+/** The last known revision of a bucket, and the NATS server time at which it was recorded. */
 export interface Past {
   readonly revision: number
   readonly rememberedMs: number
 }
 
-/** For a recreated bucket: none of its entries is known. */
+/** The `Past` to use for a recreated bucket, none of whose entries are known. */
 export const ANOTHER_BUCKET: Past = { revision: Number.POSITIVE_INFINITY, rememberedMs: Number.POSITIVE_INFINITY }
 
 export class Replica {
   /** Set while the existing entries are read at the start. */
   #past: Past | undefined
   #hasLostEntries = false
-  /** The last revision of an entry that was known before the start. */
+  /** The highest revision among the entries that were already known before startup. */
   #lastOld = 0
-  /** Keys with stamps of other programs, and when these were stored, until the entries are read. */
+  /** Maps keys stamped by third-party programs to the time the stamp was stored, until their entries are read. */
   readonly #adopted = new Map<string, number>()
   readonly table: KeyTable = new KeyTable()
   readonly #options: ReplicaOptions
@@ -69,9 +69,9 @@ export class Replica {
   }
 
   /**
-   * Restores a stamp that another program stored, without a revision. It belongs to the current entry unless that was written later.
+   * Restores a third-party stamp, which has no revision. It applies to the current entry unless that is newer.
    *
-   * @param stampedMs when the stamp was stored, by the clock of the bucket
+   * @param stampedMs the NATS server time at which the stamp was stored
    */
   adopt(key: string, { stamp, deleted }: Omit<Meta, 'revision'>, stampedMs: number): void {
     const known = this.table.get(key)
@@ -81,23 +81,23 @@ export class Replica {
   }
 
   /**
-   * Sets the last known state of the bucket. If the bucket has lost its last writes, or was restored from a backup, it has reused their revisions:
-   * then only the time tells new entries from known ones.
+   * Sets the last known state of the bucket. A bucket that lost its latest writes or was restored from a backup reuses
+   * revisions, so only the write time distinguishes new entries from known ones.
    */
   resume(past: Past): void {
     this.#past = past
   }
 
   /**
-   * Call it once all existing entries were read. Returns false if the bucket has lost entries other than by a purge.
+   * Call after all existing entries have been read. Returns false if the bucket lost entries other than by a purge.
    *
-   * @param last the last revision of the bucket at the start
+   * @param last the bucket's last revision at startup
    */
   resumed(last: number): boolean {
     const isBehind = this.#past !== undefined && this.#past.revision > last
     this.#past = undefined
     if (!isBehind) return !this.#hasLostEntries
-    // The revisions of lost deletions will be reused: they must not count at the next start.
+    // Clear the revisions of lost deletions: the bucket will reuse them, which would mislead the next start.
     for (const key of this.table.keys()) {
       const known = this.table.get(key) as Known
       if (!known.deleted || (known.revision > 0 && known.revision <= last)) continue
@@ -108,8 +108,8 @@ export class Replica {
   }
 
   /**
-   * Restores a stamp from the log that was not stored before the replica stopped. An entry can have two: one published just before the stop, and one
-   * after the restart. The later one counts, as at the other sites.
+   * Recovers from the log a stamp that was not stored before the replica stopped. An entry can have two stamps, one
+   * published just before the stop and one after the restart. The later one wins, as it does at the other sites.
    */
   recall(key: string, meta: Meta): void {
     const known = this.table.get(key)
@@ -123,8 +123,8 @@ export class Replica {
   }
 
   /**
-   * Keys that had a value when the replica stopped and have no entry now: they were purged, or lost with the last writes of the bucket. Call it once
-   * all existing entries were read.
+   * Returns the keys that had a value when the replica stopped but have no entry now, because they were purged or lost
+   * with the bucket's latest writes. Call after all existing entries have been read.
    */
   missing(): { readonly purged: readonly string[]; readonly lost: readonly string[] } {
     const [purged, lost]: [string[], string[]] = [[], []]
@@ -137,12 +137,12 @@ export class Replica {
     return { purged, lost }
   }
 
-  /** Lets other sites restore a key, whatever stamp they have. */
+  /** Resets a key to the lowest stamp, so that any other site can restore it. */
   forget(key: string): void {
     this.table.set(key, { revision: 0, stamp: { ts: 0, node: '' }, deleted: true, digest: UNKNOWN })
   }
 
-  /** Processes an entry of the bucket: a write of a user gets a stamp and is published. */
+  /** Processes a bucket entry. User writes are stamped and published. */
   entry(entry: BucketEntry): Promise<void> {
     return this.#mutex.run(entry.key, () => this.#takeEntry(entry))
   }
@@ -172,7 +172,7 @@ export class Replica {
     const remembered = this.table.get(entry.key)
     const known = this.#isReused(entry, remembered) ? undefined : remembered
     if (known !== undefined && entry.revision <= known.revision) {
-      // The stored state has no digest of the value.
+      // Compute the digest now, because the stored state does not include it.
       if (entry.revision === known.revision && isEqual(known.digest, UNKNOWN)) this.#know(entry, known.stamp)
       else if (entry.revision < known.revision && this.#past !== undefined) this.#revert(entry)
       return
@@ -189,8 +189,8 @@ export class Replica {
   }
 
   /**
-   * Whether the revision previously belonged to another entry, which the bucket has lost. An entry with the stored revision of its key is the stored
-   * one, whatever its time.
+   * Returns whether the entry reuses the revision of an entry that the bucket has lost. An entry that matches its key's
+   * stored revision is assumed to be the original, regardless of its time.
    */
   #isReused({ revision, writtenMs = 0 }: BucketEntry, known: Known | undefined): boolean {
     if (this.#past === undefined || revision > this.#past.revision) return false
@@ -200,7 +200,7 @@ export class Replica {
     return !isOld
   }
 
-  /** Accepts an older entry than the known one, which the bucket has lost. Any write of another site wins against it. */
+  /** Falls back to an older entry after the bucket lost the known one. If unstamped, it loses to any remote write. */
   #revert(entry: BucketEntry): void {
     this.#hasLostEntries = true
     this.#learn(entry, entry.stamp ?? { ts: 0, node: this.#options.node })
@@ -238,7 +238,7 @@ export class Replica {
       if (known.stamp.node !== stamp.node) this.#reportOverride(key, stamp, known.stamp)
       return 'beaten'
     }
-    // The log also returns the operations of this site.
+    // The log also delivers this site's own operations.
     if (stamp.node === this.#options.node) return 'known'
     const digest = this.#options.digest(operation, stamp)
     const same = isEqual(digest, known.digest) || isEqual(UNKNOWN, known.digest)
@@ -246,16 +246,16 @@ export class Replica {
   }
 
   /**
-   * Resolves two different writes with the same stamp, which only a copied site or another program can cause. The one with the larger digest wins.
-   * Each site that notices publishes it with a new stamp: all publish the same value, and programs without digests accept it.
+   * Resolves two different writes with the same stamp, which only a cloned site or a third-party program can cause. The
+   * larger digest wins at every site and is republished with a new stamp, so programs without digests accept it.
    */
   async #settle({ key, value, stamp }: Operation, known: Known, digest: Digest): Promise<Outcome> {
     const { node, clock, log } = this.#options
     const own = await this.#lookUp(key)
-    // A newer write has its own stamp.
+    // The key has been overwritten since, so the tie no longer matters.
     if (own !== undefined && own.revision !== known.revision) return 'beaten'
     const winner = isLarger(digest, known.digest) || isPurged(own, known) ? value : own?.value
-    // This site applies it when the log returns it.
+    // This site applies the winner when it reads the operation back from the log.
     await log.publish({ key, value: winner, stamp: { ts: await clock.tick(), node }, replaces: stamp }, known.revision)
     return 'settled'
   }

@@ -4,7 +4,7 @@ import { compareUtf8 } from '@joinery/core'
 export interface Stamp {
   /** Lamport time of the write. */
   readonly ts: number
-  /** Decides between writes with equal times. */
+  /** The node name, which breaks ties between equal times. */
   readonly node: string
 }
 

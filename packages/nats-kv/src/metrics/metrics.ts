@@ -1,7 +1,7 @@
 import type { AgentStatus } from '../status.ts'
 import { natsKvInstruments } from './instruments.ts'
 
-/** The metrics of an agent, in the text format of Prometheus. */
+/** Exposes an agent's metrics in the Prometheus text format. */
 export function natsKvMetrics(status: () => Promise<AgentStatus>): { text(): Promise<string> } {
   return {
     async text() {

@@ -1,6 +1,6 @@
 /**
- * Detects that the bucket was recreated, so that its known revisions are no longer valid, and that the operation stream or its consumer was deleted,
- * so that no operations arrive.
+ * Polls for two fatal conditions: the bucket was recreated, which invalidates the known revisions, or the operation
+ * stream or its consumer was deleted, which stops operations from arriving.
  */
 import { NatsKvError } from '../errors.ts'
 import { streamOf } from './names.ts'
@@ -11,7 +11,7 @@ import type { Site } from './site.ts'
 
 const CHECK_MS = 2_000
 
-/** Returns a function that ends the watch. */
+/** Starts polling. Returns a function that stops it. */
 export async function watchBucket(
   { manager, bucket, health }: Site,
   { name, durable }: OperationStreamOptions,
@@ -23,7 +23,7 @@ export async function watchBucket(
     const now = info && identityOf(info)
     if (now !== undefined && isSameStream(before ?? now, now)) before = now
     else onLost(new NatsKvError('NATS_KV_BUCKET_REMADE', `the bucket ${bucket} was recreated or has lost writes`))
-    // This is also undefined if the stream is missing.
+    // The consumer lookup also detects a missing stream.
     if ((await orMissing(manager.consumers.info(name, durable))) !== undefined) return
     onLost(new NatsKvError('NATS_KV_STREAM_GONE', `the stream ${name} or its consumer ${durable} was deleted`))
   }

@@ -1,6 +1,6 @@
 /**
- * Stores the clock of a bucket and its current agent, in a separate bucket. Every write names the revision that it replaces, so an agent that was
- * replaced notices it when it reserves new times, at the latest.
+ * Stores a bucket's clock and current agent in a separate bucket. All writes use compare-and-set, so an agent that has
+ * been replaced finds out no later than its next clock reservation.
  */
 import { JetStreamApiError, type JetStreamManager, PubHeaders } from '@nats-io/jetstream'
 import { headers, NoRespondersError, RequestError } from '@nats-io/transport-node'
@@ -20,10 +20,10 @@ const PING_MS = 2_000
 
 /** The agent of the bucket at this site. */
 export interface Owner {
-  /** A new id for each start. */
+  /** A random id, regenerated each time the agent starts. */
   readonly instance: string
   readonly node_id: string
-  /** The stream and consumer from which it reads operations. */
+  /** The stream and durable consumer from which the agent reads operations. */
   readonly stream: string
   readonly durable: string
 }
@@ -42,7 +42,7 @@ export class ClockStore {
   #own = ''
   readonly #onReplaced: (error: NatsKvError) => void
 
-  /** @param onReplaced called when another agent has taken over: this one has to stop. */
+  /** @param onReplaced called when another agent has taken over, so this agent must stop. */
   constructor(site: Site, onReplaced: (error: NatsKvError) => void) {
     this.#site = site
     this.#onReplaced = onReplaced
@@ -106,7 +106,7 @@ export class ClockStore {
       this.#revisions.set(key, seq)
     } catch (error) {
       if (!(error instanceof JetStreamApiError)) throw error
-      // The request may have succeeded before, with a lost response.
+      // An earlier attempt may have succeeded even though its response was lost.
       const isOwn = (await this.#read(key)) === value && (await this.#read(OWNER)) === this.#own
       if (isOwn) return
       const replaced = new NatsKvError('NATS_KV_REPLACED', 'another agent has taken over the bucket', { cause: error })
@@ -131,7 +131,7 @@ async function isRunning({ connection }: Site, instance: string): Promise<boolea
     await connection.request(agentSubject(instance, PING), '', { timeout: PING_MS })
     return true
   } catch (error) {
-    // After a timeout, the agent may be busy. Without a subscriber it has stopped.
+    // Only "no responders" proves that the agent has stopped. A timeout may just mean that it is busy.
     return !(error instanceof NoRespondersError || (error instanceof RequestError && error.isNoResponders()))
   }
 }

@@ -1,4 +1,4 @@
-/** Logs problems of the connection to NATS, and reports them as trouble until they are resolved. */
+/** Logs NATS connection problems, and marks the agent as unhealthy until they are resolved. */
 import { AuthorizationError, UserAuthenticationExpiredError } from '@nats-io/transport-node'
 import { watchPermissions } from './permissions.ts'
 import type { Site } from './site.ts'
@@ -13,7 +13,7 @@ export function watchConnection(site: Watched, onSubscriptionEnded: (error: Erro
   const { connection, health, logger } = site
   const forbidden = new Map<string, ReturnType<typeof setTimeout>>()
   void watchPermissions(connection, (error) => {
-    // The remaining tokens of the subject belong to a single message.
+    // Group by subject prefix, because the remaining tokens differ for each message.
     const what = `${error.operation} ${error.subject.split('.').slice(0, TOKENS_MAX).join('.')}`
     if (!forbidden.has(what)) logger.error({ err: error }, 'the NATS user lacks a permission that the agent needs')
     health.failed(what, error)
@@ -22,7 +22,7 @@ export function watchConnection(site: Watched, onSubscriptionEnded: (error: Erro
       forbidden.delete(what)
       health.succeeded(what)
     }
-    // The agent keeps trying: without further errors, the permission was granted.
+    // The agent keeps retrying, so a period without errors means that the permission has been granted.
     forbidden.set(what, setTimeout(forget, QUIET_MS).unref())
     if (error.operation === 'subscription') onSubscriptionEnded(error)
   })

@@ -1,12 +1,12 @@
-/** Limits of the requests by which messages are read. */
+/** Sizing and timeouts for JetStream pull requests. */
 import type { StreamState } from '@nats-io/jetstream'
 import type { NatsConnection } from '@nats-io/transport-node'
 
 /** The default `max_payload` of a server. */
 const PAYLOAD_BYTES = 1_024 * 1_024
-/** How much larger than average consecutive messages may be. */
+/** Safety factor: how many times larger than the stream's average a run of messages may be. */
 const SPREAD = 64
-/** How often the server has to confirm that a request is pending. A restarted server does not know it any more. */
+/** The idle heartbeat interval. Missing heartbeats reveal that a restarted server has dropped the pull request. */
 const HEARTBEAT_MS = 500
 
 export interface ReadAheadOptions {
@@ -18,8 +18,8 @@ export interface ReadAheadOptions {
 export type ReadAhead = (state?: Pick<StreamState, 'bytes' | 'messages'>) => number
 
 /**
- * As many messages as the server may have in transit, judging by the average size in the stream. Without the state of the stream, as after a
- * connection broke, every message counts as the largest that the server accepts: then the limit always holds.
+ * Sizes pull requests to stay within the in-flight byte limit, based on the stream's average message size. Without
+ * stream state (e.g. after a lost connection), it assumes maximum-size messages, so the limit always holds.
  */
 export function readAhead(
   { info }: Pick<NatsConnection, 'info'>,
@@ -32,7 +32,7 @@ export function readAhead(
   }
 }
 
-/** Options of a request for messages. If the server forgets it, the client repeats it after a second instead of half a minute. */
+/** Pull request options. With these heartbeats, a dropped request is retried after 1 s instead of 30 s. */
 export function requestOptions(waitMs: number): { readonly expires: number; readonly idle_heartbeat: number } {
   return { expires: waitMs, idle_heartbeat: Math.min(HEARTBEAT_MS, waitMs / 2) }
 }

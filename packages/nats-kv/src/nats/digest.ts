@@ -1,4 +1,4 @@
-/** The digest of an entry and its stamp, by which sites compare their buckets. */
+/** Hashes an entry and its stamp. Sites use these digests to compare their buckets. */
 import { hash } from 'node:crypto'
 import type { Digest } from '../merge/key-table.ts'
 import type { BucketEntry } from '../merge/ports.ts'

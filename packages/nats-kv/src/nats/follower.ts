@@ -1,7 +1,7 @@
 /**
- * Reads a stream in order, without gaps when a connection breaks. Messages in transit are lost then, although the server counts them as sent, and the
- * client only notices that when the next one arrives. So this compares the count in the heartbeats of the server with the received messages. After any
- * problem, it continues after the last received message.
+ * Reads a stream in order and without gaps across reconnects. A disconnect loses in-flight messages that the server
+ * counts as delivered, and the NATS client notices only when the next one arrives. This class therefore checks the
+ * count in the server's heartbeats, and resumes after the last received message whenever something goes wrong.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import {
@@ -33,7 +33,7 @@ export interface FollowerOptions {
   /** The first sequence number to read. Default: first read the last message of each subject. */
   readonly from?: number | undefined
   readonly readAhead: ReadAhead
-  /** Learns whether reading can begin. */
+  /** Notified when creating the consumer fails or succeeds. */
   readonly health?: Health
 }
 
@@ -41,13 +41,13 @@ export class Follower {
   readonly #options: FollowerOptions
   #messages: ConsumerMessages | undefined
   #isStopped = false
-  /** Set after messages were lost: the server may have had too much data in transit. */
+  /** Set after message loss to reduce the read-ahead, in case too much in-flight data was the cause. */
   #isCareful = false
   #messagesMax = 1
   #stream: StreamIdentity | undefined
   /** The next sequence number to read. */
   #next: number
-  /** Set once all existing messages were read. From then on every message is read, not only the last one of its subject. */
+  /** True once caught up. From then on every message is read, not just the last one per subject. */
   #isLive: boolean
 
   constructor(options: FollowerOptions) {
@@ -57,8 +57,8 @@ export class Follower {
   }
 
   /**
-   * Yields every message; its `info.pending` is the number of further messages. Yields undefined when reading is restarted and there are none. Ends
-   * after `stop`. Throws `NATS_KV_BUCKET_REMADE` if the stream was recreated, and permanent errors of the server.
+   * Yields messages until `stop`; `info.pending` is the number remaining. Yields undefined if a (re)start finds nothing
+   * new. Throws `NATS_KV_BUCKET_REMADE` if the stream was recreated, and rethrows permanent server errors.
    */
   async *read(): AsyncGenerator<JsMsg | undefined> {
     while (!this.#isStopped) {
@@ -70,7 +70,7 @@ export class Follower {
         yield undefined
       }
       for await (const message of this.#arriving(consumer)) {
-        // The client has recreated the consumer, which may deliver replaced messages again.
+        // The NATS client has recreated the consumer, which may redeliver superseded messages.
         if (message.info.consumer !== name) break
         if (message.info.pending === 0) this.#isLive = true
         const isNew = message.seq >= this.#next
@@ -104,7 +104,7 @@ export class Follower {
     }
   }
 
-  /** Returns undefined after `stop`. */
+  /** Creates a consumer, retrying on temporary errors. Returns undefined after `stop`. */
   async #begin(): Promise<Consumer | undefined> {
     const { client, manager, stream, subject, readAhead, health } = this.#options
     while (!this.#isStopped) {
@@ -129,7 +129,7 @@ export class Follower {
     for await (const status of messages.status()) {
       const isIdle = status.type === 'heartbeat'
       const isGap = isIdle && status.lastConsumerSequence > messages.getReceived()
-      // The pending messages were replaced in the meantime, and are not sent.
+      // Idle before catching up: the remaining messages have been overwritten and will never be sent.
       const isOver = isIdle && !isGap && !this.#isLive
       if (isOver) this.#isLive = true
       if (isGap || status.type === 'reset') this.#isCareful = true

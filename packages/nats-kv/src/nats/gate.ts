@@ -1,7 +1,7 @@
-/** Each further part of this size takes another place. */
+/** The payload size that costs a task one additional slot. */
 const BYTES_PER_PLACE = 32 * 1_024
 
-/** Limits concurrent tasks; others wait in order. Tasks with large values take several places. */
+/** A weighted FIFO semaphore that limits concurrent tasks. Tasks with large values occupy several slots. */
 export class Gate {
   readonly #places: number
   #free: number
@@ -12,7 +12,7 @@ export class Gate {
     this.#free = places
   }
 
-  /** Resolves with a function that releases the places. */
+  /** Waits for free slots. Resolves with a function that releases them. */
   async enter(bytes = 0): Promise<() => void> {
     const places = Math.min(1 + Math.floor(bytes / BYTES_PER_PLACE), this.#places)
     if (this.#waiting.length === 0 && this.#free >= places) this.#free -= places

@@ -1,12 +1,12 @@
-/** Ongoing failures of an agent: a server that does not respond, rejects the credentials, is full, or denies a permission. */
+/** Tracks ongoing failures, such as an unreachable or full server, bad credentials or a missing permission. */
 
-/** Shorter failures are normal, such as during the restart of a server. */
+/** Failures are reported only after this time. Shorter ones are normal, for example during a server restart. */
 const TROUBLE_MS = 3_000
 
 export class Health {
   readonly #failures = new Map<unknown, { readonly sinceMs: number; readonly error: unknown }>()
 
-  /** @param what identifies the task until it succeeds */
+  /** Records a failure. `what` identifies the task; pass it to `succeeded` to clear the failure. */
   failed(what: unknown, error: unknown): void {
     const sinceMs = this.#failures.get(what)?.sinceMs ?? performance.now()
     this.#failures.set(what, { sinceMs, error })
@@ -16,7 +16,7 @@ export class Health {
     this.#failures.delete(what)
   }
 
-  /** The reason of the longest ongoing failure. */
+  /** Describes the oldest ongoing failure, if it has lasted at least `TROUBLE_MS`. */
   trouble(): string | undefined {
     const [longest] = [...this.#failures.values()].sort((a, b) => a.sinceMs - b.sinceMs)
     if (longest === undefined) return undefined

@@ -1,16 +1,16 @@
 /** The names of streams, subjects and headers. */
 
-/** On entries written by agents: the stamp. */
+/** Header with the stamp of an entry written by an agent. */
 export const STAMP = 'Joinery-Stamp'
-/** On operations and stored stamps: the revision of the entry. */
+/** Header with the entry's revision, set on operations and stored stamps. */
 export const REVISION = 'Joinery-Revision'
-/** On operations: the stamp of the entry that was replaced. */
+/** Operation header with the stamp of the entry that was replaced. */
 export const REPLACES = 'Joinery-Replaces'
-/** On operations: the encoding of the value. */
+/** Operation header with the encoding of the value. */
 export const ENCODING = 'Joinery-Encoding'
-/** On operations whose value is the message itself: all other fields. */
+/** Header with an operation's remaining fields, used when the message body is the raw value. */
 export const OPERATION = 'Joinery-Operation'
-/** The header of NATS on entries that delete a key. */
+/** The standard NATS header that marks an entry as a deletion. */
 export const KV_OPERATION = 'KV-Operation'
 
 export function streamOf(bucket: string): string {

@@ -29,7 +29,7 @@ export class NatsBucket implements Bucket {
     headers.set(PubHeaders.ExpectedLastSubjectSequenceHdr, `${expected}`)
     const message = { subject: subjectOf(bucket, key), payload: value, headers }
     try {
-      // If the response was lost, the second request fails, and the replica finds the entry in the bucket.
+      // If the response is lost, the retry fails the revision check, and the replica then finds its own entry.
       const { seq } = await retry(
         'write an entry',
         () => publisher.publish(message),
@@ -48,7 +48,7 @@ export class NatsBucket implements Bucket {
     }
   }
 
-  /** Deletes a key like a user, without a stamp. */
+  /** Deletes a key without a stamp, as a user would. */
   async remove(key: string): Promise<void> {
     const { publisher, bucket, retry } = this.#site
     const message = { subject: subjectOf(bucket, key), payload: undefined, headers: entryHeaders(undefined, undefined) }
@@ -80,7 +80,7 @@ export function entryOf(
   return {
     key: keyOf(bucket, subject),
     revision: seq,
-    // Set for deletions and purges.
+    // NATS sets this header on deletions and purges.
     value: header?.get(KV_OPERATION) ? undefined : data,
     stamp: stamp ? parseStamp(stamp) : undefined,
   }

@@ -1,4 +1,4 @@
-/** The meaning of errors of the NATS client. */
+/** Classifies errors from the NATS client. */
 import { JetStreamApiCodes, JetStreamApiError } from '@nats-io/jetstream'
 import {
   ClosedConnectionError,
@@ -13,12 +13,12 @@ export function isForbidden(error: unknown): error is Error {
   return error instanceof Error && [error, error.cause].some((each) => each instanceof PermissionViolationError)
 }
 
-/** Whether a request failed because nobody listens, or nobody responded in time. */
+/** Returns whether a request timed out or had no responders. */
 export function isUnanswered(error: unknown): boolean {
   return error instanceof TimeoutError || (error instanceof Error && error.cause instanceof NoRespondersError)
 }
 
-/** Whether a retry would fail as well. All other errors are temporary, such as a server that restarts. */
+/** Returns whether an error is permanent. All others, such as those during a server restart, are retryable. */
 export function isFinal(error: unknown): boolean {
   if (error instanceof JetStreamApiError) return error.status < 500 && error.code !== JetStreamApiCodes.ConsumerNotFound
   return error instanceof NatsKvError || error instanceof ClosedConnectionError || isForbidden(error)

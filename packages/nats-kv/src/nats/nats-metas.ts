@@ -1,6 +1,6 @@
 /**
- * Stores the stamps of entries in a separate bucket, as `{"ts":12,"node_id":"site-a","deleted":false}` under the same key. Stamps are written in
- * batches after a short delay, and only the last one of each key.
+ * Stores each entry's stamp under the same key in a separate bucket, as `{"ts":12,"node_id":"site-a","deleted":false}`.
+ * Writes are batched after a short delay, keeping only the latest stamp per key.
  */
 import { headers } from '@nats-io/transport-node'
 import type { Meta, MetaStore } from '../merge/ports.ts'
@@ -13,7 +13,7 @@ const MESSAGES_MAX = 1_000
 
 export class NatsMetas implements MetaStore {
   readonly #site: Site
-  /** By key; undefined to remove a stamp. */
+  /** Pending writes by key. An undefined value removes the stamp. */
   #waiting = new Map<string, Meta | undefined>()
   #next: Promise<void> | undefined
   #current: Promise<void> = Promise.resolve()
@@ -31,7 +31,7 @@ export class NatsMetas implements MetaStore {
     this.#add(key, undefined)
   }
 
-  /** Resolves once everything that was set is stored. */
+  /** Resolves once all pending stamps are stored. */
   stored(): Promise<void> {
     return this.#next ?? this.#current
   }

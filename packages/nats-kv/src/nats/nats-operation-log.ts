@@ -1,6 +1,6 @@
 /**
- * Publishes the writes of this site. The other sites fetch them from the local operation stream. With servers before 2.10, they do so by a subject of
- * each site, so programs that only know the common subject need a second message.
+ * Publishes this site's writes to the local operation stream, from which other sites fetch them. Servers before 2.10
+ * require a per-site subject for this, so third-party programs need a second message on the common subject.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { createInbox, headers, type MsgHdrs } from '@nats-io/transport-node'
@@ -10,9 +10,9 @@ import { encodeOperation, isReplicable, type OperationMessage } from './operatio
 import type { Outgoing } from './publisher.ts'
 import type { Site } from './site.ts'
 
-/** Characters of a key in log lines. */
+/** Keys are truncated to this many characters in log lines. */
 const KEY_SHOWN = 100
-/** How long to wait for acknowledgements of other sites. */
+/** How long to wait for acknowledgements from other sites. */
 const ACK_MS = 1_000
 
 export interface LogSubjects {
@@ -24,9 +24,9 @@ export interface LogSubjects {
 
 /** The receivers of messages on the common subject. */
 export interface Reach {
-  /** Whether any other site receives them. */
+  /** Whether any other site receives messages on the common subject. */
   readonly others: boolean
-  /** Whether there are sites with other programs than Joinery agents. */
+  /** Whether any site runs a third-party program instead of a Joinery agent. */
   readonly foreign: boolean
 }
 
@@ -35,7 +35,7 @@ export class NatsOperationLog implements OperationLog {
   readonly #subjects: LogSubjects
   #notPublished = 0
   #published = 0
-  /** Until the receivers are known, there may be other programs. */
+  /** Assumes that third-party programs exist until discovery shows otherwise. */
   reach: Reach = { others: false, foreign: true }
 
   constructor(site: Site, subjects: LogSubjects) {
@@ -44,8 +44,8 @@ export class NatsOperationLog implements OperationLog {
   }
 
   /**
-   * Resolves once the operation is stored at this site. If a response is lost, it may be stored twice, which does no harm. A message id would prevent
-   * that, but servers that fetch from this stream stop at a message whose id they know.
+   * Resolves once the operation is stored locally. A retry may store it twice, which is harmless. Message ids are not
+   * used for deduplication, because servers that source this stream stall on an id they have already seen.
    */
   async publish(operation: Operation, revision: number): Promise<void> {
     const { own, all } = this.#subjects
@@ -67,7 +67,7 @@ export class NatsOperationLog implements OperationLog {
     if (message !== undefined) await this.#send(this.#subjects.own, message)
   }
 
-  /** Publishes on the common subject. Returns how many streams of each domain have stored it; an empty name stands for no domain. */
+  /** Publishes on the common subject and counts the acknowledging streams per domain ('' for no domain). */
   async countReceivers(operation: Operation, revision: number): Promise<ReadonlyMap<string, number>> {
     const { connection } = this.#site
     const answers = new Map<string, number>()
@@ -90,7 +90,7 @@ export class NatsOperationLog implements OperationLog {
     return { published: this.#published, acknowledged: this.#site.publisher.acknowledged }
   }
 
-  /** Writes that were not published, because the value is too large or the key is unusual. */
+  /** The number of writes that were not published because the value is too large or the key is unsupported. */
   get notPublished(): number {
     return this.#notPublished
   }

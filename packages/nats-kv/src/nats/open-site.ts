@@ -13,19 +13,19 @@ import { Publisher } from './publisher.ts'
 import { retryUntilClosed } from './retry.ts'
 import type { Site } from './site.ts'
 
-/** The history of a new bucket: revisions kept for each key. */
+/** The number of revisions per key that a newly created bucket keeps. */
 const HISTORY = 5
 /** With servers before 2.10, writes take up to a hundred times longer once old revisions have to be deleted. */
 const HISTORY_OLD = 1
 
-/** The agent reconnects quickly, however long a server is down. */
+/** Reconnect quickly and indefinitely. */
 const reconnecting = {
   noAsyncTraces: true,
   maxReconnectAttempts: -1,
   reconnectTimeWait: 250,
   // A broken network is detected after two pings without a response.
   pingInterval: 5_000,
-  // New credentials may be valid at the server before they arrive here, or the other way round.
+  // Keep retrying on auth errors: rotated credentials may reach the server and the agent at different times.
   ignoreAuthErrorAbort: true,
 }
 
@@ -84,7 +84,7 @@ export function unreachable(cause: unknown): NatsKvError {
   return new NatsKvError('NATS_KV_UNREACHABLE', `NATS cannot be used: ${why}`, { cause })
 }
 
-/** Servers from 2.10 on can change the subject of messages that they fetch. */
+/** Returns whether the server is 2.10 or later, and so supports subject transforms on stream sources. */
 export function isRecent({ info }: NatsConnection): boolean {
   const [major = 0, minor = 0] = (info?.version ?? '').split('.').map(Number)
   return major > 2 || (major === 2 && minor >= 10)

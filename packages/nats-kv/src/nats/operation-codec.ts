@@ -1,6 +1,6 @@
 /**
- * The format of operations: `{"op":"put","bucket":"config","key":"a","value":"1","ts":12,"node_id":"site-a"}`. The body has everything that other
- * programs need; they can ignore the headers.
+ * The wire format of operations: `{"op":"put","bucket":"config","key":"a","value":"1","ts":12,"node_id":"site-a"}`. The
+ * body contains everything that third-party programs need, so they can ignore the headers.
  */
 import { isUtf8 } from 'node:buffer'
 import { NatsKvError } from '../errors.ts'
@@ -23,7 +23,7 @@ interface Body {
   readonly node_id: string
 }
 
-/** @param bytesMax the largest body. If a value does not fit as JSON text, the message contains the plain value. */
+/** Encodes an operation as JSON. If that exceeds `bytesMax`, the body is the raw value instead. */
 export function encodeOperation(
   { key, value, stamp, replaces }: Operation,
   { bucket, revision, bytesMax }: { readonly bucket: string; readonly revision: number; readonly bytesMax: number },
@@ -87,7 +87,7 @@ function unescaped(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {
-    // A URIError says no more than this refusal.
+    // The URIError adds no useful detail, so it is not kept as the cause.
     return refuse(`${OPERATION} is not percent-encoded`)
   }
 }
@@ -116,12 +116,12 @@ function isName(name: unknown, bytesMax: number): name is string {
   return typeof name === 'string' && name !== '' && !/\p{Surrogate}/u.test(name) && Buffer.byteLength(name) <= bytesMax
 }
 
-/** Whether operations on a key can be replicated. A program without a KV client can write other keys to a bucket. */
+/** Returns whether a key can be replicated. Programs that bypass the KV client can write unsupported keys. */
 export function isReplicable(key: string, { keyBytesMax }: NatsKvLimits): boolean {
   return isName(key, keyBytesMax) && isKey(key)
 }
 
-/** Subjects cannot have empty tokens, spaces or wildcards. Servers accept all other characters, even if some clients do not. */
+/** Checks the server's subject rules (some clients are stricter): no empty tokens, spaces or wildcards. */
 function isKey(key: string): boolean {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they would break the protocol line of the subject.
   return !/[\s*>\u0000-\u001f\u007f]/.test(key) && key.split('.').every((token) => token !== '')

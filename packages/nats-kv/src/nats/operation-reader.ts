@@ -13,7 +13,7 @@ import type { Site } from './site.ts'
 /** The delay before a rejected operation is delivered again. */
 const REFUSED_MS = 5_000
 
-/** The result of a message. */
+/** The outcome of processing a message. */
 export type Taken = Outcome | 'malformed' | 'foreign' | 'refused'
 
 export interface OperationReaderOptions {
@@ -21,7 +21,7 @@ export interface OperationReaderOptions {
   readonly take: (operation: Operation) => Promise<Outcome>
   /** Resolves once the stamps of all operations applied so far are stored. */
   readonly stored: () => Promise<void>
-  /** Publishes an operation of another program again, in a way that allows other sites to fetch it. */
+  /** Republishes a third-party operation on this site's subject, so that other sites can fetch it. */
   readonly relay: (received: ReceivedOperation) => Promise<void>
   /** Operations per request, and how long a request waits for new ones. */
   readonly fetchBatch: number
@@ -69,7 +69,7 @@ export class OperationReader {
     await this.#messages?.close()
   }
 
-  /** After a lost connection, the server delivers unacknowledged operations again. Request fewer then: too much data may have been in transit. */
+  /** Reduces the batch size after a reconnect, so that redeliveries do not overload the connection again. */
   async #watch(): Promise<void> {
     for await (const { type } of this.#site.connection.status()) {
       if (type !== 'reconnect' || this.#isCareful) continue
@@ -78,7 +78,7 @@ export class OperationReader {
     }
   }
 
-  /** @param aheads messages per request: at first, and after a connection was lost */
+  /** @param aheads the batch sizes to use initially and after a lost connection */
   async #read(consumer: Consumer, aheads: readonly [number, number]): Promise<void> {
     const gate = new Gate(this.#site.limits.entriesConcurrentMax)
     while (!this.#isStopped) {
@@ -97,7 +97,7 @@ export class OperationReader {
 
   async #take(message: JsMsg): Promise<void> {
     const { seq } = message
-    // The server delivers an operation again if it takes long.
+    // Ignore redeliveries of an operation that is still being applied.
     if (this.#inProgress.has(seq)) return
     this.#inProgress.add(seq)
     try {
@@ -131,7 +131,7 @@ export class OperationReader {
     if (code === 'NATS_KV_OPERATION' || code === 'NATS_KV_TOO_LARGE') {
       this.counts[code === 'NATS_KV_OPERATION' ? 'malformed' : 'refused'] += 1
       logger.warn({ subject, seq, code, why: (error as Error).message }, 'a message cannot be applied: skipping it')
-      // Servers before 2.11 do not support a reason.
+      // Pass no reason to `term`, because servers before 2.11 do not support one.
       message.term()
       return
     }

@@ -1,9 +1,9 @@
 /**
- * The operation stream of a site. It stores the operations of this site, and fetches those of other sites from their streams, so that none is missed
- * while a link is down. Fetched operations have another subject than local ones, so that they are not fetched again by others.
+ * A site's operation stream stores local operations and sources those of other sites, so that none is missed while a
+ * link is down. Sourced operations use a different subject, so that other sites do not source them again.
  *
- * Servers from 2.10 on change the subject of fetched messages. With older ones, each site publishes on its own subject. Without JetStream domains,
- * sites cannot fetch from each other: they store operations that arrive while the link works, and find the others by comparing their buckets.
+ * Servers from 2.10 on rewrite the subject; with older ones, each site publishes on its own subject. Without JetStream
+ * domains, sourcing is impossible: sites store the operations that arrive live and find the rest by comparing buckets.
  */
 import {
   AckPolicy,
@@ -25,19 +25,19 @@ import type { Site } from './site.ts'
 const DAY_MS = 86_400_000
 /** Unacknowledged operations are delivered again after this time. */
 const ACK_WAIT_MS = 5_000
-/** A source sends a heartbeat every second. */
+/** A source counts as silent after this time. It normally sends a heartbeat every second. */
 const SILENCE_MS = 1_500
 const FETCH_MS_MIN = 2_000
 
 export interface OperationStreamOptions {
   readonly name: string
-  /** The subject on which operations are published, also by other programs. */
+  /** The subject on which agents and third-party programs publish operations. */
   readonly subject: string
   /** The consumer that stores how far the agent has read. */
   readonly durable: string
 }
 
-/** Operations that were not applied at this site yet. */
+/** Counts of operations that have not been applied at this site yet. */
 export interface Backlog {
   /** Stored here, but not read yet. */
   readonly pending: number
@@ -49,7 +49,7 @@ export interface Backlog {
   readonly isFetching: boolean
 }
 
-/** How operations get from site to site: see above. */
+/** How operations travel between sites: by subject transform, by per-site subjects, or only over live links. */
 export type Route = 'renamed' | 'own-subjects' | 'live-only'
 
 export class OperationStream {
@@ -59,7 +59,7 @@ export class OperationStream {
   readonly ownSubject: string
   readonly #site: Site
   #domains: ReadonlySet<string> = new Set()
-  /** When the server was last told to fetch. */
+  /** When the sources were last reconfigured to trigger a fetch. */
   #fetchedMs = Number.NEGATIVE_INFINITY
 
   constructor(site: Site, options: OperationStreamOptions) {
@@ -78,7 +78,7 @@ export class OperationStream {
     else await streams.update(this.options.name, { ...before.config, ...this.#changes(before) })
   }
 
-  /** Starts to fetch from the site of a domain. Returns false if the stream already does, or cannot. */
+  /** Adds a domain's stream as a source. Returns false if it already is one or cannot be sourced. */
   async add(domain: string): Promise<boolean> {
     if (this.route === 'live-only' || domain === this.#site.domain || this.#domains.has(domain)) return false
     this.#domains = new Set([...this.#domains, domain])
@@ -88,8 +88,8 @@ export class OperationStream {
   }
 
   /**
-   * Makes the server fetch immediately. After a link was down, it would wait up to a minute; configuring the sources again ends that. Doing so twice in
-   * a row would fetch known operations again.
+   * Reconfigures the sources to make the server fetch immediately, instead of up to a minute after a link recovers.
+   * Rate-limited, because doing this twice in a row would fetch known operations again.
    */
   async fetchNow(): Promise<void> {
     const silent = await this.silent()
@@ -100,10 +100,10 @@ export class OperationStream {
   }
 
   /**
-   * Creates the consumer. Returns the sequence number up to which all operations are acknowledged.
+   * Ensures that the consumer exists. Returns the sequence number up to which all operations are acknowledged.
    *
-   * The server would deliver operations that the previous agent has not acknowledged only after a timeout. So the consumer is recreated after the last
-   * acknowledged operation.
+   * If the previous agent left operations unacknowledged, the consumer is recreated at the first of them, because the
+   * server would otherwise redeliver them only after a timeout.
    */
   async ensureConsumer(): Promise<number> {
     const { manager, bucket } = this.#site
@@ -119,7 +119,7 @@ export class OperationStream {
       throw new NatsKvError('NATS_KV_STREAM', message)
     }
     const floor = before.ack_floor.stream_seq
-    // Consumers of other programs may read one subject only, without operations fetched from other sites.
+    // A consumer created by another program may have a subject filter that hides other sites' operations.
     const { filter_subject: filter, filter_subjects: filters = [] } = before.config
     const isFiltered = (filter ?? '') !== '' || filters.length > 0
     if (before.num_ack_pending > 0 || isFiltered) {
@@ -159,7 +159,7 @@ export class OperationStream {
   async silent(): Promise<ReadonlySet<string>> {
     const { sources = [] } = await this.#site.manager.streams.info(this.options.name)
     const heard = new Set(sources.filter(({ active }) => active >= 0 && millis(active) <= SILENCE_MS).map(domainOf))
-    // Includes sources that another agent of the same stream has just removed in order to configure them again.
+    // Also covers sources that another agent sharing the stream has temporarily removed in `fetchNow`.
     return new Set([...this.#domains].filter((domain) => !heard.has(domain)))
   }
 
@@ -224,7 +224,7 @@ function isPermanent({ status }: JetStreamApiError): boolean {
   return status < 500
 }
 
-/** Identifies the consumer of a bucket. */
+/** Returns the description that marks a consumer as belonging to a bucket's agent. */
 function descriptionOf(bucket: string): string {
   return `Joinery agent of the bucket ${bucket}`
 }
@@ -245,12 +245,12 @@ function foreignSources({ name, sources = [] }: StreamConfig): StreamSource[] {
   return sources.filter((source) => !isOwn(source, name))
 }
 
-/** Agents fetch only from the stream of the same name in another domain. */
+/** Returns whether a source is agent-managed, that is, a stream of the same name in another domain. */
 function isOwn(source: Pick<StreamSource, 'name'>, stream: string): boolean {
   return source.name === stream && domainOf(source) !== undefined
 }
 
-/** Also present in the state of a source, although not in the types of the client. */
+/** Returns the domain of a source's config or state. The client's types omit `external` from the state. */
 function domainOf(source: object): string | undefined {
   const { external } = source as Pick<StreamSource, 'external'>
   return /^\$JS\.(.+)\.API$/.exec(external?.api ?? '')?.[1]

@@ -1,9 +1,10 @@
 /**
- * Missing permissions of the NATS user. The server reports them as errors of the connection, while the request that caused them gets no response.
+ * Detects missing NATS permissions. The server reports them as connection errors and never responds to the request that
+ * caused them.
  */
 import { type NatsConnection, PermissionViolationError } from '@nats-io/transport-node'
 
-/** The client uses it only to clean up consumers, which the server also deletes itself. */
+/** This permission is optional: it is only used to clean up consumers, which the server also does itself. */
 const OPTIONAL = '.CONSUMER.DELETE.'
 
 /** Calls back for each missing permission until the connection is closed. */

@@ -1,7 +1,7 @@
 /**
- * Publishes messages to streams and waits for their acknowledgements. The client would make a request for each message, with its own timer, prepared
- * errors and socket write, which would be most of the work of an agent with thousands of writes per second. This sends all messages of one turn of the
- * event loop together, and receives all acknowledgements through one subscription.
+ * Publishes messages to streams and awaits their acknowledgements. The NATS client's per-message request (a timer,
+ * preallocated errors and a socket write) would dominate CPU time at thousands of writes per second. This class instead
+ * batches the messages of each event loop turn and receives all acknowledgements on one subscription.
  */
 import { JetStreamApiError } from '@nats-io/jetstream'
 import {
@@ -18,7 +18,7 @@ import { listen } from './listen.ts'
 const ACK_MS_MAX = 5_000
 const LOOK_MS = 1_000
 const NO_RESPONDERS = 503
-/** Prefix of the reply subject of counted messages. */
+/** Marks the reply subject of messages that have `isCounted` set. */
 const COUNTED = 'c'
 /** The JetStream error code for a message that is larger than the stream allows. */
 export const TOO_LARGE = 10054
@@ -53,13 +53,13 @@ export class Publisher {
   readonly #acks: Subscription
   readonly #timer: ReturnType<typeof setInterval>
   #outgoing: (Outgoing & { readonly reply?: string })[] = []
-  /** The number of lost connections: messages sent before may not have arrived. */
+  /** The number of disconnects so far. Messages sent before a disconnect may have been lost. */
   #breaks = 0
   #count = 0
-  /** Acknowledgements of counted messages by domain; an empty name stands for no domain. */
+  /** Acknowledgements of `isCounted` messages per JetStream domain ('' for no domain). */
   readonly acknowledged: Map<string, number> = new Map()
 
-  /** @param domain the domain of this site: if links forward the subject, streams of other sites send acknowledgements as well. */
+  /** @param domain this site's domain, used to distinguish local acknowledgements from those of other sites. */
   constructor(connection: NatsConnection, domain?: string) {
     this.#domain = domain
     this.#connection = connection
@@ -73,7 +73,7 @@ export class Publisher {
     return this.#breaks
   }
 
-  /** Resolves once the local stream has stored the message. Throws a `JetStreamApiError` if it rejects the message, and other errors if none responds. */
+  /** Waits for the local stream's ack. Throws `JetStreamApiError` on rejection, other errors if none responds. */
   publish(message: Outgoing): Promise<Stored> {
     this.#count += 1
     const id = `${message.isCounted ? COUNTED : ''}${this.#count}`
@@ -84,8 +84,8 @@ export class Publisher {
   }
 
   /**
-   * Resolves once one stream has stored all messages. Only the last one is acknowledged, because the order of a connection is kept. Throws as
-   * `publish`, and if the connection was lost in the meantime.
+   * Publishes a batch to one stream. Only the last message is acknowledged, which suffices because a connection
+   * preserves order. Throws the same errors as `publish`, and also if the connection was lost in the meantime.
    */
   async publishAll(messages: readonly Outgoing[]): Promise<void> {
     const last = messages.at(-1)
@@ -164,7 +164,7 @@ export class Publisher {
   #expire(): void {
     const before = performance.now() - ACK_MS_MAX
     for (const [id, { sentMs, reject }] of this.#waiting) {
-      // They are in the order in which they were sent.
+      // Entries are in send order, so the remaining ones have not expired either.
       if (sentMs > before) return
       this.#waiting.delete(id)
       reject(new Error(`no stream responded within ${ACK_MS_MAX} ms`))
@@ -172,7 +172,7 @@ export class Publisher {
   }
 }
 
-/** The client does not send messages that are larger than the server allows. This is as permanent as the rejection by a stream. */
+/** Converts the client's "payload too large" error to the permanent error that a stream would return. */
 function tooLarge({ message: description }: InvalidArgumentError): JetStreamApiError {
   return new JetStreamApiError({ code: 400, err_code: TOO_LARGE, description })
 }

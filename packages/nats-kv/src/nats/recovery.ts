@@ -20,7 +20,7 @@ export interface RecoveryOptions {
   readonly isSameBucket: boolean
 }
 
-/** Call it before the entries of the bucket are read. Returns the last revision of the bucket. */
+/** Restores the replica's stamps; call before reading the bucket's entries. Returns the bucket's last revision. */
 export async function recover(site: Site, replica: Replica, options: RecoveryOptions): Promise<number> {
   const { state } = await site.manager.streams.info(streamOf(site.bucket))
   let past = await restoreStamps(site, replica, options.isSameBucket)
@@ -30,7 +30,7 @@ export async function recover(site: Site, replica: Replica, options: RecoveryOpt
   }
   for await (const { key, meta, rememberedMs } of unacknowledged(site, options)) {
     if (meta.revision === 0) {
-      // Published by another program.
+      // An operation without a revision was published by a third-party program.
       replica.adopt(key, meta, rememberedMs)
       continue
     }
@@ -91,7 +91,7 @@ function parseMeta(text: string): MetaBody | undefined {
   }
 }
 
-/** Reads the operations of this site whose stamps were not stored: they are not acknowledged. */
+/** Yields this site's unacknowledged operations, whose stamps may not have been stored yet. */
 async function* unacknowledged(
   site: Site,
   { source, acknowledged }: RecoveryOptions,
@@ -106,7 +106,7 @@ async function* unacknowledged(
       const meta = { stamp, revision, deleted: value === undefined }
       yield { key, meta, rememberedMs: millisecondsOf(message) }
     } catch {
-      // The operation reader reports it.
+      // Skip the malformed operation. `OperationReader` will report it.
     }
   }
 }
@@ -118,7 +118,7 @@ interface Replayed {
   readonly from?: number
 }
 
-/** Reads the messages that a stream has now. */
+/** Yields the messages currently in a stream, without waiting for new ones. */
 async function* replay(site: Site, replayed: Replayed): AsyncGenerator<JsMsg> {
   const { stream: client, manager, connection, limits } = site
   const ahead = readAhead(connection, { bytesMax: limits.readAheadBytes, messagesMax: REPLAY_MESSAGES_MAX })

@@ -7,8 +7,8 @@ import type { Health } from './health.ts'
 const BACKOFF = { minMs: 50, maxMs: 2_000 }
 
 /**
- * Repeats a request that may be made twice, until it succeeds: servers restart, links break, leaders are elected. Even an error response of
- * JetStream is final only if `isFinal` says so: an operator may raise a limit, and data that waits to be stored must not be dropped until then.
+ * Retries an idempotent request until it succeeds, to ride out restarts, link failures and leader elections. JetStream
+ * errors are retried too unless `isFinal` returns true: pending data must survive until an operator raises a limit.
  */
 export type Retry = <Response>(
   name: string,
@@ -16,7 +16,7 @@ export type Retry = <Response>(
   isFinal?: (error: JetStreamApiError) => boolean,
 ) => Promise<Response>
 
-/** @param closing ends all attempts. Their promises then stay pending. */
+/** @param closing stops all retries when aborted. Their promises then never settle. */
 export function retryUntilClosed(logger: Logger, closing: AbortSignal, health: Health): Retry {
   return async (name, request, isFinal = () => false) => {
     for (let failures = 0; ; failures += 1) {

@@ -1,4 +1,4 @@
-/** The connection to the NATS server of a site, and everything that the parts of an agent share. */
+/** A site's NATS connection and the context shared by all components of its agent. */
 import type { JetStreamClient, JetStreamManager } from '@nats-io/jetstream'
 import type { NatsConnection } from '@nats-io/transport-node'
 import type { Logger } from 'pino'

@@ -1,4 +1,4 @@
-/** The text of a stamp in a header: the time and the percent-encoded name of the node, because headers are ASCII. */
+/** Formats a stamp for a header as `TIME NODE`. The node name is percent-encoded, because headers are ASCII. */
 import { natsKvLimits } from '../limits.ts'
 import type { Stamp } from '../merge/stamp.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Requests between agents, over the links between their servers: to compare their keys, and to publish some entries again. Values are always sent as
- * operations, so that they reach every site even if a link breaks.
+ * Requests between agents, sent over the links between their servers, to compare keys and to republish entries. Values
+ * always travel as operations, so that they reach every site even if a link breaks.
  */
 import type { Msg, Subscription } from '@nats-io/transport-node'
 import { differingRanges, type Row, rowsIn } from '../merge/comparison.ts'
@@ -13,10 +13,10 @@ import type { AgentStatus } from '../status.ts'
 
 const REQUEST_MS = 5_000
 const SUMS_BYTES = 8 * RANGES
-/** The size of all keys in one response, which must fit into a message. */
+/** Maximum total size of the keys in one response, which must fit into a message. */
 const KEYS_BYTES_MAX = 256 * 1024
 
-/** Some of the keys in differing ranges. */
+/** One page of the keys in ranges whose checksums differ. */
 interface Page {
   readonly rows: readonly (readonly [key: string, ts: number, node: string, low: number, high: number])[]
   /** The ranges on this page. */
@@ -25,7 +25,7 @@ interface Page {
   readonly next?: number
 }
 
-/** Responds to requests of other agents and of the command. */
+/** Handles requests from other agents and from the CLI. */
 export class AgentRequests {
   readonly #site: Site
   readonly #instance: string
@@ -54,7 +54,7 @@ export class AgentRequests {
       const answer = await this.#answerTo(message)
       if (answer !== undefined) message.respond(answer)
     } catch (error) {
-      // The sender gets no response and runs into a timeout.
+      // No response is sent, so the request times out.
       this.#site.logger.warn({ err: error, subject: message.subject }, 'a request of another agent failed')
     }
   }
@@ -63,7 +63,7 @@ export class AgentRequests {
     const verb = message.subject.slice(message.subject.lastIndexOf('.') + 1)
     switch (verb) {
       case 'ping':
-        // `answerPing` responds, because pings arrive before the agent is ready.
+        // Handled by `answerPing`, which must respond even before the agent is ready.
         return undefined
       case 'status':
         return JSON.stringify(await this.#status())
@@ -101,7 +101,7 @@ export async function compareWith({ connection }: Site, instance: string, table:
   return { ours: rowsIn(table, ranges), theirs }
 }
 
-/** Asks a peer to publish its entries of some keys again. Resolves once it has. */
+/** Asks a peer to republish its entries for the given keys, and waits until it has done so. */
 export async function requestRepeat(
   { connection, limits }: Site,
   instance: string,
@@ -124,7 +124,7 @@ interface Question {
 
 function readQuestion(data: Uint8Array): Question {
   if (data.length !== SUMS_BYTES + 2) throw new Error(`a comparison needs ${SUMS_BYTES + 2} bytes, not ${data.length}`)
-  // A copy, because the numbers may not be aligned. `slice` of a `Buffer` would not copy.
+  // Copy the data to align it for `Uint32Array`. `Buffer.slice` would not copy.
   const copy = new Uint8Array(data)
   const from = (copy[SUMS_BYTES] as number) + 256 * (copy[SUMS_BYTES + 1] as number)
   return { sums: new Uint32Array(copy.buffer, 0, 2 * RANGES), from }

@@ -1,7 +1,7 @@
 /**
- * Sites with other programs than Joinery agents. They send no heartbeats, but their streams acknowledge messages on the common subject. So an
- * acknowledgement from a domain without a known agent reveals such a site, and a missing one shows that it was disconnected. These programs cannot
- * compare buckets: when they are back, the whole bucket is published for them.
+ * Tracks sites that run third-party programs. They send no heartbeats, but their streams acknowledge messages on the
+ * common subject: an ack from a domain without a known agent reveals such a site, and a missing ack reveals a
+ * disconnect. These programs cannot compare buckets, so the whole bucket is republished when they reconnect.
  */
 import type { Operation } from '../merge/ports.ts'
 import type { Replica } from '../merge/replica.ts'
@@ -17,7 +17,7 @@ const FIRST_CHECK_MS = 250
 /** How often to search for new sites. */
 const DISCOVER_MS = 10_000
 const PUBLISH_CONCURRENT_MAX = 128
-/** The number of keys from which a small entry is chosen, and a size that is small enough. */
+/** How many keys to search for a small probe entry, and the size at which the search stops. */
 const KEYS_TRIED = 16
 const SMALL_BYTES = 256
 
@@ -30,10 +30,10 @@ export interface ForeignSitesOptions {
   readonly peers: () => readonly Peer[]
 }
 
-/** The acknowledging streams of a domain, or of all sites without one. */
+/** The streams that send acknowledgements from one domain. Sites without a domain are counted together. */
 interface Receivers {
   readonly streams: number
-  /** Acknowledgements that will never arrive. */
+  /** The number of acknowledgements already known to be lost. */
   readonly missing: number
 }
 
@@ -73,7 +73,7 @@ export class ForeignSites {
     await this.#current
   }
 
-  /** Skips the work if other work is in progress: the next check repeats it. */
+  /** Runs a task unless another is in progress. A skipped task runs again at its next interval. */
   #do(work: () => Promise<void>): void {
     this.#current ??= work()
       .catch((error) => this.#site.logger.debug({ err: error }, 'the search for sites without an agent failed'))
@@ -100,7 +100,7 @@ export class ForeignSites {
     if (this.#disconnected.size > 0 || isDue) await this.#discover()
   }
 
-  /** Publishes a known entry again to see which streams acknowledge it. */
+  /** Republishes an existing entry as a probe, to see which streams acknowledge it. */
   async #discover(): Promise<void> {
     const { log, reconcile } = this.#options
     const operation = await this.#smallestEntry()
@@ -124,7 +124,7 @@ export class ForeignSites {
     if ((isNew && reconcile.onStart) || (isBack && reconcile.onReconnect)) await this.#republishAll()
   }
 
-  /** Chooses a small entry among the first keys, because every site stores it. Some may be purged or not replicable. */
+  /** Picks a small probe entry, because every site will store it. Skips purged and unreplicable keys. */
   async #smallestEntry(): Promise<Published | undefined> {
     const { replica } = this.#options
     let smallest: Published | undefined

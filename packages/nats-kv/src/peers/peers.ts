@@ -1,6 +1,6 @@
 /**
- * The agents of other sites. When one is back after a disconnection, its operations are fetched immediately, and both buckets are compared. They are
- * also compared from time to time.
+ * Tracks the agents of other sites. When one reconnects, its operations are fetched immediately and the two buckets are
+ * compared. Buckets are also compared periodically.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Replica } from '../merge/replica.ts'
@@ -12,7 +12,7 @@ import { requestStatus } from './exchange.ts'
 import { type Arrival, type Peer, type Presence, PresenceTable } from './presence.ts'
 import { reconcile } from './reconciliation.ts'
 
-/** The interval of checks whether all operations in transit have arrived, and the longest time to wait for them. */
+/** The polling interval and the timeout when waiting for in-flight operations to be applied. */
 const SETTLE_CHECK_MS = 100
 const SETTLE_MS_MAX = 30_000
 const SOURCES_CHECK_MS = 2_000
@@ -35,7 +35,7 @@ export class Peers {
   #timer: ReturnType<typeof setInterval> | undefined
   #sourcesTimer: ReturnType<typeof setInterval> | undefined
   #quietTimer: ReturnType<typeof setInterval> | undefined
-  /** For each peer with a differing bucket, the checksums of both, and how many checks they have stayed the same. */
+  /** Per peer whose bucket differs: both checksums, and the number of consecutive checks without a change. */
   #differing = new Map<string, { readonly sums: string; readonly checks: number }>()
   #isStopped = false
   #last: { readonly reconciled: Reconciled; readonly atMs: number } | undefined
@@ -60,7 +60,7 @@ export class Peers {
     this.#quietTimer = setInterval(() => this.#compareQuiet(), QUIET_MS)
   }
 
-  /** Resolves once the current task is finished: it must not leave the operation stream without sources. */
+  /** Stops, but waits for the current task, which may have temporarily removed the stream's sources. */
   async stop(): Promise<void> {
     this.#isStopped = true
     clearInterval(this.#timer)
@@ -100,12 +100,12 @@ export class Peers {
     this.#site.logger.info({ peer: node, domain, arrival }, 'another site is connected')
     const isNew = domain !== undefined && (await source.add(domain))
     if (!isNew && arrival !== 'restarted') await source.fetchNow()
-    // Only one of the two compares: the one that has just started, or otherwise the one whose name comes first.
+    // Only one side runs the comparison: the newer agent or, after a reconnect, the one whose name sorts first.
     const isFirst = arrival === 'returned' ? this.#site.node < node : this.#own().uptime_ms < peer.uptime_ms
     if (isFirst && (arrival === 'returned' ? when.onReconnect : when.onStart)) await this.#compare(peer)
   }
 
-  /** A link can break for so short a time that no agent notices. The servers still wait before they fetch again. */
+  /** Restarts fetching after a link outage too brief for agents to notice, which still makes servers back off. */
   async #fetchFromSilentSources(): Promise<void> {
     const { source } = this.#options
     const silent = await source.silent()
@@ -120,7 +120,7 @@ export class Peers {
     }
   }
 
-  /** If two buckets differ and have not changed for a while, an operation was lost. */
+  /** Reconciles buckets that differ although neither has changed recently, which indicates a lost operation. */
   #compareQuiet(): void {
     const before = this.#differing
     const differing = this.#presence.peers().filter(({ isThere, isEqual }) => isThere && !isEqual)
@@ -132,7 +132,7 @@ export class Peers {
       const last = before.get(node)
       const checks = last?.sums === sums ? last.checks + 1 : 0
       this.#differing.set(node, { sums, checks })
-      // Compare at growing intervals, because some differences are permanent: a site may reject a value of another.
+      // Back off exponentially: a difference can be permanent, for example if one site rejects another's value.
       if (checks > 0 && (checks & (checks - 1)) === 0) this.#enqueue(() => this.#compare(presence), presence)
     }
   }
@@ -146,7 +146,7 @@ export class Peers {
     this.#site.logger[level](reconciled, 'compared the bucket with another site')
   }
 
-  /** Waits until both sides have applied the operations in transit, which would count as missing. */
+  /** Waits until both sides have applied all in-flight operations, which would otherwise appear to be missing. */
   async #settle({ instance }: Presence): Promise<void> {
     const endMs = performance.now() + SETTLE_MS_MAX
     for (let before = ''; !this.#isStopped && performance.now() < endMs; ) {

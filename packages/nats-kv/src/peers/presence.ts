@@ -1,6 +1,6 @@
 /**
- * Heartbeats between the agents of a bucket, every half second. Clients of NATS do not notice when links between servers break: the heartbeats show when
- * another site is disconnected and when it is back.
+ * Heartbeats between the agents of a bucket, every half second. NATS clients cannot see when links between servers
+ * break, so the heartbeats show when another site disconnects and reconnects.
  */
 import type { Subscription } from '@nats-io/transport-node'
 import { listen } from '../nats/listen.ts'
@@ -8,12 +8,12 @@ import type { Site } from '../nats/site.ts'
 
 /** A heartbeat. */
 export interface Presence {
-  /** A new id for each start. */
+  /** A random id, regenerated each time the agent starts. */
   readonly instance: string
   readonly node_id: string
   readonly domain?: string
   readonly uptime_ms: number
-  /** Its lost connections to NATS: after each of them, the servers of other sites may have stopped to fetch from there. */
+  /** The agent's NATS disconnect count. After a disconnect, other sites may have stopped fetching from its site. */
   readonly breaks: number
   /** A digest over all keys, stamps and values: equal for equal buckets. */
   readonly sum: string
@@ -126,7 +126,7 @@ function parsePresence(text: string): Presence | undefined {
     if (!isValid) return undefined
     return { instance, node_id: node, uptime_ms: uptime, breaks, sum, ...(typeof domain === 'string' && { domain }) }
   } catch {
-    // Not the announcement of an agent: any client may publish to this subject.
+    // Not an agent heartbeat. Any client may publish to this subject.
     return undefined
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Compares the bucket with that of a peer, and publishes differing entries again. Normally the operations bring every write. There are differences only
- * if the log was too short, the sites cannot fetch from each other, or another program has written stamps.
+ * Compares the bucket with a peer's and republishes the entries that differ. The log normally delivers every write, so
+ * they differ only if log entries expired, the sites cannot fetch from each other, or another program wrote stamps.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import { type Differences, differencesOf, stillDiffering } from '../merge/comparison.ts'

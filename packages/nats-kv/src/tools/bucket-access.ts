@@ -1,4 +1,4 @@
-/** Reads and writes of users, as with any client of NATS. */
+/** Reads and writes a bucket as an ordinary NATS client would. */
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { JetStreamApiCodes, JetStreamApiError } from '@nats-io/jetstream'
 import { type Bucket, type KV, Kvm, type KvWatchEntry } from '@nats-io/kv'
@@ -24,14 +24,14 @@ export async function openBucket(connection: NatsConnection, name: string): Prom
 }
 
 /**
- * Yields the last entry of each key, including deletions, and then each write. Throws `NATS_KV_UNREACHABLE` when no server responds, and
- * `NATS_KV_BUCKET_MISSING` or `NATS_KV_BUCKET_REMADE` when the bucket was deleted or recreated.
+ * Yields the last entry of each key, including deletions, and then each write. Throws `NATS_KV_UNREACHABLE` if no
+ * server responds, and `NATS_KV_BUCKET_MISSING` or `NATS_KV_BUCKET_REMADE` if the bucket was deleted or recreated.
  */
 export async function* watchEntries(bucket: KV): AsyncGenerator<KvWatchEntry> {
   for await (const entry of read(bucket)) if (entry !== undefined) yield entry
 }
 
-/** Yields the last entry of each key, including deletions. Throws as `watchEntries`. */
+/** Yields the last entry of each key, including deletions. Throws the same errors as `watchEntries`. */
 export async function* entriesOf(bucket: KV): AsyncGenerator<KvWatchEntry> {
   for await (const entry of read(bucket)) {
     if (entry !== undefined) yield entry
@@ -39,7 +39,7 @@ export async function* entriesOf(bucket: KV): AsyncGenerator<KvWatchEntry> {
   }
 }
 
-/** The watch of the client loses messages when a connection breaks, and does not notice when the bucket is deleted. */
+/** Replaces the NATS client's `watch`, which loses messages on disconnect and does not detect bucket deletion. */
 async function* read(kv: KV): AsyncGenerator<KvWatchEntry | undefined> {
   const bucket = kv as Bucket
   const { js: client, jsm: manager, stream } = bucket
@@ -69,7 +69,7 @@ function missing(name: string, cause: unknown): NatsKvError {
   return new NatsKvError('NATS_KV_BUCKET_MISSING', `there is no bucket ${name}`, { cause })
 }
 
-/** Writes concurrently, but in order for each key. Returns the number of writes. Throws the error of the first write that failed. */
+/** Writes concurrently, preserving the order per key. Returns the number of writes, or throws the first error. */
 export async function writeAll(bucket: KV, writes: AsyncIterable<BucketWrite>): Promise<number> {
   const mutex = new KeyedMutex()
   const gate = new Gate(WRITES_AT_ONCE)
@@ -89,7 +89,7 @@ export async function writeAll(bucket: KV, writes: AsyncIterable<BucketWrite>): 
         leave()
       })
   }
-  // Taking all places waits for all writes.
+  // Acquire every slot to wait until all writes have finished.
   for (let i = 0; i < WRITES_AT_ONCE; i += 1) await gate.enter()
   if (failures.length > 0) throw failures[0]
   return count

@@ -45,7 +45,7 @@ const contentOf: Hold = (data) => ({
   shown: new TextDecoder().decode(data.subarray(0, SHOWN)),
 })
 
-/** Independent of the JSON format of the stored stamp. */
+/** Normalizes a stored stamp, so that the comparison ignores JSON formatting. */
 const stampOf: Hold = (data) => {
   const text = new TextDecoder().decode(data)
   try {

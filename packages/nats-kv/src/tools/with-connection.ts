@@ -3,7 +3,7 @@ import { isForbidden } from '../nats/nats-errors.ts'
 import { refused, unreachable } from '../nats/open-site.ts'
 import { whilePermitted } from '../nats/permissions.ts'
 
-/** Opens a connection for some work. Throws `NATS_KV_UNREACHABLE`, and `NATS_KV_FORBIDDEN` if a permission is missing. */
+/** Runs `work` on a temporary connection. Throws `NATS_KV_UNREACHABLE` or `NATS_KV_FORBIDDEN`. */
 export async function withConnection<Result>(
   options: NodeConnectionOptions,
   work: (connection: NatsConnection) => Promise<Result>,

@@ -1,4 +1,4 @@
-/** A write of a user to a bucket. Errors name the limit that was exceeded. */
+/** Performs a user write to a bucket. Size errors state the limit that was exceeded. */
 import { JetStreamApiError } from '@nats-io/jetstream'
 import type { Bucket, KV } from '@nats-io/kv'
 import { InvalidArgumentError, type NatsConnection } from '@nats-io/transport-node'
@@ -41,7 +41,7 @@ export async function write(bucket: KV, { key, value }: BucketWrite): Promise<nu
   }
 }
 
-/** Missing in the types of the client. */
+/** Returns a bucket's connection, which the NATS client's types do not expose. */
 export function connectionOf(bucket: KV): NatsConnection {
   return ((bucket as Bucket).js as unknown as { readonly nc: NatsConnection }).nc
 }

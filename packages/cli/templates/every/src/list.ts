@@ -1,7 +1,7 @@
 /** The shared document: its schema, and functions to read and change it. */
 import { defineSchema, type HandleOf, list, lww, struct, text } from 'joinery'
 
-/** The types decide how concurrent edits merge: a text keeps everything that is typed, and of a value the last write wins. */
+/** Types determine how concurrent edits merge: `text` keeps everyone's typing, and `lww` keeps the last write. */
 export const schema = defineSchema({
   title: text(),
   items: list(struct({ name: text(), done: lww<boolean>() })),

@@ -13,7 +13,7 @@ const client = createClient({
   tenant: 'my-app',
   nodeId: me,
   openSocket,
-  // Each user has an own copy, which also works without the server.
+  // Each user has a local copy, which also works offline.
   storage: sqliteStore({ path: `.joinery/${me}.sqlite` }),
 })
 const doc = client.open('list', schema)

@@ -1,6 +1,6 @@
 import { browserStorage, createClient, deviceId } from 'joinery/client/lazy'
 
-/** Keeps documents in this browser, even offline, and synchronizes them with the server of this page. */
+/** Stores documents in the browser for offline use, and syncs them with the server that hosts this page. */
 export const client = createClient({
   url: location.origin,
   tenant: 'my-app',

@@ -21,7 +21,7 @@ doc.onStatus(showStatus)
 client.onStatus(showStatus)
 showStatus()
 
-// Loads the copy in this browser, even without a connection.
+// Wait for the browser's local copy to load. This also works offline.
 await doc.ready
 for (const control of document.querySelectorAll('[disabled]')) control.removeAttribute('disabled')
 

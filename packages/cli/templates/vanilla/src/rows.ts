@@ -1,4 +1,4 @@
-/** Shows the items in the page. Rows are reused, so that the user can keep typing in one while others add and remove items. */
+/** Renders the items. Rows are reused, so that the user can keep typing while others add and remove items. */
 import type { LiveDoc } from 'joinery/client'
 import { bindText } from 'joinery/client/lazy'
 import { type Item, itemOf, itemsOf, removeItem, type schema } from './list.ts'

@@ -1,18 +1,18 @@
 /**
- * The journal of a file queue: one line per write, `crc32 SPACE json LF`, the JSON being an array of `[key, value]` or `[key]`.
+ * The file queue's journal: one line per write, `crc32 SPACE json LF`, with a JSON array of `[key, value]` or `[key]`.
  *
- * A write is one line and is flushed before the next begins, so a crash can damage the last line only: it was never
- * acknowledged and is cut off. Damage anywhere else is not from a crash and is reported, not skipped. After a compaction
- * and at closing, empty lines follow the last write, so that damage to it is not mistaken for a crash.
+ * Each line is flushed before the next, so a crash can damage only the last line, which was never acknowledged and is
+ * truncated. Damage elsewhere is reported as corruption. Empty writes are appended after compaction and on close, so
+ * that corruption of the last real write is not mistaken for a crash.
  */
 import { crc32 } from 'node:zlib'
 import { refuse } from '../../errors.ts'
 import type { QueueChange } from '../port.ts'
 
-/** First line of every journal, so that a file of something else is never cut or appended to. */
+/** The first line of every journal. It prevents truncating or appending to an unrelated file. */
 export const JOURNAL_HEADER = 'joinery-queue 1\n'
 
-/** One line, with its end. */
+/** Encodes one write as a journal line, including the newline. */
 export function encodeLine(changes: readonly QueueChange[]): Buffer {
   const json = Buffer.from(JSON.stringify(changes.map(([key, value]) => (value === undefined ? [key] : [key, value]))))
   return Buffer.concat([Buffer.from(`${checksum(json)} `), json, Buffer.from('\n')])
@@ -24,7 +24,7 @@ export interface Journal {
   readonly wholeBytes: number
 }
 
-/** Reads a journal. Throws `CLIENT_QUEUE_CORRUPT`, and `CLIENT_QUEUE_FOREIGN` for a file that is none. */
+/** Parses a journal. Throws `CLIENT_QUEUE_CORRUPT`, or `CLIENT_QUEUE_FOREIGN` if the file is not a journal. */
 export function readJournal(bytes: Buffer, path: string): Journal {
   const header = Buffer.from(JOURNAL_HEADER)
   const records = new Map<string, string>()

@@ -1,24 +1,22 @@
 /**
- * The lock of a file queue: one living process per directory, without the help of the operating system, which offers Node no
- * lock that ends with its process.
+ * Restricts a queue directory to one process. Node has no OS file lock that is released when its process dies.
  *
- * Locks are numbered files, `lock.1`, `lock.2`, and so on; the highest says who owns the queue. A lock is taken by creating the next number,
- * which `link` does for one process only and with its content in place, and only when the process named in the highest is
- * gone. The highest file is never deleted: were it, a process that had looked before could take a number that is free again
- * and own the queue beside another.
+ * Locks are numbered files (`lock.1`, `lock.2`, ...), and the highest names the owner. Once that owner is gone, a
+ * process acquires the lock by creating the next number with `link`, which is atomic and exclusive. The highest file is
+ * never deleted: otherwise a process with a stale listing could reuse a number and become a second owner.
  */
 import { linkSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { refuse } from '../../errors.ts'
 
-/** Attempts to take the next number while others take numbers, too. Each failure means that somebody else went ahead. */
+/** Maximum attempts to acquire the lock under contention. Each failure means that another process won the race. */
 const ATTEMPTS_MAX = 100
 
 interface Holder {
   readonly pid: number
   readonly host: string
-  /** When the process began, where the system tells: process ids are used again. */
+  /** The process start time, if available. Used to detect PID reuse. */
   readonly began: string
   released: boolean
 }
@@ -27,10 +25,10 @@ export interface FileLock {
   release(): void
 }
 
-/** Locks that this process holds: it must not take its own lock for a living stranger's, or a dead one's. */
+/** Directories locked by this process, so that it does not mistake its own lock for another process's. */
 const held = new Set<string>()
 
-/** Takes the lock of a directory. Throws `CLIENT_QUEUE_LOCKED` while its owner lives. */
+/** Acquires the lock on a directory. Throws `CLIENT_QUEUE_LOCKED` if a running process holds it. */
 export function lockDirectory(directory: string): FileLock {
   if (held.has(directory)) refuse('CLIENT_QUEUE_LOCKED', `${directory} is open in this process`)
   const me: Holder = { pid: process.pid, host: hostname(), began: beginOf(process.pid), released: false }
@@ -44,7 +42,7 @@ export function lockDirectory(directory: string): FileLock {
   return refuse('CLIENT_QUEUE_LOCKED', `${directory} is taken by others again and again`)
 }
 
-/** Whether anybody has ever owned the directory. */
+/** Returns whether the directory has ever been locked. */
 export function wasLocked(directory: string): boolean {
   return highest(directory) > 0
 }
@@ -76,7 +74,7 @@ function highest(directory: string): number {
   return Math.max(0, ...numbers(directory))
 }
 
-/** Creates a lock with its content, or answers false when the number is taken. */
+/** Atomically creates a lock file with its content. Returns false if that number already exists. */
 function create(directory: string, number: number, me: Holder): boolean {
   const draft = join(directory, `lock-draft.${me.pid}`)
   writeFileSync(draft, JSON.stringify(me), { mode: 0o600 })
@@ -103,12 +101,12 @@ function requireGone(directory: string, number: number): void {
   if (isAlive(holder)) refuse('CLIENT_QUEUE_LOCKED', `${directory} is open in process ${holder.pid}`)
 }
 
-/** Undefined for a lock that was replaced meanwhile, or that a crash of the system left incomplete. */
+/** Reads a lock file. Returns undefined if it has been removed, or was left incomplete by a system crash. */
 function readHolder(path: string): Holder | undefined {
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as Holder
   } catch (error) {
-    // Any other failure says nothing about the holder, who may be alive.
+    // Rethrow other errors: they do not prove that the holder is dead.
     if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw error
   }
@@ -118,15 +116,15 @@ function isAlive({ pid, began }: Holder): boolean {
   try {
     process.kill(pid, 0)
   } catch (error) {
-    // EPERM: it lives, under another user.
+    // EPERM means that the process exists but belongs to another user.
     if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false
   }
   const now = beginOf(pid)
-  // Only two known times that differ prove that the id now belongs to another process.
+  // Assume PID reuse only if both start times are known and differ.
   return began === '' || now === '' || began === now
 }
 
-/** The 22nd field of `/proc/PID/stat`: clock ticks from boot to the start of the process. Empty where there is none. */
+/** Returns a process's start time in ticks since boot (field 22 of `/proc/PID/stat`), or '' if unavailable. */
 function beginOf(pid: number): string {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
