@@ -6,38 +6,38 @@ import type { Caller } from '../types.ts'
 export interface Claim {
   readonly tenant: string | undefined
   readonly node: string | undefined
-  /** `auth` of the client SDK, or `X-API-Key`. */
+  /** The `auth` option of the client SDK, or the `X-API-Key` header. */
   readonly key: string | undefined
-  /** `Authorization: Bearer` of a request over HTTP. */
+  /** The token from the `Authorization: Bearer` header of an HTTP request. */
   readonly bearer?: string | undefined
 }
 
-/** The origin of a claim. */
+/** The connection on which a claim arrived. */
 export interface Sender {
   readonly remoteAddress: string | undefined
-  /** The HTTP request that carried it, without its body; for a WebSocket, the upgrade request. */
+  /** Returns the HTTP request that carried the claim, without its body; for a WebSocket, the upgrade request. */
   request(): Request
 }
 
-/** The identity that was verified. Without a node, the client may choose one. */
+/** A verified identity. If `node` is absent, the client may choose its own node id. */
 export type Admitted = Omit<Caller, 'node'> & Partial<Pick<Caller, 'node'>>
 
 export interface Access {
   /** Whether the server accepts unauthenticated clients. */
   isOpen(): boolean
-  /** Whether cookies can authenticate a client. Browsers attach them to requests from any page, so origins must be checked. */
+  /** Whether cookies can authenticate a client. If so, origins must be checked to block cross-site requests. */
   readonly cookies: boolean
-  /** Throws `HEADER_MISSING`, `UNAUTHENTICATED`, `FORBIDDEN`, `POLICY_UNAVAILABLE`. */
+  /** Verifies a claim. Throws `HEADER_MISSING`, `UNAUTHENTICATED`, `FORBIDDEN` or `POLICY_UNAVAILABLE`. */
   admit(claim: Claim, sender: Sender): Admitted | Promise<Admitted>
   /** Whether a client that was admitted with this key, or without one, would still be admitted. */
   admits(key: string | undefined): boolean
-  /** Calls back when that may have changed. Returns a function that stops it. */
+  /** Calls `onChange` when the result of `admits` may have changed. Returns a function that unsubscribes. */
   watch(onChange: () => void): () => void
 }
 
-/** The sender of an upgrade request. */
+/** Creates the `Sender` for a WebSocket upgrade request. */
 export function senderOf({ rawHeaders, url = '/', headers, socket }: IncomingMessage): Sender {
-  // Kept for as long as a session whose cookies count, so it refers to nothing else of the message.
+  // Cookie-authenticated sessions retain the result, so capture only the needed fields, not the whole message.
   const { host } = headers
   const isEncrypted = 'encrypted' in socket
   return {

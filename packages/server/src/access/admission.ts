@@ -1,25 +1,25 @@
 /**
- * A request is authenticated when its headers arrive, and may then wait for its body, the policy or a lock. Meanwhile its
- * key may be revoked, or its person signed out or erased. Whatever has waited calls `requireAdmitted` before it acts.
+ * A request is authenticated when its headers arrive, and may then wait for its body, the policy or a lock. Meanwhile
+ * its key may be revoked, or its user signed out or erased. So call `requireAdmitted` after each wait.
  */
 import { ServerError } from '../errors.ts'
 import type { Caller } from '../types.ts'
 
-/** By the identity of the caller, an object that applications see and that therefore has no member for this. */
+/** The revocation check of each caller. Not a property of `Caller`, because applications see that object. */
 const reviews = new WeakMap<Caller, () => string | undefined>()
 
-/** @param review returns why the caller is no longer admitted, or undefined while it is. */
+/** Registers a check that returns the reason why the caller's credential was revoked, or undefined. */
 export function keepUnderReview(caller: Caller, review: () => string | undefined): void {
   reviews.set(caller, review)
 }
 
-/** Throws `UNAUTHENTICATED` if the credential of a request was revoked since it began. Other callers always pass. */
+/** Throws `UNAUTHENTICATED` if the caller has a registered check and it reports a revoked credential. */
 export function requireAdmitted(caller: Caller): void {
   const reason = reviews.get(caller)?.()
   if (reason !== undefined) throw new ServerError('UNAUTHENTICATED', reason)
 }
 
-/** Passes on the chunks of a body, and its end, only while the caller is admitted. */
+/** Yields the chunks of a request body, checking for revocation before each chunk and at the end. */
 export async function* whileAdmitted(caller: Caller, chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   for await (const chunk of chunks) {
     requireAdmitted(caller)
@@ -28,7 +28,7 @@ export async function* whileAdmitted(caller: Caller, chunks: AsyncIterable<Uint8
   requireAdmitted(caller)
 }
 
-/** The same caller for work that must be completed once it has begun, even if it revokes the caller's own credential. */
+/** Copies a caller without its revocation check, for work that must finish even if it revokes that caller. */
 export function exemptFromReview(caller: Caller): Caller {
   return { ...caller }
 }

@@ -12,21 +12,24 @@ export interface Identity {
   readonly tenant: string
   /** The only `nodeId` that the client may use. Without it, the client chooses one. */
   readonly node?: string | undefined
-  /** Id of the person, the same on all of their devices. Grants name it as `user:ID`. Without it and `role`, the client acts for the whole tenant. */
+  /**
+   * The user's id, the same on all of their devices. Grants refer to it as `user:ID`. If both `user` and `role` are
+   * absent, the client acts for the whole tenant.
+   */
   readonly user?: string | undefined
-  /** Groups that the person belongs to. Grants name them as `group:NAME`. */
+  /** The groups that the user belongs to. Grants refer to them as `group:NAME`. */
   readonly groups?: readonly string[] | undefined
-  /** What the client may do in all documents of the tenant, beside what grants and rules allow. */
+  /** The client's role in all documents of the tenant, in addition to roles from grants and rules. */
   readonly role?: Role | undefined
 }
 
-/** The client is not signed in. */
+/** The values that `authenticate` may return for a client that is not signed in. */
 export type Stranger = null | undefined | false
 
 /**
- * Identifies the client, synchronously or not. Called for every HTTP request, and once per live connection with the upgrade request, which
- * carries the cookies of the page. Pages cannot set headers on a WebSocket, so tokens arrive in `claim.key`. If it throws, rejects or takes
- * longer than `policyMsMax`, the client is told to try again.
+ * Identifies the client; may be async. Called for every HTTP request, and once per WebSocket with the upgrade request,
+ * which carries the page's cookies. Pages cannot set headers on a WebSocket, so tokens arrive in `claim.key`. If the
+ * callback throws, rejects or takes longer than `policyMsMax`, the client gets a retryable error.
  */
 export type Authenticate = (request: Request, claim: Claim) => Identity | Stranger | Promise<Identity | Stranger>
 
@@ -64,7 +67,7 @@ export function accessByCallback(options: AuthenticatedAccessOptions): Access {
   }
 }
 
-/** Probably a claim that a token lacks. Releases accepted it, so it cannot be refused. */
+/** Detects `user: undefined`, probably from a missing token claim. Still accepted for backward compatibility. */
 const lacksItsUser = (identity: Identity): boolean =>
   'user' in identity && (identity.user ?? identity.role) === undefined
 

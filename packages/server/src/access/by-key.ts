@@ -5,7 +5,7 @@ import type { KeyRing, KeyScope } from '../keys.ts'
 import type { Access, Admitted, Claim } from './access.ts'
 
 export interface KeyAccessOptions {
-  /** Until there are keys, accept clients on this machine only. For servers that do not choose the address they listen on. */
+  /** Accept only local clients until a key exists. For servers that do not control their listening address. */
   readonly onlyLocal?: boolean
 }
 
@@ -47,7 +47,7 @@ function checked({ tenant, node, key }: Claim, keys: KeyRing): Admitted {
   }
 }
 
-/** What the limits of a key say of the client. Throws `FORBIDDEN` if the key belongs to another device. */
+/** Converts a key's scope to identity fields. Throws `FORBIDDEN` if the key belongs to another device. */
 function scoped(claimed: string | undefined, { node, role, documents }: KeyScope = {}): Partial<Admitted> {
   if (node !== undefined && claimed !== undefined && claimed !== node) {
     throw new ServerError('FORBIDDEN', `the API key belongs to node ${JSON.stringify(node)}`)

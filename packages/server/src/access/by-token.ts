@@ -1,4 +1,4 @@
-/** Authentication by tokens of people, beside the API keys in the store. */
+/** Authentication by user tokens (JWT), in addition to the API keys in the store. */
 import { isLoopbackHost } from '@joinery/http'
 import type { Logger } from 'pino'
 import { ServerError } from '../errors.ts'
@@ -17,7 +17,7 @@ export interface LoadTokensOptions {
   readonly nowMs: () => number
 }
 
-/** Throws `ServerStartError` if tokens cannot be checked as asked for. */
+/** Loads the token verifier. Throws `ServerStartError` if the options are invalid. */
 export async function loadTokens(options: TokenOptions, { logger, nowMs }: LoadTokensOptions): Promise<Tokens> {
   // Most servers check no tokens, and start faster without the library.
   const { openTokens } = await import('./tokens.ts')
@@ -33,7 +33,7 @@ export interface TokenAccessOptions extends Pick<TokenOptions, 'optional'> {
   readonly signOuts?: Pick<SignOuts, 'concerns' | 'recordToken'> | undefined
 }
 
-/** @param keys decides about every client that sends no token. */
+/** Authenticates clients by token. Clients that send no token are delegated to `keys`. */
 export function accessByToken(
   keys: Access,
   tokens: Tokens,
@@ -59,7 +59,7 @@ export function accessByToken(
         await signOuts?.recordToken?.(person)
         return person
       }
-      // Without keys, that would admit everybody.
+      // While no API keys exist, `keys.admit` would accept every client.
       if (keys.isOpen() && !optional) {
         throw new ServerError('UNAUTHENTICATED', credential ? NOT_A_TOKEN : 'a token or an API key is missing', {
           words: SIGN_IN,

@@ -1,4 +1,4 @@
-/** Checks the claims of a token whose signature is valid, and reads from them who the person is. */
+/** Validates the claims of a token whose signature is valid, and extracts the user's identity. */
 import { isUsableText } from '@joinery/http'
 import { type Role, roles } from '@joinery/sync'
 import type { JWTHeaderParameters, JWTPayload } from 'jose'
@@ -9,9 +9,9 @@ import { backdatedSecondsMax, clockToleranceSeconds, tokenLifeSecondsMax } from 
 import type { TokenOptions } from './token-options.ts'
 import { refusalFor, unexpectedClaim } from './token-refusal.ts'
 
-/** Ids of people and names of groups: as long as grants can name them. */
+/** The maximum length of user ids and group names, which matches the limit in grants. */
 const ID_BYTES_MAX = 255
-/** Names of tenants. */
+/** The maximum length of a tenant name. */
 export const nameBytesMax = 128
 
 /** Marks a logout token of OpenID Connect, whose `typ` is optional. */
@@ -19,7 +19,7 @@ const LOGOUT_EVENT = 'http://schemas.openid.net/event/backchannel-logout'
 
 export type Person = Admitted & DefaultRole & { readonly expiresAtMs: number }
 
-/** Refuses tokens that name a person who is not signed in. Services sign them with the same keys as the others. */
+/** Rejects logout, event and pending-session tokens, which issuers sign with the same keys as session tokens. */
 export function requireSession(claims: JWTPayload, { typ }: JWTHeaderParameters): void {
   if (/^(?:application\/)?(?:logout|secevent)\+jwt$/i.test(`${typ}`) || claimAt(claims.events, LOGOUT_EVENT)) {
     throw refusalFor('it reports a logout or another event, not a sign-in')
@@ -28,7 +28,7 @@ export function requireSession(claims: JWTPayload, { typ }: JWTHeaderParameters)
   if (claims.sts === 'pending') throw refusalFor('the sign-in is not complete ("sts" is "pending")')
 }
 
-/** Throws `UNAUTHENTICATED`. */
+/** Extracts the user's identity from the claims. Throws `UNAUTHENTICATED` if they are invalid. */
 export function personOf(claims: JWTPayload, options: TokenOptions, nowMs: number): Person {
   const { issuer, userClaim = 'sub', groupsClaim = 'groups' } = options
   const { backdatedSeconds = isEntra(issuer) ? backdatedSecondsMax : 0 } = options
@@ -62,7 +62,7 @@ export function hasGroupOverage(claims: JWTPayload, { groupsClaim = 'groups' }: 
   return isElsewhere || (groupsClaim === 'groups' && Boolean(claims.hasgroups))
 }
 
-/** The value at a name or a dotted path. Names may contain dots, so the longest name that exists is used. */
+/** Looks up a claim by name or dotted path. Names may contain dots, so the longest existing name wins. */
 function claimAt(claims: unknown, path: string): unknown {
   if (typeof claims !== 'object' || claims === null) return undefined
   for (let end = path.length; end > 0; end = path.lastIndexOf('.', end - 1)) {
@@ -75,8 +75,8 @@ function claimAt(claims: unknown, path: string): unknown {
 }
 
 /**
- * Access tokens of Cognito have `client_id` instead of `aud`, and session tokens of Clerk `azp`. Where there is an
- * `aud`, it alone counts: the same client may hold tokens that are meant for other servers.
+ * Cognito access tokens have `client_id` instead of `aud`, and Clerk session tokens have `azp`. If `aud` is present,
+ * only `aud` is checked, because the same client may hold tokens that are meant for other servers.
  */
 function requireAudience(claims: JWTPayload, { audience, otherAudiences = [] }: TokenOptions): void {
   const claim = ['aud', 'client_id', 'azp'].find((name) => claims[name] !== undefined) ?? 'aud'
@@ -100,15 +100,15 @@ function soleName(claim: string, found: unknown): unknown {
 }
 
 /**
- * Keycloak lists organizations by name, maps their names to their attributes, or does both in one list. The keys of
- * other objects are names of fields, which all tenants have in common.
+ * Returns the tenant names in one entry of a claim. Keycloak lists organizations as names, as a map from name to
+ * attributes, or both. The keys of any other object are field names, so they must not be used as tenant names.
  */
 function namesIn(claim: string, entry: unknown): unknown[] {
   const isMap = claim === 'organization' && typeof entry === 'object' && entry !== null
   return isMap && Object.values(entry).every((value) => typeof value === 'object') ? Object.keys(entry) : [entry]
 }
 
-/** Sign-in services put roles of their own into these claims, too. They are ignored. */
+/** Returns the Joinery role in the role claim, ignoring any other roles that the sign-in service puts there. */
 function roleOf(claims: JWTPayload, { roleClaim }: TokenOptions): Role | undefined {
   if (roleClaim === false) return undefined
   if (roleClaim === undefined) return roles.find((role) => role === claims.role)
@@ -125,7 +125,7 @@ function defaultRoleOf({ role: list }: JWTPayload, { roleClaim }: TokenOptions):
   return list.includes('owner') ? undefined : roles.filter((role) => list.includes(role)).at(-1)
 }
 
-/** Whether the default claim is a list that is ignored although it names a role of Joinery. */
+/** Whether the default `role` claim is a list that mixes Joinery roles with other names, and is thus ignored. */
 export function hasMixedRoles({ role: list }: JWTPayload, { roleClaim }: TokenOptions): boolean {
   if (roleClaim !== undefined || !Array.isArray(list)) return false
   return list.some((name) => roles.includes(name)) && !list.every((name) => roles.includes(name))

@@ -1,7 +1,7 @@
 /**
- * Tokens that were accepted while their date was still in the future. A sign-out revokes tokens by their date, and
- * would miss these. So each is recorded in the store before it is accepted, where every server finds it, also after a
- * restart. A record is needed only until the token's date has come or the token has expired.
+ * Tracks tokens that were accepted with an issue time in the future. A sign-out revokes tokens by issue time and would
+ * miss these. So each is recorded in the store before it is accepted, where every server finds it, even after a
+ * restart. A record is needed only until the issue time has passed or the token has expired.
  */
 import type { Store } from '@joinery/sync'
 
@@ -16,7 +16,7 @@ type Values = Pick<Store, 'values' | 'setValue'>
 export class FutureTokens {
   readonly #store: Values
   readonly #nowMs: () => number
-  /** The records that this server has written or found at its start, and until when each is needed. */
+  /** The expiry time of each record that this server has written or loaded at startup. */
   readonly #known = new Map<string, number>()
 
   constructor(store: Values, nowMs: () => number) {
@@ -24,12 +24,12 @@ export class FutureTokens {
     this.#nowMs = nowMs
   }
 
-  /** Finds the records of earlier runs, so that they are removed in time. */
+  /** Loads the records of earlier runs, so that they are eventually removed. */
   async load(): Promise<void> {
     for (const { name } of await this.#store.values(PREFIX)) this.#known.set(name, Number(name.split('/').at(-1)))
   }
 
-  /** Does nothing unless the token is dated in the future. @param person a hash without slashes. */
+  /** Records a token if its issue time is in the future. `person` must be a hash without slashes. */
   async record(person: string, issuedAtMs: number, expiresAtMs: number): Promise<void> {
     const untilMs = Math.min(issuedAtMs, expiresAtMs)
     const name = `${PREFIX}${person}/${issuedAtMs}/${untilMs}`
@@ -39,7 +39,7 @@ export class FutureTokens {
     await this.#removeOld()
   }
 
-  /** The dates of a person's tokens that any server has recorded. */
+  /** Returns the issue times of a user's tokens, as recorded by any server. */
   async datesOf(person: string): Promise<number[]> {
     return (await this.#store.values(`${PREFIX}${person}/`)).map(({ value }) => Number(value))
   }

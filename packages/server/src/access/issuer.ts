@@ -1,9 +1,9 @@
-/** Names of issuers, as sign-in services write them. */
+/** Compares issuer names, allowing for the spelling variants of sign-in services. */
 
-/** Entra ID writes this for the directory in the issuer of multi-tenant applications. */
+/** Entra ID's placeholder for the directory id in the issuer of a multi-tenant application. */
 const TENANT_PLACEHOLDER = '{tenantid}'
 
-/** Entra ID for workforces and for customers, in the public and the national clouds. */
+/** Matches the hosts of Entra ID (workforce and customer tenants) in the public and national clouds. */
 const entraHost =
   /^(?:login\.microsoftonline\.(?:com|us)|login\.partner\.microsoftonline\.cn|sts\.windows\.net|[\w-]+\.ciamlogin\.com)\//
 
@@ -20,7 +20,7 @@ export function isEntra(issuer: string): boolean {
   return entraHost.test(normalized(issuer))
 }
 
-/** @param tid the token's claim of that name, which replaces the placeholder of a multi-tenant issuer. */
+/** Compares two issuers. The token's `tid` claim replaces the placeholder in a multi-tenant issuer. */
 export function isIssuer(expected: string, found: unknown, tid?: unknown): boolean {
   if (typeof found !== 'string') return false
   const resolved = typeof tid === 'string' ? expected.split(TENANT_PLACEHOLDER).join(tid) : expected

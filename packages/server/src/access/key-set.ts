@@ -1,19 +1,19 @@
 /**
- * The public keys of a token issuer. They are fetched again now and then, and when a token names an unknown key. While
- * they cannot be fetched, the last ones stay valid for a day.
+ * Caches the public keys of a token issuer. The keys are refetched periodically, and when a token refers to an unknown
+ * key. If fetching fails, the cached keys stay valid for a day.
  */
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWK, type JWTVerifyGetKey } from 'jose'
 import { KeySetUnavailable, NoSigningKeys } from './key-source.ts'
 
-/** After this time the keys are fetched again, beside the work. */
+/** Keys older than this are refreshed in the background. */
 const FRESH_MS = 600_000
-/** The last keys stay valid for so long. */
+/** How long cached keys stay valid if they cannot be refreshed. */
 const KEPT_MS = 86_400_000
-/** Anybody can send a token with an unknown key, so the issuer is asked no more often than this. */
+/** The minimum time between fetches, because anybody can trigger one by sending a token with an unknown key. */
 const ASK_MS_MIN = 30_000
-/** The same while there are no keys at all, as when the issuer starts later than this server. */
+/** The minimum time between fetches while no keys are cached, as when the issuer starts after this server. */
 const FIRST_ASK_MS_MIN = 1_000
-/** `Retry-After` is obeyed up to this, because nobody may be able to sign in meanwhile. */
+/** The longest `Retry-After` that is honored, because all sign-ins may fail during the pause. */
 const PAUSE_MS_MAX = 60_000
 
 export interface KeySetOptions {
@@ -23,7 +23,7 @@ export interface KeySetOptions {
   readonly onFailure: (error: unknown, hasKeys: boolean) => void
 }
 
-/** There are no keys to check a token with. */
+/** Thrown when no keys are available to verify a token. */
 export class NoKeySet extends Error {
   override readonly name = 'NoKeySet'
 }
@@ -45,7 +45,7 @@ export class KeySet {
     this.#options = options
   }
 
-  /** Fetches the keys. Never rejects: failures are reported, and the last keys stay unless they were withdrawn. */
+  /** Fetches the keys. Never rejects: a failure is reported, and cached keys are kept unless they were withdrawn. */
   ask(): Promise<void> {
     if (this.#asking !== undefined) return this.#asking
     const { load, nowMs, onFailure } = this.#options
@@ -79,7 +79,7 @@ export class KeySet {
     }
   }
 
-  /** The issuer that may use a key, where the key set restricts it, as that of Entra ID does. */
+  /** Returns the issuer to which a key is restricted, if any. Entra ID's key set has such restrictions. */
   issuerOf(kid: string | undefined): string | undefined {
     const key: { readonly issuer?: unknown } | JWK | undefined = this.#loaded?.keys.find((one) => one.kid === kid)
     return key !== undefined && 'issuer' in key && typeof key.issuer === 'string' ? key.issuer : undefined

@@ -25,12 +25,12 @@ interface UnusableKey {
   readonly reason: string
 }
 
-/** The place does not have usable keys. Unlike an outage, this needs a change of the configuration. */
+/** The URL or file has no usable keys. Unlike an outage, this requires a configuration change. */
 export class WrongKeySet extends Error {
   override readonly name = 'WrongKeySet'
 }
 
-/** The place has a key set without a key that can verify a signature. So the issuer has withdrawn any earlier ones. */
+/** The key set has no key that can verify a signature, which means that any earlier keys were withdrawn. */
 export class NoSigningKeys extends WrongKeySet {}
 
 /** The key set has no keys at all. */
@@ -39,7 +39,7 @@ export class EmptyKeySet extends NoSigningKeys {}
 /** The service cannot be reached, or is overloaded. */
 export class KeySetUnavailable extends Error {
   override readonly name = 'KeySetUnavailable'
-  /** The pause that the service asked for. */
+  /** The delay that the service requested with `Retry-After`. */
   readonly retryAfterMs: number
 
   constructor(url: string, reason: string, retryAfterMs = 0) {
@@ -159,7 +159,7 @@ function certificateKeys(document: Readonly<Record<string, unknown>>, place: str
   const entries = Object.entries(document)
   const isCertificate = (value: unknown) => typeof value === 'string' && value.startsWith('-----BEGIN CERTIFICATE')
   const problem = 'is neither a JSON Web Key Set nor a discovery document'
-  // Also what remains of a map of certificates after the last one was removed.
+  // A certificate map is also an empty object once its last certificate is removed.
   if (entries.length === 0) throw new EmptyKeySet(`${shown(place)} ${problem}`)
   if (!entries.every(([, value]) => isCertificate(value))) throw wrong(place, problem)
   return entries.map(([kid, pem]) => {
@@ -190,7 +190,7 @@ function wrong(place: string, problem: string): WrongKeySet {
   return new WrongKeySet(`${shown(place)} ${problem}`)
 }
 
-/** A place without the parts of a URL that may contain secrets. */
+/** Formats a path or URL for logging, without the URL parts that may contain secrets. */
 function shown(place: string): string {
   if (!isUrl(place)) return place
   const { origin, pathname } = new URL(place)

@@ -1,23 +1,23 @@
 /**
- * A server holds keys, rules and sign-outs in memory, and other servers on its store may change them. So it accepts and
- * delivers changes only for a limited time after it has read them. Otherwise a server without its database would go on
- * through its peers, or serve a client first when the database returns.
+ * A server caches keys, rules and sign-outs, which other servers on the same store may change. So it accepts and
+ * delivers changes only for a limited time (the lease) after reading them. Otherwise it would use stale permissions
+ * while syncing through its peers during a database outage, or just after the database returns.
  *
- * A restore may fill the store of a running server for as long as that is empty. It writes the settings last, so the
- * first document that the server finds is served only after it has seen that no restore is under way.
+ * A backup may be restored into the empty store of a running server. The restore writes the settings last, so before
+ * the server serves its first document, it checks that no restore is in progress.
  */
 import { DamagedStoreError, type Page, type Store, StoreError } from '@joinery/sync'
 import { overriding } from '../damage/watched-store.ts'
 
-/** Longer than the time between two reads, so that a slow one does not interrupt anything. */
+/** Longer than the renewal interval, so that one slow renewal does not interrupt service. */
 const LEASE_MS = 5_000
 
 export interface AccessLeaseOptions {
-  /** Read one kind of setting each. */
+  /** Functions that each reload one kind of setting from the store. */
   readonly reads: readonly (() => Promise<void>)[]
-  /** Rejects while the store is being filled. */
+  /** Rejects while a restore into the store is in progress. */
   readonly requireFinished?: () => Promise<void>
-  /** Its clock is never set back. */
+  /** A monotonic clock. */
   readonly nowMs: () => number
 }
 
@@ -28,7 +28,7 @@ export class AccessLease {
   #confirmation: Promise<void> | undefined
   #isFilled = false
 
-  /** The settings must just have been read. */
+  /** The lease starts out valid, so create it immediately after reading the settings. */
   constructor(options: AccessLeaseOptions) {
     this.#options = options
     this.#untilMs = options.nowMs() + LEASE_MS
@@ -42,7 +42,7 @@ export class AccessLease {
   async renew(): Promise<void> {
     const { reads, requireFinished, nowMs } = this.#options
     const untilMs = nowMs() + LEASE_MS
-    // A part of the settings must not be taken for all of them.
+    // Do not load the partial settings of an unfinished restore.
     if (!this.#isFilled) await requireFinished?.().catch((error) => this.#fail(error))
     const results = await Promise.allSettled(reads.map((read) => read().catch((error) => this.#fail(error))))
     const failures = results.flatMap((result) => (result.status === 'rejected' ? [result.reason as unknown] : []))
@@ -51,19 +51,19 @@ export class AccessLease {
     if (failures.length > 0) throw outage ?? failures[0]
   }
 
-  /** Renews the lease if it has ended. Rejects with the `StoreError` that prevents this. */
+  /** Renews the lease if it has expired. Rejects with a `StoreError` if the store is unavailable. */
   async require(): Promise<void> {
-    // A read that is under way may have begun too long ago.
+    // Try twice: the first call may join a pending renewal that began too long ago.
     if (!this.isValid) await this.#renewOnce()
     if (!this.isValid) await this.#renewOnce()
   }
 
-  /** Whether the store is known to have documents, and all of its settings. */
+  /** Whether the store is known to contain documents and complete settings, so no restore can be in progress. */
   get isFilled(): boolean {
     return this.#isFilled
   }
 
-  /** Call it after a document was found. Rejects with `STORE_UNFINISHED`, or like `require`. */
+  /** Call after finding a document. Rejects with `STORE_UNFINISHED` during a restore, or as `require` does. */
   confirmFilled(): Promise<void> {
     this.#confirmation ??= this.renew()
       .catch(unlessReported)
@@ -91,15 +91,15 @@ export class AccessLease {
   }
 }
 
-/** A damaged setting is no reason to stop serving: it stays as it was. */
+/** A damaged setting is not an outage: the server keeps using the cached value. */
 const isOutage = (error: unknown): boolean => error instanceof StoreError && !(error instanceof DamagedStoreError)
 
-/** The regular renewal reports other failures than outages. */
+/** Rethrows only outages. Other failures are reported by the periodic renewal. */
 function unlessReported(error: unknown): void {
   if (isOutage(error)) throw error
 }
 
-/** A store whose documents are returned only under a valid lease. Renewing it first ends the sessions that are revoked. */
+/** Wraps a store so that reads return only under a valid lease. Renewing it closes revoked sessions first. */
 export function leasedStore(store: Store, lease: AccessLease): Store {
   const leased = <T>(result: T): T | Promise<T> => (lease.isValid ? result : lease.require().then(() => result))
   const found = <T>(result: T): T | Promise<T> =>

@@ -1,6 +1,6 @@
 /**
- * Tokens that were revoked before they expire: single ones, or all that a person had at a moment. Tokens expire within
- * a day, so each sign-out is forgotten soon after. The store has only hashes of whom it concerns.
+ * Revokes tokens before they expire: a single token, or all of a user's tokens up to a given time. Tokens expire within
+ * a day, so each sign-out is removed soon after that. The store holds only hashes of the affected users.
  */
 import { createHash } from 'node:crypto'
 import type { Principal, Store } from '@joinery/sync'
@@ -8,22 +8,22 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { FutureTokens } from './future-tokens.ts'
 import { tokenLifeMsMax } from './token-life.ts'
 
-/** Whom a sign-out concerns: a person, and one of their tokens where only that is taken back. */
+/** The target of a sign-out: a user and, if only one token is revoked, the id of that token. */
 export interface SignOut {
   readonly tenant: string
-  /** `user:ID`. */
+  /** The user, in the form `user:ID`. */
   readonly who: string
   readonly token?: string | undefined
 }
 
 export interface SignOuts {
-  /** Returns the time up to which tokens are revoked. By then the sign-out is durable, and open sessions have ended. */
+  /** Stores a sign-out durably and closes its sessions. Returns the time up to which tokens are revoked. */
   add(signOut: SignOut): Promise<number>
-  /** Whether a client is signed out. @param sinceMs when it was let in, which decides for clients without a token. */
+  /** Whether a client is signed out. Without a token, `sinceMs` (when it authenticated) is used as issue time. */
   concerns(principal: Omit<Principal, 'node'>, sinceMs: number): boolean
   /** Must resolve before a token is accepted, so that later sign-outs revoke it even if it is dated in the future. */
   recordToken?(principal: Omit<Principal, 'node'>): Promise<void>
-  /** Loads what other servers have added. Reads only one small value if there is nothing. */
+  /** Loads sign-outs added by other servers. Reads only one small value if nothing has changed. */
   refresh(): Promise<void>
   /** Calls back after each sign-out, until the returned function is called. */
   watch(onChange: () => void): () => void
@@ -37,16 +37,16 @@ export interface SignOutsOptions {
 
 const PREFIX = 'sign-out/'
 const CHANGED = 'sign-outs-changed'
-/** Signs out everybody. A backup has it in place of sign-outs that were lost. No hash is as short. */
+/** The entry that signs out all users. Backups use it to replace lost sign-outs. Cannot collide with a hash. */
 const ALL = 'all'
 const LOCK = 'sign-outs'
-/** A sign-out that is dated further ahead is from a wrong clock. Repeating it is the only way to let the person in. */
+/** A stored sign-out further in the future is from a wrong clock. A new one replaces it to end the lockout. */
 const SKEW_MS_MAX = 3_600_000
 
 class StoredSignOuts implements SignOuts {
   readonly #options: SignOutsOptions
   readonly #watchers = new Set<() => void>()
-  /** Read and written one after the other, so that a slow read does not undo a write. */
+  /** Serializes reads and writes, so that a slow read does not undo a write. */
   readonly #mutex = new KeyedMutex()
   readonly #futureTokens: FutureTokens
   #times: ReadonlyMap<string, number> = new Map()
@@ -74,7 +74,7 @@ class StoredSignOuts implements SignOuts {
     })
   }
 
-  /** Now, unless a server whose clock is ahead has stored a later time: an earlier one would make tokens valid again. */
+  /** Returns the current time, or a later one stored by a server with a fast clock, so tokens stay revoked. */
   async #timeFor(signOut: SignOut): Promise<number> {
     const { store, nowMs } = this.#options
     const storedMs = Number(await store.value(PREFIX + nameOf(signOut)))
@@ -82,7 +82,7 @@ class StoredSignOuts implements SignOuts {
     return storedMs > atMs && storedMs <= atMs + SKEW_MS_MAX ? storedMs : atMs
   }
 
-  /** A sign-out of a person also names each of their tokens that its time does not cover, by the token's date. */
+  /** Returns the entries to store: the sign-out itself and, for a user, one per token dated after `atMs`. */
   async #namesFor(signOut: SignOut, atMs: number): Promise<Set<string>> {
     const name = nameOf(signOut)
     const dates = signOut.token === undefined ? await this.#futureTokens.datesOf(name) : []
@@ -99,7 +99,7 @@ class StoredSignOuts implements SignOuts {
     if (issuedAtMs <= allMs && this.#options.nowMs() <= allMs + tokenLifeMsMax) return true
     const atMs = this.#times.get(nameOf({ tenant, who }))
     if (atMs === undefined) return false
-    // Tokens name whole seconds: one of the same second may be from before.
+    // `iat` has a resolution of one second, so a token from the same second may predate the sign-out.
     return issuedAtMs <= atMs || this.#times.has(nameOf({ tenant, who, token: issuedAtMs }))
   }
 
@@ -111,7 +111,7 @@ class StoredSignOuts implements SignOuts {
   refresh(): Promise<void> {
     const { store } = this.#options
     return this.#mutex.run(LOCK, async () => {
-      // Read before the others: a change in between is found the next time.
+      // Read the marker before the entries, so that a concurrent change is detected by the next refresh.
       const changed = await store.value(CHANGED)
       if (changed === this.#changed) return
       const values = await store.values(PREFIX)
@@ -125,7 +125,7 @@ class StoredSignOuts implements SignOuts {
     for (const onChange of [...this.#watchers]) onChange()
   }
 
-  /** All tokens from before such a time have ended. */
+  /** Removes sign-outs that are so old that all tokens they revoke have expired. */
   async #forgetOld(): Promise<void> {
     const { store, nowMs } = this.#options
     const oldMs = nowMs() - tokenLifeMsMax
@@ -148,7 +148,7 @@ class StoredSignOuts implements SignOuts {
   }
 }
 
-/** A token is named by its id, or by its date in milliseconds. */
+/** Returns the hash that identifies a sign-out. `token` is a token id, or an issue time in milliseconds. */
 function nameOf({
   tenant,
   who,

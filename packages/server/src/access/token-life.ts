@@ -1,10 +1,10 @@
-/** How long tokens of people may live. */
+/** Limits on the lifetime of user tokens. */
 
 export const tokenLifeSecondsMax = 86_400
 /** Clocks of this server and the issuer may differ by this much. */
 export const clockToleranceSeconds = 10
-/** An issuer may date `iat` back by this much. */
+/** The most by which an issuer may backdate `iat`. */
 export const backdatedSecondsMax = 300
 
-/** After this time, no token from before counts any more. */
+/** The longest time for which a token can be accepted, including clock tolerance. */
 export const tokenLifeMsMax: number = (tokenLifeSecondsMax + 2 * clockToleranceSeconds) * 1000

@@ -1,14 +1,14 @@
-/** Tells the operator about problems with the sign-in service. */
+/** Logs problems with the sign-in service. */
 import type { Logger } from 'pino'
 import { WrongKeySet } from './key-source.ts'
 
-/** Tokens and retries repeat a problem many times a second. */
+/** The minimum time between identical log messages. A problem can recur many times a second. */
 const REPEAT_MS_MIN = 60_000
 
 export interface TokenLog {
-  /** The keys could not be fetched. @param hasKeys whether earlier keys are still valid. */
+  /** Called when the keys cannot be fetched. `hasKeys` is true if cached keys are still valid. */
   readonly onFailure: (error: unknown, hasKeys: boolean) => void
-  /** Tokens work, but probably not as intended. @param message is one of a few fixed texts. */
+  /** Called when tokens work but are probably misconfigured. `message` is one of a few fixed strings. */
   readonly onWarning?: (message: string, details?: object) => void
 }
 

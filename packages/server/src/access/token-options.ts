@@ -10,9 +10,9 @@ export interface TokenOptions {
   readonly jwks?: string | URL | undefined
   /** The secret that tokens are signed with (HS256), instead of `jwks`: at least 32 bytes. */
   readonly secret?: string | Uint8Array | undefined
-  /** `iss` of the tokens. `{tenantid}` in it stands for the claim `tid`, as in multi-tenant applications of Entra ID. */
+  /** The required `iss` claim. `{tenantid}` stands for the `tid` claim, as in multi-tenant Entra ID apps. */
   readonly issuer: string
-  /** `aud` of the tokens. A token without `aud` must have it in `client_id` or `azp`. */
+  /** The required `aud` claim. A token without `aud` must have this value in `client_id` or `azp`. */
   readonly audience: string
   /** Audiences that are accepted as well, such as the client ids of an application's mobile versions. */
   readonly otherAudiences?: readonly string[] | undefined
@@ -30,11 +30,11 @@ export interface TokenOptions {
    * gives a role: use it if your tokens have a `role` that means something else.
    */
   readonly roleClaim?: string | false | undefined
-  /** How far the issuer dates `iat` back, from 0 to 300 seconds. Default: 300 for Entra ID, otherwise 0. */
+  /** How far the issuer backdates `iat`, from 0 to 300 seconds. Default: 300 for Entra ID, otherwise 0. */
   readonly backdatedSeconds?: number | undefined
   /**
-   * Also admits clients that send neither a token nor a key, until there are keys: they act for their whole tenant.
-   * For development on one machine.
+   * Also accepts clients that send neither a token nor a key, until the first API key is created. Such clients act for
+   * their whole tenant. Intended for local development.
    */
   readonly optional?: boolean | undefined
 }

@@ -1,4 +1,4 @@
-/** Why a token is refused. The reasons help whoever sets up the sign-in service, and reveal no configuration. */
+/** Errors for rejected tokens. The messages help to debug the sign-in setup but reveal no configuration. */
 import { errors } from 'jose'
 import { ServerError } from '../errors.ts'
 import { NoKeySet } from './key-set.ts'
@@ -9,12 +9,12 @@ export function refusalFor(reason: string, cause?: unknown): ServerError {
   return new ServerError('UNAUTHENTICATED', `the token was refused: ${reason}`, { words: SIGN_IN, cause })
 }
 
-/** The refusal of a claim that is missing or has another value than the configured one. */
+/** Returns the error for a claim that is missing or differs from the configured value. */
 export function unexpectedClaim(claim: string, found: unknown): ServerError {
   return refusalFor(claimReason(claim, found === undefined))
 }
 
-/** Converts the errors of a verification; returns others as they are. */
+/** Converts a token verification error to a `ServerError`. Returns other errors unchanged. */
 export function asRefusal(error: unknown): unknown {
   if (error instanceof NoKeySet) {
     return new ServerError('POLICY_UNAVAILABLE', 'tokens cannot be checked right now', { cause: error })
@@ -22,7 +22,7 @@ export function asRefusal(error: unknown): unknown {
   return error instanceof errors.JOSEError ? refusalFor(reasonOf(error), error) : error
 }
 
-/** The `nbf` of a correctly signed token, if the token was refused because that time has not come. */
+/** Returns the `nbf` of a correctly signed token that was rejected because it is not valid yet. */
 export function notYetValid(error: unknown): number | undefined {
   if (!(error instanceof errors.JWTClaimValidationFailed)) return undefined
   return error.claim === 'nbf' && error.reason === 'check_failed' ? error.payload.nbf : undefined

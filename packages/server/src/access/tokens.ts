@@ -1,4 +1,4 @@
-/** Tokens of people: JSON Web Tokens that the sign-in service of an application has signed. */
+/** Verifies user tokens: JSON Web Tokens signed by the application's sign-in service. */
 import { type JWTVerifyGetKey, type JWTVerifyResult, jwtVerify } from 'jose'
 import { ServerStartError } from '../start-error.ts'
 import {
@@ -18,16 +18,16 @@ import type { TokenLog } from './token-log.ts'
 import type { TokenOptions } from './token-options.ts'
 import { asRefusal, notYetValid, refusalFor } from './token-refusal.ts'
 
-/** Keys of a key set are public, so a token that is signed with one as a shared secret must never count. */
+/** The algorithms allowed with a key set. HMAC is excluded, since anybody could use a public key as its secret. */
 const ASYMMETRIC = ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519']
-/** As long as the hash, as RFC 7518 demands. */
+/** RFC 7518 requires the secret to be at least as long as the hash output. */
 const SECRET_BYTES_MIN = 32
 const TOLERANCE_MS = clockToleranceSeconds * 1000
 
 export interface Tokens {
-  /** The person that a token names. Throws `UNAUTHENTICATED`, or `POLICY_UNAVAILABLE` while there are no keys. */
+  /** Verifies a token and returns its user. Throws `UNAUTHENTICATED`, or `POLICY_UNAVAILABLE` without keys. */
   admit(token: string): Promise<Person>
-  /** Aborts a request for the keys, and makes no more. */
+  /** Aborts any pending key fetch and prevents further ones. */
   close(): void
 }
 
@@ -36,8 +36,8 @@ export interface TokensContext extends TokenLog {
 }
 
 /**
- * Throws `ServerStartError` if the options cannot work. A URL without keys is only reported: a service that is down
- * can look like a wrong address, and API keys work without it.
+ * Creates a token verifier. Throws `ServerStartError` if the options are invalid. A URL that yields no keys is only
+ * logged, because an outage can look like a wrong address, and API keys still work.
  */
 export async function openTokens(options: TokenOptions, context: TokensContext): Promise<Tokens> {
   requireUsable(options)
@@ -149,7 +149,7 @@ async function requireKeyFile(path: string): Promise<void> {
   try {
     await readKeys(path)
   } catch (error) {
-    // The key set reports these and tries again: a discovery document whose service is down, and unusable keys.
+    // Do not fail startup for an unreachable service or unusable keys: `KeySet` logs these and retries.
     if (!(error instanceof WrongKeySet)) return
     if (error instanceof NoSigningKeys && !(error instanceof EmptyKeySet)) return
     const advice = 'Give the URL or the file of the discovery document or the JSON Web Key Set of your sign-in service.'

@@ -1,4 +1,4 @@
-/** Keeps the lines of revocations that took effect while the audit log could not be written, until it can. */
+/** Queues the audit entries of revocations while the audit log is unwritable, and writes them later. */
 import { shownFailure } from '@joinery/http'
 import type { Logger } from 'pino'
 import type { AuditEntry, AuditLog } from './audit.ts'
@@ -31,7 +31,7 @@ export class AuditBacklog implements AuditLog {
     return this.#log.failure ?? this.#failure
   }
 
-  /** Waiting lines are written first, so the log keeps the order of the actions. */
+  /** Writes any queued entries first, so that the log preserves the order of the actions. */
   async record(entry: AuditEntry): Promise<string | undefined> {
     if (this.#failure !== undefined) await this.#flush()
     return this.#log.record(entry)
@@ -57,7 +57,7 @@ export class AuditBacklog implements AuditLog {
 
   #tryAgain(): void {
     this.#flush().catch(() => {
-      // `failure` reports it, and the timer tries again.
+      // The error is exposed through `failure`, and the timer retries.
     })
   }
 

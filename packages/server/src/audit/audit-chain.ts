@@ -1,6 +1,6 @@
 /**
- * The chain of an audit log. Each line has the SHA-256 of the one before, so a change breaks the chain behind it.
- * Whoever can write the file can also rebuild the rest of the chain: only a hash noted elsewhere reveals that.
+ * The hash chain of an audit log. Each line contains the SHA-256 of the previous line, so an edit breaks the chain.
+ * Anyone with write access can recompute the chain, which only a hash kept elsewhere can reveal.
  */
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
@@ -10,13 +10,13 @@ import { createGunzip } from 'node:zlib'
 
 /** The result of checking a file. */
 export interface AuditCheck {
-  /** How many lines are as they were written, from the first on. */
+  /** The number of intact lines at the start of the file. */
   readonly lines: number
-  /** The hash of the last of them. Whoever has noted it elsewhere can tell whether lines are missing at the end. */
+  /** The hash of the last intact line. Compare it with a copy kept elsewhere to detect truncation. */
   readonly last: string
-  /** Whether the line after them does not follow. */
+  /** Whether the intact lines are followed by a line that breaks the hash chain. */
   readonly isBroken: boolean
-  /** For a file that began with a rotation: the hash of the last line of the file before it. */
+  /** If the file was started by a log rotation, the hash of the last line of the previous file. */
   readonly follows?: string
 }
 

@@ -19,13 +19,13 @@ export interface AuditFileOptions {
 
 const LOCK = 'file'
 const NEWLINE = 10
-/** What every line begins with. */
+/** The prefix of every line. */
 const ENTRY_START = '{"time":"'
 const MODE = 0o600
-/** How often a log that has failed is tried again. */
+/** The retry interval after a failed write. */
 const RETRY_MS = 1_000
 
-/** Opens a file to append to, and creates it if necessary. Throws for a broken chain, and leaves the file as it is. */
+/** Opens or creates an audit file for appending. If its chain is broken, throws and leaves it unchanged. */
 export async function openAuditFile(options: AuditFileOptions): Promise<AuditFile> {
   const { path } = options
   const file = await open(path, 'a+', MODE)
@@ -76,7 +76,7 @@ class ChainedFile implements AuditFile {
         await this.#append(entry)
       } catch (error) {
         this.failure = error as Error
-        // A server that is not ready gets no requests, so none of them would find out that the log works again.
+        // Retry on a timer: an unready server gets no requests, so no other write would detect the recovery.
         this.#retry = setTimeout(() => this.#resume(), RETRY_MS).unref()
         throw error
       }
@@ -88,11 +88,11 @@ class ChainedFile implements AuditFile {
 
   #resume(): void {
     this.#write({ event: 'log resumed' }).catch(() => {
-      // `failure` reports it, and the next attempt is scheduled.
+      // The error is exposed through `failure`, and the next attempt is already scheduled.
     })
   }
 
-  /** The file is opened for each line, so that the line goes to whichever file has the name now. */
+  /** Appends an entry. Reopens the file each time, so that writes follow log rotation. */
   async #append(entry: object): Promise<void> {
     const { path, nowMs } = this.#options
     const file = await open(path, 'a+', MODE)
@@ -106,7 +106,7 @@ class ChainedFile implements AuditFile {
         JSON.stringify({ time, ...entry, ...(isFirst && previous !== BEGINNING && { rotated: true }), previous })
       let line = lineOf(end === 0)
       await appendLine(file, line, end)
-      // The file was truncated just before the line arrived, which makes it the first.
+      // A rotation truncated the file just before the write, so rewrite the entry as a first line.
       if (end > 0 && (await file.stat()).size === Buffer.byteLength(line) + 1) {
         line = lineOf(true)
         await file.truncate(0)
@@ -130,10 +130,10 @@ async function appendLine(file: FileHandle, line: string, end: number): Promise<
   }
 }
 
-/** Hidden, so that patterns for the rotated files do not match it. */
+/** The last hash is kept in a dotfile, so that glob patterns for rotated logs do not match it. */
 const lastHashPath = (path: string): string => join(dirname(path), `.${basename(path)}.last`)
 
-/** Lets the chain continue if the server starts with an empty file after a rotation. */
+/** Saves the last hash, so that the chain continues if the server starts with an empty file after rotation. */
 async function keepLastHash(path: string, hash: string): Promise<void> {
   await writeFile(lastHashPath(path), hash, { mode: MODE }).catch(() => {
     // The log itself is complete. At worst a new chain begins after a restart, which `joinery audit` reports.
@@ -148,7 +148,7 @@ async function readLastHash(path: string): Promise<string> {
   return /^[0-9a-f]{64}$/.test(text) ? text : BEGINNING
 }
 
-/** Where the last complete line ends. */
+/** Returns the byte offset just after the last complete line. */
 async function endOfLines(file: FileHandle): Promise<number> {
   const byte = Buffer.alloc(1)
   for (let { size: end } = await file.stat(); end > 0; end -= 1) {
@@ -158,7 +158,7 @@ async function endOfLines(file: FileHandle): Promise<number> {
   return 0
 }
 
-/** Whether the last line is followed by nothing, or by an entry that was cut short. Its action was never carried out. */
+/** Whether the bytes after `end` are empty or a partially written entry, whose action was never performed. */
 async function isUnfinishedEntry(file: FileHandle, end: number): Promise<boolean> {
   const { buffer, bytesRead } = await file.read(Buffer.alloc(ENTRY_START.length), 0, ENTRY_START.length, end)
   return ENTRY_START.startsWith(buffer.toString('latin1', 0, bytesRead))

@@ -1,4 +1,4 @@
-/** What is recorded about permissions. Nothing is granted before its line is durable. */
+/** Audit events for permission changes. Access is granted only after its audit entry is durable. */
 import type { Role } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import type { KeyRecord } from '../keys.ts'
@@ -8,10 +8,10 @@ import type { TenantRule } from '../permissions/tenant-rules.ts'
 import type { Invitation } from '../sharing.ts'
 import type { Caller } from '../types.ts'
 
-/** What a document records beside its first grant or invitation. */
+/** The fields common to grant and invitation events. */
 interface Shared {
   readonly document: string
-  /** Who became its owner by sharing it. */
+  /** The caller who became the document's owner by sharing it for the first time. */
   readonly owner?: string
 }
 
@@ -22,7 +22,7 @@ export type PermissionEvent =
       readonly invitation: Pick<Invitation, 'id' | 'role' | 'uses' | 'expiresAt'>
     })
   | { readonly event: 'invitation removed'; readonly document: string; readonly invitation: Pick<Invitation, 'id'> }
-  /** A device brought back a document whose roles may have been lost. It now has only these grants. */
+  /** A device re-uploaded a document whose roles may have been lost. The document now has only these grants. */
   | { readonly event: 'document closed'; readonly document: string; readonly grants: Grants }
   | { readonly event: 'rule'; readonly rule: TenantRule }
   | { readonly event: 'rule removed'; readonly rule: Pick<TenantRule, 'documents' | 'who'> }
@@ -40,18 +40,18 @@ export type PermissionEvent =
       readonly erased: Erased
       readonly damaged?: readonly string[]
     }
-  /** The action of an earlier line, which has this hash, ended with an error. */
+  /** A previously logged action failed. `line` is the hash of its entry. */
   | { readonly event: 'failed'; readonly action: string; readonly line?: string }
-  /** So many revocations took effect while the log could not be written, and are only in the log of the server. */
+  /** `count` revocations took effect while the audit log was unwritable, and appear only in the server log. */
   | { readonly event: 'lines lost'; readonly count: number }
 
-/** Who did it: a person, a key, or just a device. Absent for commands on the machine of the server. */
+/** The user, key or device that performed an action. Absent for commands run on the server's machine. */
 export type AuditedCaller = Pick<Caller, 'node' | 'subject' | 'key'>
 
 export type AuditEntry = PermissionEvent & {
   readonly tenant: string
   readonly by?: AuditedCaller
-  /** Of a line that was written late: when its action was carried out. RFC 3339. */
+  /** The time of the action (RFC 3339). Set only if the entry was written late. */
   readonly occurredAt?: string
 }
 
@@ -60,7 +60,7 @@ export interface AuditLog {
   record(entry: AuditEntry): Promise<string | undefined>
   /** Why entries cannot be recorded at present. While it is set, the server is not ready. */
   readonly failure?: Error | undefined
-  /** Keeps an entry that `record` has rejected, to record it later. The server adds this to the log that it is given. */
+  /** Queues an entry that `record` rejected, to write it later. The server adds this method to the given log. */
   defer?(entry: AuditEntry, cause: unknown): void
 }
 
@@ -81,7 +81,7 @@ export function auditUnavailable(cause: unknown): ServerError {
   return new ServerError('STORE_UNAVAILABLE', 'the audit log cannot be written', { cause, words: UNRECORDED })
 }
 
-/** Returns the hash of the line. Throws `STORE_UNAVAILABLE`. */
+/** Records an entry and returns its hash. Throws `STORE_UNAVAILABLE`. */
 async function record(audit: AuditLog | undefined, entry: AuditEntry): Promise<string | undefined> {
   try {
     return await audit?.record(entry)
@@ -90,7 +90,7 @@ async function record(audit: AuditLog | undefined, entry: AuditEntry): Promise<s
   }
 }
 
-/** Returns the hash of the line, or undefined if it will be written later. */
+/** Records an entry and returns its hash. If the write fails, queues the entry and returns undefined. */
 export async function recordOrDefer(audit: AuditLog | undefined, entry: AuditEntry): Promise<string | undefined> {
   try {
     return await audit?.record(entry)
@@ -106,14 +106,14 @@ export async function audited<A>(audit: AuditLog | undefined, entry: AuditEntry,
   return carryOut(audit, { entry, line: await record(audit, entry) }, action)
 }
 
-/** The same for an action that takes access away, which is carried out even if the log cannot be written. */
+/** Like `audited`, but for a revocation, which is performed even if the log cannot be written. */
 export async function auditedRevocation<A>(
   audit: AuditLog | undefined,
   entry: AuditEntry,
   action: () => Promise<A>,
 ): Promise<A> {
   const line = await recordOrDefer(audit, entry).catch(async (error: unknown) => {
-    // The log has no queue, so the caller is told that the line is missing.
+    // The log cannot queue the entry: revoke anyway, then report the logging failure to the caller.
     await action()
     throw error
   })
@@ -130,7 +130,7 @@ async function carryOut<A>(
   } catch (error) {
     const failed = { event: 'failed', action: entry.event, tenant: entry.tenant, ...(line && { line }) } as const
     await recordOrDefer(audit, failed).catch(() => {
-      // The caller needs the error of the action. The log reports its own through `failure`.
+      // Do not mask the action's error. The log exposes its own error through `failure`.
     })
     throw error
   }

@@ -3,8 +3,8 @@ import type { LogEntry, Store } from '@joinery/sync'
 import { compactionLogBytesMax } from '../documents/limits.ts'
 
 /**
- * Reads the log of one document, and remembers its entries up to a version. Later ones always come from the store, so
- * a reader still notices if the document was erased or deleted meanwhile. A page may be shorter than its limit.
+ * Returns a log reader for one document that caches entries up to version `upTo`. Later entries are always read from
+ * the store, so a concurrent erasure or deletion is still detected. A page may be shorter than its limit.
  */
 export function rememberedLog(store: Pick<Store, 'log'>, upTo: number): Store['log'] {
   const entries = new Map<number, LogEntry>()

@@ -6,14 +6,14 @@ import { compactionThreadBytesMin } from '../documents/limits.ts'
 import { EMPTY_BYTES, type ExistingDocument } from '../documents/loaded-document.ts'
 import { readSnapshotChain } from '../documents/snapshot-attributes.ts'
 
-/** Typical length of the arrival of one tag in the attributes of a snapshot, such as `[123,4567],`. */
+/** The typical encoded length of one arrival record in a snapshot's attributes, such as `[123,4567],`. */
 const ARRIVAL_LENGTH = 11
 
 export function shortenLog(loaded: ExistingDocument, snapshot: StoredSnapshot): ExistingDocument {
   const { head, doc, arrivals } = loaded
   const keptBytes = adopt(doc, snapshot)
   const bytes = EMPTY_BYTES + snapshot.bytes.length + (keptBytes ?? 0)
-  // The rest takes time in proportion to the document, so it waits until the changes are as large as that.
+  // The remaining steps are linear in the document size, so skip them until memory use has doubled.
   if (loaded.bytes < 2 * bytes) return loaded
   if (keptBytes === undefined) doc.compact()
   const isWorthPruning = keptBytes === undefined || arrivals.size > 2 * neededArrivals(loaded, snapshot)
@@ -25,7 +25,7 @@ function neededArrivals({ head }: ExistingDocument, { attributes, version }: Sto
   return attributes.length / ARRIVAL_LENGTH + head.version - version
 }
 
-/** A large document continues from the stored snapshot, because encoding its own would block the event loop. */
+/** Reuses the stored snapshot to trim a large document's log, since encoding one would block the event loop. */
 function adopt(doc: Doc, { bytes, attributes }: StoredSnapshot): number | undefined {
   const chain = bytes.length < compactionThreadBytesMin ? undefined : readSnapshotChain(attributes)
   return chain && trimLog(doc, bytes, chain)

@@ -8,14 +8,14 @@ import { writeSnapshotAttributes } from '../documents/snapshot-attributes.ts'
 
 export interface SnapshotJob {
   readonly head: DocumentHead
-  /** The snapshot that the store has now. */
+  /** The snapshot that is currently stored. */
   readonly stored: StoredSnapshot | undefined
   readonly version: number
-  /** A subject that the new snapshot must not name. */
+  /** An erased user or device that must not appear in the new snapshot. */
   readonly erased: string | undefined
 }
 
-/** Resolves to undefined if the log no longer leads to the version. */
+/** Builds the snapshot at `job.version`. Resolves to undefined if that version can no longer be rebuilt. */
 export async function snapshotAt(job: SnapshotJob, log: Store['log']): Promise<StoredSnapshot | undefined> {
   const { head, stored, version, erased } = job
   const inPages: Store['log'] = (key, { after, limit }) =>
@@ -24,7 +24,7 @@ export async function snapshotAt(job: SnapshotJob, log: Store['log']): Promise<S
   const past = await loader.at(head, version)
   if (past?.doc === undefined) return undefined
   if (erased !== undefined) past.arrivals.forget(erased)
-  // Each takes milliseconds where the document is large.
+  // Yield to the event loop between steps, because each takes milliseconds for a large document.
   await othersTurn()
   const attributes = writeSnapshotAttributes(past.doc, past.arrivals)
   await othersTurn()

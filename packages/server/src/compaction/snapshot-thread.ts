@@ -20,7 +20,7 @@ function inputBytes({ head, stored, version }: SnapshotJob): number {
   return (stored?.bytes.length ?? 0) + CHANGE_BYTES * (version - (stored?.version ?? head.compactedVersion))
 }
 
-/** Undefined if an application has bundled the server. Not written as a URL, which bundlers would take for an asset. */
+/** Returns the worker's path, or undefined in a bundle. Avoids `new URL()`, which bundlers treat as an asset. */
 function workerFile(): string | undefined {
   if (!import.meta.url?.startsWith('file:')) return undefined
   const file = join(dirname(fileURLToPath(import.meta.url)), 'compaction-worker.js')
@@ -29,7 +29,7 @@ function workerFile(): string | undefined {
 
 export class SnapshotThread {
   readonly #onWarning: OnWarning
-  /** Undefined if no thread can be used. */
+  /** The path of the worker script; undefined if no worker thread can be used. */
   #file: string | undefined
   #worker: Worker | undefined
   #onReply: ((message: WorkerMessage) => void) | undefined
@@ -40,7 +40,7 @@ export class SnapshotThread {
     this.#file = file
   }
 
-  /** Returns and throws the same as `snapshotAt`. One call at a time. */
+  /** Like `snapshotAt`, but runs large jobs in the worker thread. Must not be called concurrently. */
   async build(job: SnapshotJob, log: Store['log']): Promise<StoredSnapshot | undefined> {
     const reply = inputBytes(job) >= compactionThreadBytesMin ? await this.#run(job, log) : FAILED
     return reply.kind === 'done' ? reply.snapshot : snapshotAt(job, log)

@@ -1,4 +1,4 @@
-/** Asks the server that has the store open. */
+/** The client for the control socket of a running server. */
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import type { Readable } from 'node:stream'
@@ -20,28 +20,28 @@ import { type ControlAnswer, type ControlRequest, END_OF_ARCHIVE, type ReadReque
 export interface ControlClient {
   readonly keys: KeyAdmin
   readonly limits: LimitAdmin
-  /** As `countWebhooks` of its store; undefined if the server does not say. */
+  /** Runs `countWebhooks` on the server's store. Returns undefined if the server does not support it. */
   countWebhooks?(): Promise<ReadonlyMap<string, number> | undefined>
-  /** As `missingWrites` of its store; also undefined if the server does not say. */
+  /** Runs `missingWrites` on the server's store. Also returns undefined if the server does not support it. */
   missingWrites?(): Promise<number | undefined>
-  /** As `filesPlace` of its store. */
+  /** Returns the location of the server's file storage, as recorded in its store. */
   filesPlace(): Promise<string | undefined>
-  /** As `filesOwner` of its store; undefined if the server does not say. */
+  /** Runs `filesOwner` on the server's store. Returns undefined if the server does not support it. */
   filesOwner?(): Promise<FilesOwner | undefined>
-  /** As `listedFiles` of its store; none if the server does not know the request. */
+  /** Runs `listedFiles` on the server's store. Returns an empty list if the server does not support it. */
   listedFiles?(scope: Scope): Promise<readonly ListedFile[]>
-  /** As `expectedFiles` of its store; none if the server does not know the request. */
+  /** Runs `expectedFiles` on the server's store. Returns an empty list if the server does not support it. */
   expectedFiles?(scope: Scope): Promise<readonly ExpectedFile[]>
-  /** As `documentDeletions` of its store; none if the server does not know the request. */
+  /** Runs `documentDeletions` on the server's store. Returns an empty list if the server does not support it. */
   documentDeletions?(scope: Scope): Promise<readonly DocumentDeletion[]>
   /**
-   * The bytes of an archive, made while the server works. They end early when the server stops or fails, which the decoder
-   * of archives reports.
+   * Streams an archive from the running server. If the server stops or fails, the stream ends early, which the archive
+   * decoder reports as truncation.
    */
   read(options: ReadOptions): AsyncGenerator<Uint8Array, void, undefined>
-  /** Folds histories, until the command ends or aborts it. */
+  /** Compacts document histories. Stops early if `signal` is aborted or the calling process exits. */
   compact(options: Listening & { readonly scope: Scope; readonly keepVersions: number }): Promise<Folded>
-  /** As `verifyStore` of its store; undefined if the server does not know the request. */
+  /** Runs `verifyStore` on the server's store. Returns undefined if the server does not support it. */
   verify?(options: Omit<VerifyOptions, 'repair'> & { readonly repairs: boolean }): Promise<Verified | undefined>
 }
 
@@ -53,19 +53,19 @@ interface Listening<Progress = Folded> {
 export interface ReadOptions {
   readonly content: 'documents' | 'everything'
   readonly scope: Scope
-  /** The value of each document as JSON too. */
+  /** Whether to include each document's value as JSON as well. */
   readonly values: boolean
-  /** Leaves out what is damaged, and is called with it after the last byte. Without it damage ends the archive early. */
+  /** If set, damaged records are skipped and reported here at the end. Otherwise damage truncates the archive. */
   readonly onDamaged?: (record: DamagedRecord) => void
 }
 
-/** Sends a request. The answer begins with a line of JSON. */
+/** Sends a request and returns the response stream, which begins with a line of JSON. */
 type Ask = (path: string, request: ControlRequest) => Promise<Readable>
 
 const askByHttp: Ask = (path, { command, ...body }) =>
   askControl(path, { method: 'POST', path: `/${command}`, body, silenceMsMax: controlLimits.streamMsMax })
 
-/** Servers of earlier releases take a line of JSON. */
+/** The legacy protocol: older servers expect a line of JSON instead of an HTTP request. */
 const askByLine: Ask = async (path, request) => {
   const socket = connect(path)
   await once(socket, 'connect')
@@ -74,16 +74,16 @@ const askByLine: Ask = async (path, request) => {
   return socket
 }
 
-/** The server behind a socket; undefined when none answers there. */
+/** Connects to a server's control socket. Returns undefined if no server responds. */
 export async function connectControl(path: string): Promise<ControlClient | undefined> {
   for (const ask of [askByHttp, askByLine]) {
     const client = controlClient((request) => ask(path, request))
     try {
       await client.keys.list('')
-      // Servers that take lines do not know the request for files, and have none.
+      // Servers that use the legacy line protocol have no file storage and no `files` command.
       return ask === askByLine ? { ...client, filesPlace: async () => undefined } : client
     } catch {
-      // The next protocol is tried, and the caller reports that no server answers.
+      // Try the next protocol. If none works, the caller reports that no server responds.
     }
   }
   return undefined
@@ -112,7 +112,7 @@ function controlClient(begin: (request: ControlRequest) => Promise<Readable>): C
       if (item !== undefined) items.push(item)
     }
     await ask(request, { onProgress }).catch((error: unknown) => {
-      // Servers of earlier releases close the connection at once.
+      // Older servers do not support this command and close the connection immediately.
       if (hasBegun) throw error
     })
     return items
@@ -138,20 +138,20 @@ function controlClient(begin: (request: ControlRequest) => Promise<Readable>): C
       ask({ command: 'webhooks.count' }).then(
         (counts) => new Map(counts as [string, number][]),
         () => {
-          // Servers of earlier releases close the connection. The caller then warns without a number.
+          // Older servers close the connection on this command. The caller then warns without a count.
           return undefined
         },
       ),
     async missingWrites() {
       const steps = await ask({ command: 'missing-writes' }).catch(() => {
-        // Servers of earlier releases close the connection. They have logged the loss themselves.
+        // Older servers close the connection on this command. They have already logged the loss.
       })
       return typeof steps === 'number' ? steps : undefined
     },
     filesPlace: async () => ((await ask({ command: 'files' })) ?? undefined) as string | undefined,
     filesOwner: async () =>
       (await ask({ command: 'files.owner' }).catch(() => {
-        // Servers of earlier releases close the connection. The caller treats the owner as unknown.
+        // Older servers close the connection on this command. The caller treats the owner as unknown.
       })) as FilesOwner | undefined,
     listedFiles: (scope) => list({ command: 'files.listed', ...scope }),
     expectedFiles: (scope) => list({ command: 'files.expected', ...scope }),
@@ -165,7 +165,7 @@ function controlClient(begin: (request: ControlRequest) => Promise<Readable>): C
       }
       const asked = ask({ command: 'verify', ...scope, extracts, repairs }, { onProgress: listen, signal })
       return (await asked.catch((error: unknown) => {
-        // Servers of earlier releases close the connection at once.
+        // Older servers do not support this command and close the connection immediately.
         if (hasBegun || error instanceof DataError || error instanceof StoreError) throw error
       })) as Verified | undefined
     },
@@ -192,7 +192,7 @@ async function* readArchive(
     ? start(request)
     : start({ ...request, skipsDamaged: true }).catch((error: unknown) => {
         if (error instanceof DataError || error instanceof StoreError) throw error
-        // Servers of earlier releases close the connection. They have no checksums.
+        // Older servers have no checksums and reject `skipsDamaged`, so retry without it.
         return start(request)
       }))
   try {
@@ -208,7 +208,7 @@ async function* readArchive(
   }
 }
 
-/** Reads lines of progress until the answer comes. Throws what the server refused with. */
+/** Reads progress lines until the result arrives, and returns it. Throws if the server sends an error. */
 async function answerIn<Progress>(from: Incoming, onProgress?: Listening<Progress>['onProgress']): Promise<unknown> {
   for (;;) {
     const said = JSON.parse(await from.line(controlLimits.answerBytesMax)) as ControlAnswer

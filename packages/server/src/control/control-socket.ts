@@ -1,6 +1,6 @@
 /**
- * The control socket of a running server. One process owns an embedded store, so a command cannot open it while the server runs; it
- * asks the server instead, over a socket in the file system beside the store.
+ * The control socket of a running server. Only one process can open an embedded store, so while the server runs, CLI
+ * commands send their requests to it over a socket next to the store.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
@@ -39,22 +39,22 @@ export interface ControlOptions {
   readonly keys: KeyRing
   readonly store: Store
   readonly service: Pick<DocumentService, 'compact' | typeof DAMAGE>
-  /** Absent where the host limits no tenant. */
+  /** Absent if the host does not enforce tenant limits. */
   readonly tenantLimits?: LimitAdmin | undefined
   readonly logger: Logger
-  /** Milliseconds. */
+  /** Returns the current time in milliseconds. */
   readonly now: () => number
   readonly limits?: Partial<ControlLimits>
 }
 
-/** Answers commands on a socket. */
+/** Listens on the control socket at `path` and handles commands. */
 export function serveControl(path: string, options: ControlOptions): Promise<ControlSocket> {
   const limits = { ...controlLimits, ...options.limits }
   const context = { ...options, limits }
   return listenForControl(path, {
     ...limits,
     answer: (request, response) => void answer(response, requestIn(request, limits.requestBytesMax), context),
-    // Commands of earlier releases send a line of JSON instead of an HTTP request, and get the same answer.
+    // Older CLIs send a line of JSON instead of an HTTP request. They get the same response body.
     foreign: (socket, line) => void answer(socket, lineIn(line, limits.requestBytesMax), context),
   })
 }
@@ -62,7 +62,7 @@ export function serveControl(path: string, options: ControlOptions): Promise<Con
 type Context = ControlOptions & { readonly limits: ControlLimits }
 type Output = ServerResponse | Socket
 
-/** `POST /COMMAND`, with what it needs as JSON. */
+/** Parses a `POST /COMMAND` request, whose JSON body holds the arguments. */
 async function requestIn(request: IncomingMessage, bytesMax: number): Promise<ControlRequest> {
   const { url = '/' } = request
   return parseRequest({ ...JSON.parse(await readText(request, bytesMax)), command: url.slice(1) })
@@ -76,7 +76,7 @@ async function lineIn(line: Buffer, bytesMax: number): Promise<ControlRequest> {
 async function answer(output: Output, asked: Promise<ControlRequest>, context: Context): Promise<void> {
   const { limits, logger } = context
   output.on('error', () => {
-    // The command may end before it has read its response.
+    // The CLI process may exit before it has read the response.
   })
   try {
     const request = await asked
@@ -140,7 +140,7 @@ function isRefusal(error: unknown): error is DataError | StoreError {
   return error instanceof DataError || error instanceof StoreError
 }
 
-/** Sends the archive as fast as the command reads it. A failure after the first bytes truncates it. */
+/** Streams the archive with backpressure. A failure after the first bytes truncates the archive. */
 async function sendArchive(output: Output, request: ReadRequest, context: Context): Promise<void> {
   const { store, service, now, limits } = context
   const { content, values, skipsDamaged } = request
@@ -150,7 +150,7 @@ async function sendArchive(output: Output, request: ReadRequest, context: Contex
     service[DAMAGE]?.noticed(error)
   }
   const scope = scopeOf(request)
-  // Commands of earlier releases expect no progress before an archive.
+  // Older CLIs, which never set `skipsDamaged`, do not expect progress lines before an archive.
   await structureOf(store)?.checkFiles?.(() => skipsDamaged && keepAlive(output))
   const nowMs = now()
   const items = readStore(patient(store, now, limits.readTurnMsMax), {
@@ -172,7 +172,7 @@ async function sendArchive(output: Output, request: ReadRequest, context: Contex
       if (output.destroyed) return
     }
   } finally {
-    // The line of an error must not pass for a part of the archive.
+    // Terminate the archive even on failure, so that the error line is not mistaken for archive data.
     if (begun && skipsDamaged && !output.destroyed) output.write(Uint8Array.of(END_OF_ARCHIVE))
   }
   if (skipsDamaged) send(output, { answer: damaged })
@@ -219,7 +219,7 @@ async function sendList(
   send(output, { answer: {} })
 }
 
-/** Resolves when the output takes more, or is closed. */
+/** Resolves when the output has drained or closed. */
 function taken(output: Output): Promise<void> {
   return new Promise((resolve) => {
     const done = () => {
@@ -240,7 +240,7 @@ async function sendCompaction(output: Output, request: CompactRequest, { service
     scope: scopeOf(request),
     keepVersions: request.keepVersions,
     signal: stopping.signal,
-    // Progress is not buffered for a command that does not read it.
+    // Drop progress lines instead of buffering them if the client is not reading.
     onProgress: (progress) => void (output.writableNeedDrain || send(output, { progress })),
   })
   send(output, { answer: folded })

@@ -1,10 +1,10 @@
 import type { Readable } from 'node:stream'
 
-/** An answer: lines first, and then, for an archive, bytes. */
+/** Reads a control response: lines of JSON, optionally followed by the bytes of an archive. */
 export interface Incoming {
-  /** The next line without its end. Throws when it is longer than the bound or the connection ends before it does. */
+  /** Returns the next line without its newline. Throws if it exceeds `bytesMax` or the stream ends first. */
   line(bytesMax: number): Promise<string>
-  /** All that comes after the lines that were read, or up to a byte that ends it. */
+  /** Yields the remaining bytes, up to `endByte` if given. */
   rest(endByte?: number): AsyncGenerator<Uint8Array, void, undefined>
 }
 
@@ -13,7 +13,7 @@ const NEWLINE = 0x0a
 export function incoming(answer: Readable): Incoming {
   const chunks = answer.iterator({ destroyOnReturn: false }) as AsyncIterator<Uint8Array>
   let left: Uint8Array | undefined
-  /** What has come, or comes next. */
+  /** Returns the buffered remainder of the last chunk, or else reads the next chunk. */
   const next = async (): Promise<Uint8Array | undefined> => {
     const chunk = left
     left = undefined

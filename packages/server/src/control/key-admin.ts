@@ -1,6 +1,6 @@
 import type { KeyOptions, KeyRecord, KeyRing, NewKey } from '../keys.ts'
 
-/** Managing keys, here or over there. */
+/** Manages API keys, either directly in a store or through the control socket. */
 export interface KeyAdmin {
   create(options: KeyOptions): Promise<NewKey>
   list(tenant?: string): Promise<readonly KeyRecord[]>

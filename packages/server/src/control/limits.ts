@@ -1,20 +1,20 @@
-/** Bounds of the control socket. Whoever may write to it owns the store; they keep a mistake from costing the server. */
+/** Limits of the control socket. Its clients own the store, so these only guard against mistakes. */
 export const controlLimits = {
-  /** A request is a few names. */
+  /** The maximum request size. A request contains only a few names. */
   requestBytesMax: 32_768,
-  /** Every key of a store, listed. */
+  /** The maximum size of a response line; large enough to list all keys of a store. */
   answerBytesMax: 16_777_216,
-  /** A connection on which nothing is asked. */
+  /** How long a connection may stay open without sending a request. */
   requestMsMax: 5_000,
-  /** A reader that takes nothing of its archive, or a server that sends nothing of it. Longer than the slowest flush of a disk. */
+  /** The idle timeout of a response stream, on both ends. Longer than the slowest disk flush. */
   streamMsMax: 60_000,
-  /** Commands at a time. */
+  /** The maximum number of concurrent commands. */
   connectionsMax: 4,
-  /** How long a backup of a running server goes on reading before everybody else gets a turn. */
+  /** How long an online backup reads before it yields to the event loop. */
   readTurnMsMax: 5,
-  /** Documents that a backup of a running server reads ahead. Few, so that requests get their turn. */
+  /** How many documents an online backup reads ahead. Kept low so that requests are not delayed. */
   readAheadDocumentsMax: 4,
-  /** The same in bytes. */
+  /** How many bytes an online backup reads ahead. */
   readAheadBytesMax: 1_048_576,
 } as const
 

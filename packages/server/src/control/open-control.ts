@@ -4,9 +4,9 @@ import { shownFailure } from '@joinery/http'
 import { type ControlOptions, serveControl } from './control-socket.ts'
 
 /**
- * Without it, commands such as `joinery backup` only work while the server is stopped.
+ * Opens the control socket. Without one, commands such as `joinery backup` work only while the server is stopped.
  *
- * @param storePath of the store's file or directory; undefined for stores that have none
+ * @param storePath the path of the store's file or directory; undefined for stores that have none
  */
 export async function openControl(
   storePath: string | undefined,

@@ -2,8 +2,8 @@ import type { Store } from '@joinery/sync'
 import { othersTurn } from '../documents/others-turn.ts'
 
 /**
- * The store, asked for a few milliseconds at a time. An embedded store answers at once, and who asks it again and again would never
- * let go of the event loop: requests and sockets would wait for the end of a backup.
+ * Wraps a store so that calls yield to the event loop every `turnMsMax` ms. An embedded store resolves immediately, so
+ * a long series of reads, such as a backup, would otherwise block all requests and sockets.
  */
 export function patient(store: Store, now: () => number, turnMsMax: number): Store {
   let begunMs = now()

@@ -1,4 +1,4 @@
-/** What a command may ask of a running server over its control socket. */
+/** The requests that CLI commands send to a running server over its control socket. */
 import { roles } from '@joinery/sync'
 import { z } from 'zod'
 import { limitSettings } from '../http/schemas/quotas.ts'
@@ -10,33 +10,33 @@ export type KeysRequest =
   | { readonly command: 'keys.list'; readonly tenant?: string | undefined }
   | { readonly command: 'keys.revoke'; readonly id: string }
 
-/** All of the store, one tenant, or one document of it. */
+/** The scope of a request: the whole store, one tenant, or one document. */
 interface Part {
   readonly tenant?: string | undefined
   readonly id?: string | undefined
 }
 
-/** An archive of the store, or of a part of it. */
+/** Requests an archive of all or part of the store. */
 export interface ReadRequest extends Part {
   readonly command: 'read'
   readonly content: 'documents' | 'everything'
-  /** The value of each document as JSON too. */
+  /** Whether to include each document's value as JSON as well. */
   readonly values: boolean
-  /** Leaves out what is damaged. `END_OF_ARCHIVE` follows the archive, then a line that lists it, or an error. */
+  /** Skips damaged records. The archive is followed by `END_OF_ARCHIVE` and a line with their list or an error. */
   readonly skipsDamaged?: boolean | undefined
 }
 
 /** No archive contains this byte. */
 export const END_OF_ARCHIVE = 0
 
-/** To look for damage. Each finding is a line of progress. */
+/** Requests a check for damaged records. Each finding is sent as a progress line. */
 export interface VerifyRequest extends Part {
   readonly command: 'verify'
   readonly extracts: boolean
   readonly repairs: boolean
 }
 
-/** To fold histories. */
+/** Requests compaction of document histories. */
 export interface CompactRequest extends Part {
   readonly command: 'compact'
   readonly keepVersions: number
@@ -47,12 +47,12 @@ export type LimitsRequest =
   | (TenantChange & { readonly command: 'limits.set' })
   | { readonly command: 'limits.show'; readonly tenant: string }
 
-/** Where the server keeps files, and what its store knows about them. */
+/** Requests the location or the owner of the server's file storage. */
 export interface FilesRequest {
   readonly command: 'files' | 'files.owner'
 }
 
-/** The uploaded files, those that documents refer to, or the deletions that end files. Each is a line of progress. */
+/** Lists uploaded files, referenced files or document deletions. Each item is sent as a progress line. */
 export interface ExpectedFilesRequest extends Part {
   readonly command: 'files.listed' | 'files.expected' | 'files.deletions'
 }
@@ -67,7 +67,7 @@ export type ControlRequest =
   | VerifyRequest
   | FilesRequest
 
-/** Patterns of documents that a key can be limited to. */
+/** The maximum number of document patterns in the scope of a key. */
 const KEY_PATTERNS_MAX = 100
 
 const part = { tenant: z.string().optional(), id: z.string().optional() }
@@ -112,14 +112,14 @@ const schema: z.ZodType<ControlRequest> = z.union([
   z.strictObject({ command: z.literal('compact'), keepVersions: z.int().min(0), ...part }).refine(isPart),
 ])
 
-/** Throws when it is no request. */
+/** Validates a control request. Throws if it is malformed. */
 export function parseRequest(json: unknown): ControlRequest {
   return schema.parse(json)
 }
 
 /**
- * What is answered: a line of JSON. After the answer to `read` come the bytes of the archive, before that to `compact` lines of
- * progress.
+ * One JSON line of a response. The result of `read` is followed by the archive bytes, and the result of `compact` is
+ * preceded by progress lines.
  */
 export type ControlAnswer = { readonly answer: unknown } | { readonly progress: unknown } | { readonly error: Refusal }
 

@@ -1,6 +1,6 @@
 /**
- * Tells the servers on a shared store that a document is damaged, because one of them may have it in memory. As in
- * `values/announce.ts`, the notification is a commit of a document that no tenant can have.
+ * Notifies the servers on a shared store that a document is damaged, because one may have an intact copy in memory. As
+ * in `values/announce.ts`, the notification is a commit event for a reserved document key.
  */
 import { DamagedRecordError, type DocumentKey, type Store } from '@joinery/sync'
 
@@ -13,7 +13,7 @@ export async function announceDamage(store: Pick<Store, 'turn'>, { type, tenant,
   endTurn?.()
 }
 
-/** Calls back when another process has announced damage, until the returned function is called. */
+/** Calls `listener` when another process announces damage. Returns a function that unsubscribes. */
 export function onDamageAnnounced(store: Pick<Store, 'watch'>, listener: (error: DamagedRecordError) => void) {
   const unwatch = store.watch?.((event) => {
     if (event.type === 'commit' && isAnnouncement(event.key)) {

@@ -1,4 +1,4 @@
-/** Completes what is left of a damaged document with the copy of a device. */
+/** Restores the lost parts of a damaged document from a device's copy. */
 import { CoreError, openChange } from '@joinery/core'
 import { SessionRefusal } from '@joinery/sync'
 import type { Arrived } from '../documents/attributes.ts'
@@ -7,9 +7,9 @@ import { type RecoveryRules, recover } from '../documents/recovery.ts'
 import { applyReady, type Salvage } from './salvage.ts'
 
 /**
- * Merges a snapshot and the changes that were blocked, in place, and returns the dots that have arrived. Returns
- * undefined unless it or an earlier recovery has something of what is lost, and every intact change can be applied
- * after it: otherwise a repair would destroy what another device can still complete. Throws `SessionRefusal`.
+ * Merges a device's snapshot and the blocked changes into the document, and returns the new dots. Returns undefined if
+ * neither this snapshot nor an earlier recovery adds lost data, or if an intact change is still blocked: a repair would
+ * then discard changes that another device could still unblock. Throws `SessionRefusal`.
  */
 export function bringBack(
   { doc, arrivals, blocked, isRefilled }: Salvage,

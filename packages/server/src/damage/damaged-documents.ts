@@ -1,6 +1,6 @@
 /**
- * The damaged documents that this server has met. One whose content is all there is repaired at once. Any other stays
- * in the store as it is, and is not served, until a device brings back what is lost or an operator accepts the loss.
+ * Tracks the damaged documents that this server has found. If no content is lost, a document is repaired at once.
+ * Otherwise it is left unchanged and not served until a device resends the lost data or an operator accepts the loss.
  */
 import { type ActorId, isSnapshot } from '@joinery/core'
 import {
@@ -39,7 +39,7 @@ import { unlessDamaged } from './watched-store.ts'
 
 export interface DamagedDocumentsOptions
   extends Pick<ServiceContext, 'limits' | 'nowMs' | 'observer' | 'permissions' | 'webhooks' | 'quotas'> {
-  /** Not watched: what is read here is known to be damaged. */
+  /** The store without damage reporting, because the documents read here are already known to be damaged. */
   readonly store: Store
   readonly registry: DocumentRegistry
   readonly gate: Gate
@@ -53,31 +53,31 @@ interface Damage {
   readonly error: DamagedRecordError
   readonly key: DocumentKey
   readonly turn: RecoveryTurn
-  /** Kept until the store has its content. */
+  /** The in-memory copy of the document, kept until its content is stored. */
   copy?: LastCopy | undefined
   /** Whether an examination waits for the lock of the document, or is in progress. */
   isQueued?: boolean
-  /** Absent until the document was examined. */
+  /** The result of examining the document; absent until then. */
   found?: Found | undefined
 }
 
 interface Found {
   readonly atMs: number
   readonly head: DocumentHead | undefined
-  /** The last dot of each actor that the intact records have. */
+  /** The highest counter of each actor in the intact records. */
   readonly known: ReadonlyMap<string, number>
   readonly missing: ReadonlyMap<ActorId, number>
-  /** Then even a device that has everything may have no more than the intact records. */
+  /** Whether an earlier recovery may have replaced the lost data, so that no device may have anything to add. */
   readonly isRefilled: boolean
 }
 
-/** Damaged documents that are remembered. One that is forgotten is noticed again by the next read. */
+/** The maximum number of damaged documents tracked. An evicted one is detected again on the next read. */
 const DAMAGED_MAX = 10_000
 
-/** A document is read again after this time, in case the damage was not on the disk. */
+/** A damaged document is read again after this time, in case the read error was transient. */
 const EXAMINE_AGAIN_MS = 60_000
 
-/** The node that the log names for a repair without a device. */
+/** The node id recorded in the log for a repair that no device took part in. */
 export const REPAIR_NODE = 'repair'
 
 export class DamagedDocuments {
@@ -88,14 +88,14 @@ export class DamagedDocuments {
     this.#options = options
   }
 
-  /** Logs and counts damage that a read has met, examines its document in the background, and tells other servers. */
+  /** Logs and counts damage found by a read, examines the document in the background and notifies other servers. */
   noticed(error: DamagedRecordError): void {
     const { record } = error
     if (record.type === 'value' || record.type === 'receipt') this.#report(error)
     else this.#note(error, { tenant: record.tenant, id: record.id }, () => announceDamage(this.#options.store, record))
   }
 
-  /** Does the same for damage that other processes have met, until the returned function is called. */
+  /** Handles damage announced by other processes. Returns a function that unsubscribes. */
   watch(): () => void {
     return onDamageAnnounced(this.#options.store, (error) => {
       this.#note(error, { tenant: error.record.tenant ?? '', id: error.record.id })
@@ -112,7 +112,7 @@ export class DamagedDocuments {
     if (known === undefined) this.#report(error)
     else if (known.isQueued || (known.found !== undefined && !this.#isStale(known))) return
     const damage = known ?? this.#remember({ error, key, turn: new RecoveryTurn() })
-    // Now, because the request that has met the damage is about to drop the document from memory.
+    // Copy now, because the failing request is about to evict the document from memory.
     damage.copy ??= copyOf(this.#options.registry.peek(key))
     void this.#examineSoon(damage, announce)
   }
@@ -126,7 +126,7 @@ export class DamagedDocuments {
     return damage
   }
 
-  /** @param announce is called if this server cannot repair the document. */
+  /** Examines the document under its lock. Calls `announce` if this server cannot repair it. */
   async #examineSoon(damage: Damage, announce?: () => Promise<void>): Promise<void> {
     const { registry, onWarning } = this.#options
     const { key } = damage
@@ -171,36 +171,36 @@ export class DamagedDocuments {
     })
   }
 
-  /** The most that the store and this server's memory have of a document. The caller holds its lock. */
+  /** Rebuilds as much of a document as possible from the store and from memory. The caller holds its lock. */
   #bestOf(remains: Remains) {
     const { registry, store } = this.#options
     const damage = this.#damaged.get(nameOf(remains.key))
     const copy = copyOf(registry.peek(remains.key)) ?? damage?.copy
     if (damage !== undefined) damage.copy = copy
-    // Without the head, only the one owner of a store knows that nothing was written since.
+    // If the stored head is lost, the in-memory head is known to be current only if the store is not shared.
     const isLast = store.watch === undefined && copy !== undefined && copy.head.version >= remains.version
     const knownHead = isLast ? copy.head : undefined
     return { content: salvageWith(remains, copy), knownHead, knownVersion: copy?.head.version }
   }
 
-  /** Stores a copy that lacks later changes as the snapshot of its version. The log stays as it is. */
+  /** Saves an outdated in-memory copy as the snapshot of its version. The log is left unchanged. */
   async #saveCopy(damage: Damage, remains: Remains): Promise<void> {
     const { copy } = damage
     const { key, head } = remains
     if (copy !== undefined && isUsable(copy, remains)) {
-      // The store accepts no snapshot without a head, or in place of a newer one.
+      // The store rejects a snapshot if the head is missing or a newer snapshot exists.
       if (head === undefined || copy.head.version < head.snapshotVersion) return
       await this.#options.store.compact(key, copy.snapshot, head.compactedVersion)
     }
     damage.copy = undefined
   }
 
-  /** Runs a task if the document is still damaged, in the write turn of this server. */
+  /** Acquires the document's write turn, and runs `task` if the document is still damaged. */
   async #withRemains(key: DocumentKey, task: (remains: Remains) => Promise<void>): Promise<void> {
     const { store } = this.#options
     const endTurn = await store.turn?.(key)
     try {
-      // Only an import replaces a tombstone, and it would overwrite what another server commits meanwhile.
+      // Ignore damaged tombstones on a shared store: the repair is an import, which overwrites concurrent commits.
       const remains = await readRemains(store, key, store.watch === undefined)
       if (remains === undefined) this.#damaged.delete(nameOf(key))
       else await task(remains)
@@ -227,7 +227,7 @@ export class DamagedDocuments {
     return true
   }
 
-  /** Repairs a document with what is left of it. Returns whether it is intact then. */
+  /** Rebuilds a document from its intact records, giving up the rest. Resolves to true on success. */
   acceptLoss(key: DocumentKey): Promise<boolean> {
     return this.#options.registry.locked(key, async () => {
       let isIntact = true
@@ -239,8 +239,8 @@ export class DamagedDocuments {
   }
 
   /**
-   * What a session gets in place of a document that is known to be damaged; undefined for any other. The caller holds
-   * its lock. Throws `SessionRefusal` unless the device may have what is lost.
+   * Opens a placeholder for a document that is known to be damaged; returns undefined for other documents. The caller
+   * holds the document's lock. Throws `SessionRefusal` unless the device may have the lost data.
    */
   async open(caller: Caller, wanted: Pick<Subscribe, 'id' | 'from' | 'deflates'>): Promise<Opened | undefined> {
     const { permissions, registry, sessionLimits: limits, scheduler } = this.#options
@@ -252,7 +252,7 @@ export class DamagedDocuments {
     const permission = permissions.of(caller, key.id, head === undefined ? CLOSED : grantsOf(head))
     const reason = head && denial(permission, 'reader')
     if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
-    // Clients with an older version of the protocol cannot bring anything back.
+    // Clients that use an older protocol version cannot resend lost data.
     const mayRecover = wanted.deflates !== undefined && denial(permission, 'owner') === undefined
     if (!mayRecover || !mayHelp(wanted.from, damage, scheduler.nowMs())) {
       throw new SessionRefusal('unavailable', DAMAGED, { retryAfterMs: limits.retryAfterMs })
@@ -262,7 +262,7 @@ export class DamagedDocuments {
     return { document, ...UNKNOWN, isLacking: true }
   }
 
-  /** Another server may have repaired the document. */
+  /** Returns a document's damage, rechecking it if needed, because another server may have repaired it. */
   async #current(key: DocumentKey): Promise<Damage | undefined> {
     const damage = this.#damaged.get(nameOf(key))
     if (damage === undefined) return undefined
@@ -272,7 +272,7 @@ export class DamagedDocuments {
     return this.#damaged.get(nameOf(key))
   }
 
-  /** Repairs a document with the snapshot of a device, if that is enough. Throws `SessionRefusal`. */
+  /** Repairs a document from a device's snapshot, if that has the lost data. Throws `SessionRefusal`. */
   async #take(key: DocumentKey, submission: Submission): Promise<void> {
     const { gate, registry, permissions, limits, nowMs } = this.#options
     const { payload, principal } = submission
@@ -286,7 +286,7 @@ export class DamagedDocuments {
       const how = this.#bestOf(remains)
       const { content } = how
       if (content === undefined) return
-      // It contains changes of others, and the server has to trust the device about them.
+      // Require the owner role: the snapshot contains other users' changes, which the server cannot verify.
       const reason = denial(permissions.of(principal, key.id, head === undefined ? CLOSED : grantsOf(head)), 'owner')
       if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
       const type = head === undefined ? 'doc' : documentAttributes(head).type
@@ -298,7 +298,7 @@ export class DamagedDocuments {
   }
 }
 
-/** Whether a device may have what is lost. One that gives a position subscribes again with its version vector. */
+/** Whether a device may have the lost data. If it sent only a position, it resubscribes with a version vector. */
 function mayHelp(from: From, { found, turn }: Damage, nowMs: number): boolean {
   if (from.by === 'nothing' || found === undefined) return false
   if (found.head !== undefined && found.head.incarnation !== from.incarnation) return false

@@ -1,4 +1,4 @@
-/** The refusal of a request that needs damaged data, in a table of its own: released programs list all codes of `ServerErrorCode`. */
+/** Errors for damaged data. Separate from `ServerErrorCode`, which existing programs match exhaustively. */
 import { type RefusalClass, refusalClass } from '@joinery/http'
 
 export const damageErrors = {

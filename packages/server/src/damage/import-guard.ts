@@ -1,7 +1,7 @@
 /**
- * Keeps an import from putting kept versions and files under the grants of an older copy of their document. If the
- * archive has that copy, it arrives closed. If the store has it, they are withheld: running servers would not notice
- * that a document was closed without a change.
+ * Prevents an import from exposing kept versions and files under the outdated grants of an older document copy. If the
+ * older copy is in the archive, it is imported closed (without grants). If it is in the store, the versions and files
+ * are skipped, because running servers would not notice a document being closed without a commit.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { DocumentHead, DocumentKey, LogEntry, Store, StoredDocument } from '@joinery/sync'
@@ -13,10 +13,10 @@ import { CLOSED } from './repair.ts'
 import { lacksUnnamed } from './unnamed-documents.ts'
 import { unlessDamaged } from './watched-store.ts'
 
-/** `remains`: the store may have later versions or files. `unnamed`: it may have lost the document with its name. */
+/** `remains`: the store may have later versions or files. `unnamed`: it lost documents with unknown ids. */
 type Reason = 'remains' | 'unnamed'
 
-/** With a `Reason`, the archive has the older copy. `withheld`: the store has it. */
+/** A `Reason` means that the older copy is in the archive; `withheld` means that it is in the store. */
 type Verdict = 'unchanged' | Reason | 'withheld'
 
 interface ClosedDocument {
@@ -42,12 +42,12 @@ export class ImportGuard {
     return this.#closed
   }
 
-  /** The documents of which something was withheld. */
+  /** The documents for which a kept version or file was skipped. */
   get withheld(): readonly DocumentKey[] {
     return [...this.#withheld.values()]
   }
 
-  /** Call it for each document of the archive, before anything is written. */
+  /** Compares an archived document with the store. Call it for each document before anything is written. */
   async examine(copy: StoredDocument, present: DocumentHead | undefined): Promise<void> {
     let verdict: Verdict = 'unchanged'
     if (present === undefined && !copy.head.deleted) verdict = await this.#verdictOfMissing(copy)
@@ -56,15 +56,15 @@ export class ImportGuard {
   }
 
   /**
-   * Marks those of some documents that neither the archive nor the store has. Call it before their kept versions and
-   * files are written: the store may be served during an import, or after an interrupted one.
+   * Marks the grants as lost for each key that is in neither the archive nor the store. Call it before writing their
+   * kept versions and files: the store may be served during an import, or after an interrupted one.
    */
   markLeftOut(keys: readonly DocumentKey[]): Promise<void> {
     const leftOut = keys.filter((key) => !this.#verdicts.has(nameOf(key)))
     return markLostGrants(this.#store, leftOut)
   }
 
-  /** The document as it is to be stored. A closed one keeps no grants, so that reopening it brings none back. */
+  /** Returns the document to store. If it must be closed, its grants are dropped so reopening cannot restore them. */
   prepare(copy: StoredDocument): StoredDocument {
     const { head } = copy
     const reason = this.#verdicts.get(nameOf(head.key))
@@ -74,14 +74,14 @@ export class ImportGuard {
     return { ...copy, head: { ...head, attributes: writeDocumentAttributes(closed, listingOf(head)) } }
   }
 
-  /** Whether a kept version or file of a document has to stay out of the store. */
+  /** Whether the import must skip the kept versions and files of a document. */
   async withholds(key: DocumentKey): Promise<boolean> {
     const verdict = this.#verdicts.get(nameOf(key)) ?? (await this.#verdictWithoutCopy(key))
     if (verdict === 'withheld') this.#withheld.set(nameOf(key), key)
     return verdict === 'withheld'
   }
 
-  /** The archive has lost the grants. A marked document was closed when it came back, and a missing one will be. */
+  /** Handles a document missing from the archive. A stored copy is safe only if a lost-grants mark has closed it. */
   async #verdictWithoutCopy(key: DocumentKey): Promise<Verdict> {
     const isPresent = (await this.#store.head(key))?.deleted === false
     return isPresent && !(await hasLostGrants(this.#store, key)) ? 'withheld' : 'unchanged'
@@ -92,7 +92,7 @@ export class ImportGuard {
     return (await lacksUnnamed(this.#store, copy.head.key.tenant)) ? 'unnamed' : 'unchanged'
   }
 
-  /** Kept versions that are not later than the copy may be its own, from an interrupted import. */
+  /** Whether the store has data newer than the copy. Older kept versions may be from an interrupted import. */
   async #hasLaterRemains({ head, log }: StoredDocument): Promise<boolean> {
     if (await hasLostGrants(this.#store, head.key)) return true
     const shelf = await new Slots({ store: this.#store, nowMs: Date.now }).read(head.key)
@@ -101,10 +101,10 @@ export class ImportGuard {
     return shelf.damage.length > 0 || slotsOf(shelf, head).some(({ kept }) => isLater(kept))
   }
 
-  /** Whether the store's document is older than the copy, and has other grants. */
+  /** Whether the stored document is older than the archived copy and has different grants. */
   async #hasOutdatedGrants(present: DocumentHead, { head, log }: StoredDocument): Promise<boolean> {
     if (present.deleted || present.incarnation !== head.incarnation) return false
-    // Stores of nodes and catalogs have attributes of their own.
+    // Node and catalog stores use another attribute format, so look for grants before parsing.
     const hasGrants = [present, head].some(({ attributes }) => attributes.includes('"access":{'))
     if (!hasGrants || isDeepStrictEqual(grantsOf(present), grantsOf(head))) return false
     const last = await unlessDamaged(this.#store.log(present.key, { after: present.version - 1, limit: 1 }))

@@ -8,7 +8,7 @@ import { type Salvage, salvage } from './salvage.ts'
 
 export interface LastCopy {
   readonly head: DocumentHead
-  /** It also contains a write that was in progress. So it is used only if the stored records are not enough. */
+  /** May include an uncommitted write, so it is used only if the stored records are insufficient. */
   readonly snapshot: StoredSnapshot
 }
 
@@ -20,7 +20,7 @@ export function copyOf(loaded: LoadedDocument | undefined): LastCopy | undefined
   return { head, snapshot: { version: head.version, incarnation: head.incarnation, bytes: doc.snapshot(), attributes } }
 }
 
-/** Whether a copy is of this state of the document or an earlier one, and has more than the stored snapshot. */
+/** Whether a copy belongs to the document's current history and is newer than the stored snapshot. */
 export function isUsable({ head: copied }: LastCopy, { head, tombstone, snapshot }: Remains): boolean {
   if (copied.version <= Math.max(tombstone?.version ?? 0, snapshot?.version ?? 0)) return false
   if (head === undefined) return true
@@ -28,7 +28,7 @@ export function isUsable({ head: copied }: LastCopy, { head, tombstone, snapshot
   return !head.deleted && head.incarnation === copied.incarnation && copied.version <= head.version && hasSameLoss
 }
 
-/** The document from its stored records if they are enough, or else from the copy and the intact changes after it. */
+/** Rebuilds a document from its stored records or, if they are incomplete, from the copy plus later changes. */
 export function salvageWith(remains: Remains, copy: LastCopy | undefined): Salvage | undefined {
   const stored = salvage(remains)
   if (copy === undefined || !isUsable(copy, remains)) return stored

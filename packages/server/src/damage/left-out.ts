@@ -1,6 +1,6 @@
 /**
- * What a backup of a damaged store says about the data it leaves out. Both the list and the replacements for lost
- * settings are ordinary values, so the archive keeps its format and every release restores the replacements.
+ * Records which data a backup of a damaged store omits. The list and the replacements for lost settings are ordinary
+ * values, so the archive format is unchanged and every release restores the replacements.
  */
 import { compareUtf8 } from '@joinery/core'
 import type { StoreItem } from '@joinery/storage/archive'
@@ -13,19 +13,19 @@ import { unnamedMarksOf } from './unnamed-documents.ts'
 /** The name of the value that holds a `LeftOut` as JSON. */
 export const leftOutValue = 'left-out-of-backup'
 
-/** The damage that was met while a store was read. */
+/** The damage found while reading a store. */
 export interface Damage {
   readonly records: readonly DamagedRecord[]
   /** Describes damage to the store's own files, which may hide the loss of any record. */
   readonly store?: string | undefined
-  /** Despite that damage, it is proved that no older version of a record has come back. Absent if only writes are missing. */
+  /** True if the file damage provably exposed no outdated record. Absent if only writes are missing. */
   readonly isCurrent?: boolean
 }
 
 export interface LeftOut extends Damage, Withdrawn {
   /** Tenants that got an empty list of rules. */
   readonly closedTenants: readonly string[]
-  /** No key is left, and a revoked one keeps keys required. */
+  /** All API keys were lost. A revoked placeholder key was added so that authentication stays required. */
   readonly hasNoKeys: boolean
   /** All tokens issued before the backup are revoked. */
   readonly isSignedOut: boolean
@@ -36,11 +36,11 @@ const KEY = 'key/'
 const SIGN_OUT = 'sign-out/'
 const NO_KEY = '0'.repeat(16)
 
-/** Names that say what was lost. Any other name may itself be damaged, and may have been that of any setting. */
+/** Known value names. Any other name may itself be corrupted, so the lost value could be any setting. */
 const PLAUSIBLE_NAME =
   /^(key\/|limits\/|sign-out\/|future-token\/|lost-grants\/|own\/|(keys|rules|limits|sign-outs)-changed$)/
 
-/** The items of a whole store; unchanged unless `damage` has any when they end. */
+/** Yields all items of a store. If `damage` is non-empty at the end, adds a report and replaces lost settings. */
 export async function* withLeftOut(
   items: AsyncIterable<StoreItem>,
   damage: Damage,
@@ -64,12 +64,12 @@ export async function* withLeftOut(
 
 interface Context {
   readonly damage: Damage
-  /** Those that have documents. */
+  /** The tenants that have documents. */
   readonly tenants: ReadonlySet<string>
   readonly nowMs: number
 }
 
-/** Without rules a tenant is open, without keys the server is, and without a sign-out its tokens work again. */
+/** Replaces lost rules, keys and sign-outs with restrictive ones, because their absence would grant access. */
 export function replaceLostSettings(
   values: Map<string, string>,
   { damage, tenants, nowMs }: Context,
@@ -80,7 +80,7 @@ export function replaceLostSettings(
   const unknown = lost.filter((name) => !isPlausible(name))
   const isUncertain = damage.store !== undefined || unknown.length > 0
   const under = (prefix: string, names: Iterable<string>) => [...names].filter((name) => name.startsWith(prefix))
-  // A marker is written after each change. Its absence proves that there were no such settings, unless it may be lost too.
+  // Each change writes a marker, so its absence proves that no such settings existed, unless it may be lost too.
   const isUnused = (prefix: string, marker: string) =>
     damage.store === undefined &&
     unknown.length === 1 &&

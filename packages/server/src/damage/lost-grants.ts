@@ -1,6 +1,6 @@
 /**
- * Marks for the documents that a backup has left out. Their grants are lost, and their files may be later than the copy
- * that a device brings back. A mark is an ordinary value, so that later backups keep it. It counts while the document is missing.
+ * Marks for the documents that a backup omitted. Their grants are lost, and their files may be newer than the copy that
+ * a device re-uploads. A mark is an ordinary value, so later backups keep it. It applies while the document is missing.
  */
 import { createHash } from 'node:crypto'
 import { type DamagedRecord, DamagedRecordError, type DocumentKey, type Store } from '@joinery/sync'
@@ -8,7 +8,7 @@ import { isCompanionTenant } from '@joinery/sync/internal'
 import { unlessDamaged } from './watched-store.ts'
 
 export const LOST_GRANTS = 'lost-grants/'
-/** A mark counts only by being there. */
+/** The value of a mark. Only its presence matters. */
 export const MARKED = 'lost'
 
 export const markOf = ({ tenant, id }: DocumentKey): string =>
@@ -17,14 +17,14 @@ export const markOf = ({ tenant, id }: DocumentKey): string =>
     .update(JSON.stringify([tenant, id]))
     .digest('base64url')
 
-/** The documents among damaged records. */
+/** Returns the keys of the documents that the damaged records belong to. */
 export function documentsAmong(records: readonly DamagedRecord[]): DocumentKey[] {
   return records.flatMap(({ type, tenant, id }) =>
     type === 'value' || type === 'receipt' || isCompanionTenant(tenant) ? [] : [{ tenant, id }],
   )
 }
 
-/** Marks those of some documents that a store lacks. */
+/** Writes a lost-grants mark for each of the given documents that is missing from the store. */
 export async function markLostGrants(store: Store, keys: Iterable<DocumentKey>): Promise<void> {
   for (const key of keys)
     if ((await unlessDamaged(store.head(key))) === undefined) await store.setValue(markOf(key), MARKED)

@@ -1,9 +1,9 @@
 /**
- * Notices rules, keys and sign-outs whose whole row is gone.
- * Each has a witness, a value that is written after it and removed before it, and so proves that it must be there.
+ * Detects rules, keys and sign-outs whose whole row is missing. Each has a witness: a value that is written after the
+ * setting and removed before it, and so proves that the setting must exist.
  *
- * Earlier releases know no witnesses. They never remove rules or keys, and remove a sign-out only when it has expired.
- * What they and the commands write gets its witness when a server reads it.
+ * Earlier releases write no witnesses. They never remove rules or keys, and remove a sign-out only after it expires.
+ * Settings written by those releases or by the CLI get a witness when a server reads them.
  */
 import { structureOf } from '@joinery/storage/internal'
 import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store } from '@joinery/sync'
@@ -15,18 +15,18 @@ const WITNESS = `${ownValuePrefix}witness/`
 /** The clocks of servers may differ by this much. */
 const SKEW_MS = 300_000
 
-/** A store in memory cannot. */
+/** False for an in-memory store. */
 const canLoseRows = (store: Store): boolean => store.watch !== undefined || structureOf(store) !== undefined
 
 const isGuarded = (name: string): boolean => GUARDED.some((prefix) => name.startsWith(prefix))
 
-/** The witness of a sign-out has its time. */
+/** Returns the witness value for a setting. For a sign-out, this is its timestamp. */
 const witnessOf = ({ name, value }: HostValue): string => (name.startsWith(SIGN_OUT) ? value : 'present')
 
 const mustExist = ({ name, value }: HostValue, nowMs: number): boolean =>
   !name.startsWith(SIGN_OUT) || Number(value) > nowMs - tokenLifeMsMax + SKEW_MS
 
-/** By the names of their settings. A damaged witness is written again. */
+/** Returns the witnesses under the names of their settings. Skips damaged ones, which are rewritten later. */
 async function readWitnesses(store: Store, prefix: string): Promise<HostValue[]> {
   if (prefix !== '' && !isGuarded(prefix)) return []
   const found = await store.values(WITNESS + prefix, () => {})
@@ -35,7 +35,7 @@ async function readWitnesses(store: Store, prefix: string): Promise<HostValue[]>
 
 const missing = (id: string) => new DamagedRecordError({ type: 'value', id })
 
-/** A store in which a missing setting reads as a damaged one. Witnesses are read first, because they are written last. */
+/** Wraps a store to report missing settings as damaged. Witnesses are read first, as they are written last. */
 export function withMissingSettings(store: Store, nowMs: () => number): Store {
   if (!canLoseRows(store)) return store
   return overriding(store, {
@@ -71,7 +71,7 @@ const fail: OnDamaged = (error) => {
   throw error
 }
 
-/** Writes the witnesses that intact settings under a prefix lack, and removes those of expired sign-outs. */
+/** Writes missing witnesses for the intact settings under a prefix, and removes those of expired sign-outs. */
 export async function updateWitnesses(
   store: Store,
   { prefix, settings }: { readonly prefix: string; readonly settings: readonly HostValue[] },

@@ -1,4 +1,4 @@
-/** Acknowledged writes that a store lacks as a whole, so that no damaged record shows them. */
+/** Reports acknowledged writes that were lost entirely, leaving no damaged record in the store. */
 import type { Store } from '@joinery/sync'
 import { missingStepsValue } from '@joinery/sync/internal'
 import type { Logger } from 'pino'
@@ -21,12 +21,12 @@ export async function missingWrites(store: Store): Promise<number | undefined> {
   return isAccepted ? undefined : missingSteps
 }
 
-/** A copy lacks the same writes, and says so from its next opening on, until the loss is accepted there. */
+/** Passes the missing-write count to a copy, which reports it when next opened, until the loss is accepted. */
 export async function carryMissingWrites(source: Store, copy: Store): Promise<void> {
   await copy.setValue(missingStepsValue, (await missingWrites(source))?.toString())
 }
 
-/** What a backup says about missing writes: like damage to the store's own files, they may hide the loss of anything. */
+/** Returns a backup's note on missing writes. Like damaged store files, they may hide the loss of any record. */
 export async function missingWritesNote(store: Store): Promise<string | undefined> {
   return (await missingWrites(store)) === undefined ? undefined : 'the store lacked acknowledged writes'
 }

@@ -1,4 +1,4 @@
-/** Where writes are lost, an older version of a setting may show: a key that was revoked, or a rule that was removed. */
+/** Lost writes can bring back outdated settings, such as a revoked key or a removed rule. */
 
 export interface Withdrawn {
   /** The last readable rules of each tenant, as JSON. They were replaced by an empty list. */

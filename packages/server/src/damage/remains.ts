@@ -11,15 +11,15 @@ import {
 
 export interface Remains {
   readonly key: DocumentKey
-  /** Undefined if it is damaged. */
+  /** Undefined if the head is damaged. */
   readonly head: DocumentHead | undefined
   readonly tombstone: LogEntry | undefined
   readonly snapshot: StoredSnapshot | undefined
-  /** The intact entries, ascending. */
+  /** The intact log entries, in ascending version order. */
   readonly log: readonly LogEntry[]
   readonly isSnapshotLost: boolean
   readonly isTombstoneLost: boolean
-  /** Whether any entry was found and is damaged. */
+  /** Whether any log entry is present but damaged. */
   readonly hasDamagedEntries: boolean
   /** The last version whose entry is damaged or missing; 0 if there is none. */
   readonly lastLost: number
@@ -31,8 +31,8 @@ const PAGE = 1_000
 const ATTEMPTS_MAX = 5
 
 /**
- * Returns undefined if nothing of the document is damaged.
- * @param withTombstone whether a damaged tombstone counts, where the head is intact.
+ * Reads the intact records of a document. Returns undefined if none of its records is damaged.
+ * @param withTombstone whether to report a damaged tombstone even if the head is intact.
  */
 export async function readRemains(store: Store, key: DocumentKey, withTombstone = true): Promise<Remains | undefined> {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
@@ -40,7 +40,7 @@ export async function readRemains(store: Store, key: DocumentKey, withTombstone 
     if (head.found === undefined && !head.isLost) return undefined
     const parts = await readParts(store, key, head.found)
     const remains = withTombstone || head.isLost ? parts : { ...parts, isTombstoneLost: false }
-    // A compaction or deletion since the head was read looks like a loss.
+    // Retry after a concurrent compaction or deletion, which would be mistaken for lost entries.
     const now = await attempted(store.head(key))
     if (now.found?.compactedVersion !== head.found?.compactedVersion) continue
     const isDamaged = head.isLost || remains.isSnapshotLost || remains.isTombstoneLost || remains.lastLost > 0
@@ -76,7 +76,7 @@ async function readParts(store: Store, key: DocumentKey, head: DocumentHead | un
   }
 }
 
-/** Whether the document is deleted. Without its head, it is if it has a tombstone and nothing else. */
+/** Whether the document is deleted. If the head is lost, true if only a tombstone remains. */
 export function isDeleted({ head, tombstone, snapshot, log, hasDamagedEntries, isSnapshotLost }: Remains): boolean {
   const hasContent = snapshot !== undefined || log.length > 0 || hasDamagedEntries || isSnapshotLost
   return head?.deleted ?? (tombstone !== undefined && !hasContent)
@@ -96,7 +96,7 @@ async function readIntactLog(store: Store, key: DocumentKey, onDamaged: () => vo
 interface Attempt<T> {
   readonly found: T | undefined
   readonly isLost: boolean
-  /** The kind of record that was damaged. To find out whether a part is missing, a store reads the head as well. */
+  /** The type of the damaged record. May be the head, which a store reads to check for a missing record. */
   readonly type?: string
 }
 

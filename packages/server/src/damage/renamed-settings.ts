@@ -1,6 +1,6 @@
 /**
- * A setting whose name is damaged is no longer listed under its prefix, and without it the server may let anybody in.
- * Only reading all values finds it. There is one for each file, so this decides when that is necessary.
+ * A setting with a corrupted name is no longer listed under its prefix, which could leave the server open. Finding it
+ * requires a scan of all values (one per uploaded file), so this module decides when a scan is needed.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import { tokenLifeMsMax } from '../access/token-life.ts'
@@ -8,15 +8,15 @@ import { tokenLifeMsMax } from '../access/token-life.ts'
 export type HostValue = Awaited<ReturnType<Store['values']>>[number]
 
 export const SIGN_OUT = 'sign-out/'
-/** The settings whose absence lets somebody in. */
+/** The prefixes of settings whose loss would grant access. */
 export const GUARDED: readonly string[] = ['rules/', 'key/', SIGN_OUT]
 
 export class RenamedSettings {
-  /** What each prefix had when it was read last. */
+  /** The values found under each prefix by the previous read. */
   readonly #listed = new Map<string, readonly HostValue[]>()
   #isSuspected = true
 
-  /** True at the start, while there is damage, and when a setting has disappeared. */
+  /** Whether a full scan is needed: at startup, while there is damage, and after a setting has disappeared. */
   needsSearch(prefix: string, found: readonly HostValue[], nowMs: number): boolean {
     if (!GUARDED.includes(prefix)) return false
     const before = this.#listed.get(prefix) ?? []
@@ -27,7 +27,7 @@ export class RenamedSettings {
     return this.#isSuspected
   }
 
-  /** @param damaged the names of all damaged values. */
+  /** Records the result of a full scan. `damaged` holds the names of all damaged values. */
   searched(damaged: readonly string[]): void {
     this.#isSuspected = damaged.some((name) => !name.startsWith(ownValuePrefix))
   }

@@ -1,6 +1,6 @@
 /**
- * Replaces the damaged records of a document. The repair is one more entry of its log, with the whole document, and a
- * snapshot at that version. So versions never go back, and webhooks and other servers learn of it like of any change.
+ * Replaces the damaged records of a document. A repair appends a log entry containing the whole document and writes a
+ * snapshot at that version. So versions never decrease, and webhooks and other servers see an ordinary change.
  */
 import { type Doc, openSnapshot, specOf } from '@joinery/core'
 import {
@@ -26,17 +26,15 @@ import { RULES } from '../permissions/who.ts'
 import { isDeleted, type Remains } from './remains.ts'
 import type { Salvage } from './salvage.ts'
 
-/**
- * The grants of a document whose head is damaged. It may have been closed, so the tenant's rules do not count either.
- */
+/** The grants used if a head is damaged. They disable tenant rules too, as the document may have been closed. */
 export const CLOSED: Grants = { [RULES]: 'none' }
 
 export interface Repair {
-  /** The content from now on; absent if the document is deleted, or nothing is left of it. */
+  /** The content after the repair; absent if the document is deleted or entirely lost. */
   readonly content: Pick<Salvage, 'doc' | 'arrivals' | 'isComplete'> | undefined
-  /** The dots that a device has brought back. */
+  /** The dots recovered from a device. */
   readonly arrived?: readonly Arrived[]
-  /** The node that the log names. */
+  /** The node id to record in the log entry. */
   readonly node: string
   readonly nowMs: number
   /** An intact copy of a damaged head. */
@@ -45,14 +43,14 @@ export interface Repair {
   readonly knownVersion?: number | undefined
 }
 
-/** Returns the new head; undefined if too little is left to make one. Throws errors of the store. */
+/** Repairs a document and returns its new head, or undefined if too little is left. Throws store errors. */
 export async function repair(store: Store, remains: Remains, how: Repair): Promise<DocumentHead | undefined> {
   const { content } = how
   if (content === undefined) return isDeleted(remains) ? repairDeleted(store, remains, how) : undefined
   const { key, head = how.knownHead, lastLost } = remains
   const repairedAt = head?.version ?? Math.max(remains.version, how.knownVersion ?? 0)
   const described = head === undefined ? closedAttributes(remains, content.doc) : documentAttributes(head)
-  // A device may have brought back only a part, and a damaged head may have recorded an earlier loss.
+  // A device may have restored only part of the data, and a damaged head may have recorded an earlier loss.
   const isLossless = content.isComplete && head !== undefined
   const attributes = writeDocumentAttributes({ ...described, repairedAt, ...(!isLossless && { lossAt: repairedAt }) })
   const version = repairedAt + 1
@@ -70,13 +68,13 @@ export async function repair(store: Store, remains: Remains, how: Repair): Promi
     return replaced
   }
   await store.commit({ key, expectedVersion: repairedAt, kind: 'append', incarnation, attributes, entries: [entry] })
-  // The history after the damage stays.
+  // Keep the history after the last damaged entry.
   const compactedVersion = Math.max(lastLost, remains.head.compactedVersion)
   await store.compact(key, snapshot, compactedVersion)
   return { ...repaired, compactedVersion }
 }
 
-/** A deleted document has a head and a tombstone, and each says what the other has to be. */
+/** Repairs a deleted document by rebuilding its head from its tombstone, or vice versa. */
 async function repairDeleted(store: Store, remains: Remains, how: Repair): Promise<DocumentHead | undefined> {
   const { key, tombstone } = remains
   const ended = tombstone && {
@@ -99,17 +97,17 @@ function entryAttributes({ node, nowMs, arrived = [] }: Repair, type: 'recovery'
   return writeEntryAttributes({ node, time: new Date(nowMs).toISOString(), op: { type }, arrived })
 }
 
-/** The last entry of a document. An import assigns new positions, so here they only have to ascend. */
+/** Builds a document's last log entry. The import reassigns positions, so they only need to ascend. */
 function logEntry({ key, version, incarnation }: DocumentHead, { change, attributes }: NewEntry): LogEntry {
   return { key, version, position: 2, incarnation, change, attributes }
 }
 
-/** The document is closed as after a restore, until an owner of all documents reopens it. */
+/** Returns attributes that close the document, as after a restore, until a tenant-wide owner reopens it. */
 function closedAttributes({ tombstone }: Remains, doc: Doc): DocumentAttributes {
   return { type: typeOf(doc), base: tombstone?.version ?? 0, access: CLOSED, suspended: CLOSED }
 }
 
-/** A document of one type has one root field, which has that type. */
+/** Infers a document's type from its content: the type of its sole root field, or else `doc`. */
 export function typeOf(doc: Doc): DocumentType {
   const [field, ...others] = openSnapshot(doc.snapshot()).fields
   if (field?.name !== ROOT_FIELD || others.length > 0) return 'doc'

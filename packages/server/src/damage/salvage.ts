@@ -1,4 +1,4 @@
-/** A document as far as its intact records make one. */
+/** Rebuilds as much of a document as possible from its intact records. */
 import { type ActorId, type ChangeHeader, Doc, isSnapshot, openChange } from '@joinery/core'
 import { newActor } from '@joinery/core/system'
 import type { LogEntry } from '@joinery/sync'
@@ -13,13 +13,13 @@ export interface Salvage {
   readonly arrivals: Arrivals
   /** Intact changes that depend on damaged ones, and are not in the document. */
   readonly blocked: readonly LogEntry[]
-  /** Whether the document is all there, because only its history or a record that can be made again is damaged. */
+  /** Whether no content is lost, because only history or a rebuildable record is damaged. */
   readonly isComplete: boolean
-  /** Whether a recovery after the damage contains some of what is lost. No record tells whether that is all of it. */
+  /** Whether a later recovery entry contains some of the lost data. It is unknown whether it contains all. */
   readonly isRefilled: boolean
 }
 
-/** Returns undefined if the document is deleted, or if no record names its incarnation. */
+/** Rebuilds a document. Returns undefined if it is deleted or its incarnation is unknown. */
 export function salvage(remains: Remains): Salvage | undefined {
   const { head, snapshot, log } = remains
   const incarnation = (head ?? snapshot ?? log[0])?.incarnation
@@ -29,7 +29,7 @@ export function salvage(remains: Remains): Salvage | undefined {
   const doc = snapshot === undefined ? new Doc({ actor, incarnation }) : Doc.load(snapshot.bytes, { actor })
   const arrivals = snapshot === undefined ? new Arrivals() : readSnapshotAttributes(snapshot.attributes).arrivals
   const after = log.filter(({ version }) => version > (snapshot?.version ?? 0))
-  // Changes that a repair has left out are given up.
+  // Changes that an earlier repair discarded do not count as blocked.
   const start = after.findIndex((entry) => isRepair(entry, remains)) + 1
   const note = (entry: LogEntry) => noteArrival(arrivals, entry)
   applyReady(doc, after.slice(0, start), note)
@@ -44,7 +44,7 @@ export function salvage(remains: Remains): Salvage | undefined {
   return { doc, arrivals, blocked, isComplete: blocked.length === 0 && hasEverything(remains), isRefilled }
 }
 
-/** The entry of a repair contains the whole document. */
+/** Whether an entry was written by the last repair, and so contains the whole document. */
 function isRepair({ version }: LogEntry, { head }: Remains): boolean {
   const { repairedAt = 0 } = head === undefined ? {} : documentAttributes(head)
   return repairedAt > 0 && version === repairedAt + 1
@@ -67,9 +67,9 @@ function hasEverything(remains: Remains): boolean {
 }
 
 /**
- * Applies the entries whose dependencies are there, and returns the others. A log has each change after those, but if
- * they are lost, a later snapshot may contain them.
- * @param onApplied is called in the order of the log.
+ * Applies the entries whose dependencies are present, and returns the rest. The log is in causal order, but blocked
+ * entries are retried after each snapshot, which may contain their lost dependencies.
+ * @param onApplied is called in log order.
  */
 export function applyReady(doc: Doc, log: readonly LogEntry[], onApplied: (entry: LogEntry) => void): LogEntry[] {
   let blocked: LogEntry[] = []
@@ -95,7 +95,7 @@ function dependenciesOf({ actor, first, deps }: ChangeHeader): Dependency[] {
   return [[actor, first - 1], ...deps.map((dot): Dependency => [dot.actor, dot.counter])]
 }
 
-/** What a device must have so that all blocked changes can be applied after its own. */
+/** Returns the counter per actor that a device must have for its copy to unblock all blocked changes. */
 export function missingOf({ doc, blocked }: Salvage): ReadonlyMap<ActorId, number> {
   const known = new Map(doc.version().entries())
   const missing = new Map<ActorId, number>()

@@ -1,6 +1,6 @@
 /**
- * Damaged settings. Each has a replacement that lets nobody in. Servers use it in memory and leave the record as it
- * is; `joinery verify --repair` stores it.
+ * Replaces damaged settings with values that deny access. Servers use the replacement in memory and leave the record
+ * unchanged; `joinery verify --repair` stores it.
  */
 import { randomUUID } from 'node:crypto'
 import { DamagedRecordError, type OnDamaged, ownValuePrefix, type Store, unfinishedValue } from '@joinery/sync'
@@ -11,20 +11,20 @@ import { updateWitnesses, withMissingSettings } from './missing-settings.ts'
 import { type HostValue, RenamedSettings } from './renamed-settings.ts'
 import { overriding } from './watched-store.ts'
 
-/** Values that change with every change of a kind of setting. Their content means nothing. */
+/** Change markers: each is rewritten whenever a setting of its kind changes. The content is arbitrary. */
 const MARKERS = ['keys', 'rules', 'limits', 'sign-outs', `${ownValuePrefix}webhooks`].map((kind) => `${kind}-changed`)
 
-/** Stands for a value that counts only by being there, or by being different. */
+/** The replacement for a value of which only the presence, or a change, matters. */
 const PRESENT = 'damaged'
 
 const BLOCKED = JSON.stringify({ connections: 0, operationsPerSecond: 0 })
 
 type Values = Map<string, string>
 
-/** Undefined where it is safe to do without the value. */
+/** Returns the fixed replacement for a lost value, or undefined if there is none. */
 function replacementOf(name: string): string | undefined {
   if (MARKERS.includes(name) || name === unfinishedValue) return PRESENT
-  // The tenant may have been blocked. The limits for all tenants have no name after the slash.
+  // The lost limits may have blocked the tenant. The pattern excludes `limits/`, the defaults for all tenants.
   if (/^limits\/./s.test(name)) return BLOCKED
   return /^future-token\/[^/]+\/(\d+)\//.exec(name)?.[1]
 }
@@ -72,7 +72,7 @@ export function withReplacedSettings(
 ): Store {
   const store = withMissingSettings(stored, nowMs)
   const reported = new Set<string>()
-  /** A lost sign-out is from before this time. */
+  /** When damage was last detected. Any lost sign-out predates this time. */
   let noticedMs = 0
   const replace = async (errors: readonly DamagedRecordError[], intact: Values): Promise<Values> => {
     for (const error of errors.filter(({ record }) => !reported.has(record.id))) {
@@ -85,7 +85,7 @@ export function withReplacedSettings(
     return replacements
   }
   const renamed = new RenamedSettings()
-  /** The replacements that the last search of all values has made. */
+  /** The replacements computed by the last full scan. */
   let standIns: Values = new Map()
   const search = async (): Promise<Values> => {
     const { errors, intact } = await readValues(store, '')
@@ -107,7 +107,7 @@ export function withReplacedSettings(
       await updateWitnesses(store, { prefix, settings: under(prefix, intact) }, nowMs()).catch((cause: unknown) =>
         onWarning?.('the loss of a setting might go unnoticed, because its witness could not be written', cause),
       )
-      // An embedded store checks its names when it is opened.
+      // Only shared stores need the scan: an embedded store verifies value names when it is opened.
       if (store.watch && renamed.needsSearch(prefix, under(prefix, intact), nowMs()))
         return under(prefix, await search())
       return under(prefix, new Map([...intact, ...(await replace(errors, intact))]))
@@ -123,7 +123,7 @@ function under(prefix: string, values: Values): HostValue[] {
 export async function repairSettings(store: Store, nowMs: number): Promise<ReadonlySet<string>> {
   const { errors, intact } = await readValues(store, '')
   const replacements = await replacementsOf(store, namesOf(errors), intact, nowMs)
-  // In this order, so that an interrupted repair leaves nothing open.
+  // Write the replacements before deleting anything, so that an interrupted repair grants no access.
   for (const [name, value] of replacements) await store.setValue(name, value)
   for (const name of namesOf(errors)) if (!replacements.has(name)) await store.setValue(name, undefined)
   for (const name of MARKERS) if (intact.has(name) || replacements.has(name)) await store.setValue(name, randomUUID())

@@ -1,6 +1,6 @@
 /**
- * What a device subscribes to in place of a damaged document. It looks like a document that was lost, so the device
- * sends its copy. Then the subscription ends, and the device subscribes again.
+ * A placeholder that a device subscribes to instead of a damaged document. It looks like a lost document, so the device
+ * uploads its copy. The subscription then ends, and the device resubscribes.
  */
 import {
   Budget,
@@ -14,7 +14,7 @@ import {
 } from '@joinery/sync'
 import { asSessionRefusal } from '../documents/session-refusal.ts'
 
-/** A device that sends nothing asks again after this time. The largest snapshot needs minutes on a slow connection. */
+/** How long to wait for the device's copy. The largest snapshot takes minutes on a slow connection. */
 const WAIT_MS = 300_000
 
 export const DAMAGED = 'the document is damaged at the server, and waits for a device that has it'
@@ -24,7 +24,7 @@ export interface StandInOptions {
   readonly tenant: string
   readonly limits: SessionLimits
   readonly scheduler: Scheduler
-  /** Takes what the device sends. Throws `SessionRefusal`. */
+  /** Handles the copy that the device submits. Throws `SessionRefusal`. */
   readonly take: (submission: Submission) => Promise<void>
 }
 
@@ -47,7 +47,7 @@ export function standIn({ handle, tenant, limits, scheduler, take }: StandInOpti
         end()
         return { accepted: 0, version: 0, refusal: later }
       } catch (error) {
-        // The device has to learn that its copy is refused, or it would send it again and again.
+        // Deliver the refusal before ending the subscription, or the device would keep resending its copy.
         scheduler.after(limits.retryAfterMs, end)
         return { accepted: 0, version: 0, refusal: asSessionRefusal(error, limits) }
       }

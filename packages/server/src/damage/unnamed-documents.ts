@@ -1,6 +1,6 @@
 /**
- * Marks for tenants of which a backup may have left out documents without knowing their names. Any missing document may
- * be one of those, so it has lost its grants. A mark is an ordinary value, and lasts until an operator removes it.
+ * Marks tenants for which a backup may have omitted documents with unknown ids. Any missing document could be one of
+ * them, so its grants count as lost. A mark is an ordinary value and lasts until an operator removes it.
  */
 import type { DocumentKey, Store } from '@joinery/sync'
 import type { Damage } from './left-out.ts'
@@ -11,12 +11,12 @@ const markOf = (tenant: string): string => ALL_TENANTS + tenant
 
 export const isUnnamedMark = (name: string): boolean => name.startsWith(ALL_TENANTS)
 
-/** The id and the tenant of a damaged head may be what is damaged, and damage to the store's own files may hide any document. */
+/** Returns the mark for all tenants if a head or a store file is damaged, since any document may be affected. */
 export function unnamedMarksOf({ records, isCurrent }: Damage): string[] {
   return isCurrent !== undefined || records.some(({ type }) => type === 'head') ? [ALL_TENANTS] : []
 }
 
-/** @param tenant marks only that tenant, if any of the marks covers it. */
+/** Stores the marks. If `tenant` is given, marks only that tenant, provided that a mark covers it. */
 export async function markUnnamed(store: Store, marks: readonly string[], tenant?: string): Promise<void> {
   const own = tenant === undefined ? undefined : markOf(tenant)
   for (const mark of marks) {
@@ -28,7 +28,7 @@ export async function lacksUnnamed(store: Pick<Store, 'value'>, tenant: string):
   return (await hasMark(store, markOf(tenant))) || hasMark(store, ALL_TENANTS)
 }
 
-/** Whether a missing document counts as left out. One that is begun, and is no copy, does so only if its id is marked. */
+/** Whether a backup omitted a missing document. Tenant marks apply only to copies, not to new documents. */
 export async function isLeftOut(store: Pick<Store, 'value'>, key: DocumentKey, isCopy: boolean): Promise<boolean> {
   return (await hasLostGrants(store, key)) || (isCopy && lacksUnnamed(store, key.tenant))
 }

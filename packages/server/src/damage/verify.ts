@@ -26,27 +26,27 @@ import { unlessDamaged } from './watched-store.ts'
 export interface Finding {
   readonly record: DamagedRecord
   /**
-   * What is lost of a document: `nothing` but history, its `grants`, some `changes`, or `everything`. Absent for a
-   * receipt or value.
+   * The extent of a document's loss: `nothing` (history only), its `grants`, some `changes`, or `everything`. Absent
+   * for a receipt or value.
    */
   readonly lost?: 'nothing' | 'grants' | 'changes' | 'everything'
-  /** A copy that a device brought back earlier contains lost changes, possibly all of them. */
+  /** Whether a copy that a device uploaded earlier contains lost changes, possibly all of them. */
   readonly mayBeComplete?: boolean
-  /** The value of the document as far as it is readable, if that was asked for. */
+  /** The readable part of the document's value. Set only with the `extracts` option. */
   readonly value?: unknown
-  /** Which kept version it is, if its head is intact. A checkpoint has no name. */
+  /** Identifies the damaged kept version, if its head is intact. A checkpoint has no name. */
   readonly kept?: { readonly version: number; readonly name?: string }
   readonly isRepaired?: boolean
 }
 
 export interface Verified {
-  /** What is intact. */
+  /** The numbers of intact documents, receipts and values. */
   readonly documents: number
   readonly receipts: number
   readonly values: number
-  /** Acknowledged transactions that the store lacks. A repair of the whole store accepts their loss. */
+  /** Acknowledged transactions missing from the store. Repairing the whole store accepts their loss. */
   readonly missing?: { readonly steps: number; readonly isAccepted: boolean }
-  /** Present if counters of the store would hand out numbers again. A repair of the whole store raises them. */
+  /** Present if the store's counters are so low that numbers would be reused. A full repair raises them. */
   readonly lowCounters?: { readonly isRepaired: boolean }
   /** The number of records that have no checksum, if there are any. */
   readonly unchecked?: number
@@ -56,20 +56,20 @@ export interface VerifyOptions {
   readonly scope: Scope
   /** Include the readable value of each damaged document. */
   readonly extracts: boolean
-  /** Repairs a damaged document with what is left of it, and returns whether it is intact then. */
+  /** Rebuilds a damaged document from its intact records. Resolves to true on success. */
   readonly repair?: ((key: DocumentKey) => Promise<boolean>) | undefined
   readonly onFinding: (finding: Finding) => void | Promise<void>
   readonly onProgress?: (documents: number) => void
   readonly signal?: AbortSignal | undefined
 }
 
-/** Servers on a shared store get this long for each repair from memory, before the loss is accepted. */
+/** How long to wait for servers on a shared store to repair a document from memory before accepting the loss. */
 const SERVERS_WAIT_MS = 5_000
 const POLL_MS = 100
-/** A repair may uncover more damage, such as an entry that passes for a tombstone once the log before it is cut. */
+/** The maximum repairs per document. One can expose more damage, such as an entry mistaken for a tombstone. */
 const REPAIRS_MAX = 3
 
-/** Throws errors of the store and of `readStore`, except those about a damaged record. */
+/** Checks a store and reports damaged records to `onFinding`. Throws any other store or `readStore` error. */
 export async function verifyStore(stored: Store, options: VerifyOptions): Promise<Verified> {
   const store = withMissingSettings(stored, Date.now)
   const { scope, signal, onProgress } = options
@@ -80,7 +80,7 @@ export async function verifyStore(stored: Store, options: VerifyOptions): Promis
     counts[type] += 1
     if (type === 'document') onProgress?.(counts.document)
   }
-  // Repairs of documents need the counters.
+  // Fix the store's counters first, because document repairs use them.
   const structure = await verifyStructure(store, options)
   await reportFindings(store, damaged, options)
   const intact = { documents: counts.document, receipts: counts.receipt, values: counts.value, ...structure }
@@ -119,7 +119,7 @@ async function reportFindings(store: Store, damaged: readonly DamagedRecord[], o
 const ofDocuments = (records: readonly DamagedRecord[]) =>
   records.flatMap((record) => (record.type === 'value' || record.type === 'receipt' ? [] : [record]))
 
-/** A running server may have a document intact in memory. Waits for as long as servers keep repairing documents. */
+/** Asks running servers to repair documents from memory, and waits as long as they make progress. */
 async function leaveToServers(store: Store, damaged: readonly DamagedRecord[], signal?: AbortSignal): Promise<void> {
   if (store.watch === undefined) return
   const versionOf = async (key: DocumentKey) => (await unlessDamaged(store.head(key)))?.version
@@ -146,11 +146,11 @@ async function findingOf(store: Store, record: DamagedRecord, options: VerifyOpt
   try {
     remains = await readRemains(store, key)
   } catch (error) {
-    // The database itself cannot read the place where the document is.
+    // The database itself cannot read the part of its files that holds the document.
     if (error instanceof DamagedStoreError) return { record, lost: 'everything' }
     throw error
   }
-  // A server has repaired it meanwhile, unless the name itself is what is damaged.
+  // No damage found now: either a server has repaired the document, or its key itself is corrupted.
   if (remains === undefined) {
     return (await isIntact(store, key)) ? { record, lost: 'nothing', isRepaired: true } : { record, lost: 'everything' }
   }
@@ -158,7 +158,7 @@ async function findingOf(store: Store, record: DamagedRecord, options: VerifyOpt
   return options.repair === undefined ? finding : { ...finding, isRepaired: await repaired(store, key, options.repair) }
 }
 
-/** Whether a document is intact after its repair. */
+/** Repairs a document up to `REPAIRS_MAX` times. Returns whether it is intact afterwards. */
 async function repaired(
   store: Store,
   key: DocumentKey,
@@ -170,7 +170,7 @@ async function repaired(
   return false
 }
 
-/** Reads a document as the next `verify` will. */
+/** Whether a document can be read without damage, using the same read as `verify`. */
 async function isIntact(store: Store, key: DocumentKey): Promise<boolean> {
   return (await unlessDamaged(readDocument(store, key, archiveLimits))) !== undefined
 }
@@ -194,7 +194,7 @@ function describeKept({ key, head }: Remains): Pick<Finding, 'kept' | 'lost'> {
   return { kept: { version: kept.version, ...('name' in kept && { name: kept.name }) } }
 }
 
-/** Repairs a document with what is left of it, in a store that this process has to itself or shares with servers. */
+/** Rebuilds a document from its intact records. The store may be exclusive or shared with running servers. */
 export async function acceptLoss(store: Store, key: DocumentKey, nowMs: number): Promise<boolean> {
   const endTurn = await store.turn?.(key)
   try {

@@ -1,4 +1,4 @@
-/** A store that reports the damage it meets, and whose listings continue past it. */
+/** Wraps a store so that damaged records are reported to `onDamaged`, and listings skip them. */
 import { DamagedRecordError, type OnDamaged, type Store } from '@joinery/sync'
 
 export function watchedStore(store: Store, onDamaged: OnDamaged): Store {
@@ -26,7 +26,7 @@ export function watchedStore(store: Store, onDamaged: OnDamaged): Store {
   })
 }
 
-/** A store with some methods replaced. It is a proxy, because which methods a store has differs from store to store. */
+/** Returns a store with some methods replaced. Uses a proxy, because the set of methods varies by store. */
 export function overriding(store: Store, methods: Partial<Store>): Store {
   return new Proxy(methods as Store, {
     get(_, name) {
@@ -37,7 +37,7 @@ export function overriding(store: Store, methods: Partial<Store>): Store {
   })
 }
 
-/** The result of a read; undefined if it met damage, which a watched store has reported. */
+/** Returns the result of a read, or undefined if the record is damaged (which `watchedStore` reports). */
 export async function unlessDamaged<T>(read: Promise<T>): Promise<T | undefined> {
   try {
     return await read

@@ -1,14 +1,14 @@
 /**
- * A binding says to which incarnation of its document a file was added. A record collects bindings and never gives up
- * a newer one for an older one: stores with different histories, such as an original and its restored backup, may use
- * the same record, and each needs its own.
+ * A binding records the document incarnation to which a file was added. A file record accumulates bindings and never
+ * replaces a newer one with an older one, because stores with different histories, such as an original and its restored
+ * backup, may share the record and each needs its own binding.
  */
 import type { DocumentState } from './deletions.ts'
 import type { Binding, FileRecord } from './record.ts'
 
 const BINDINGS_MAX = 8
 
-/** Ties a file to the present state of its document. It is later than the last deletion even if clocks differ. */
+/** Returns a binding to the document's current state, dated after its last deletion even with clock skew. */
 export function boundTo({ head, tombstone }: DocumentState, nowMs: number): Required<Binding> {
   return {
     incarnation: head?.deleted === false ? head.incarnation : undefined,
@@ -21,7 +21,7 @@ export function bindingsOf({ incarnation, version, boundMs, others = [] }: FileR
   return [{ incarnation, version, boundMs }, ...others]
 }
 
-/** Whether the file was added only to other documents than the present one with its id, if there is one. */
+/** Whether the file is bound only to incarnations other than the document's current one, if any. */
 export function isBoundElsewhere(record: FileRecord, { head }: Pick<DocumentState, 'head'>): boolean {
   // Earlier releases wrote no version, and did not change the record of a file that was added again.
   if (record.incarnation === undefined || record.version === undefined) return false
@@ -35,7 +35,7 @@ export function lastBoundVersion(record: FileRecord, { incarnation }: { readonly
 
 const timeOf = ({ boundMs = 0 }: Binding): number => boundMs
 
-/** The newest binding of each incarnation, except the record's own. Without a version, any deletion ends one. */
+/** Sets `others` to the newest binding of each other incarnation. A missing version is stored as 0. */
 function withOthers(record: FileRecord, bindings: readonly Binding[]): FileRecord {
   const others = new Map<string | undefined, Binding>()
   for (const binding of bindings.toSorted((a, b) => timeOf(b) - timeOf(a))) {
@@ -45,14 +45,14 @@ function withOthers(record: FileRecord, bindings: readonly Binding[]): FileRecor
   return { ...record, others: others.size === 0 ? undefined : [...others.values()].slice(0, BINDINGS_MAX - 1) }
 }
 
-/** Returns `next` with the bindings that the file has had so far. */
+/** Returns `next` with the bindings of `previous` added. */
 export function keepingBindings(next: FileRecord, previous: FileRecord): FileRecord {
   return withOthers(next, bindingsOf(previous))
 }
 
 /**
- * Combines two records of a file, so that it is served wherever one of them would be. The incarnation of `present`
- * stays first, because servers of earlier releases read no other.
+ * Merges two records of a file, so that it is served wherever either would be. The incarnation of `present` stays the
+ * primary one, because older servers read only that.
  */
 export function mergeRecords(present: FileRecord, incoming: FileRecord): FileRecord {
   const isNewer = incoming.incarnation === present.incarnation && timeOf(incoming) > timeOf(present)

@@ -1,6 +1,6 @@
 /**
- * Removes files that nobody needs. Each file is judged twice: first from the listing, and, if something is to change,
- * again under its lock, with its pieces, its document and the marks of the place read anew.
+ * Garbage-collects unused files. Each file is evaluated from the listing and, if it needs a change, again under its
+ * lock, after rereading its pieces, its document and the file store's ownership marks.
  */
 import type { DocumentKey, Store } from '@joinery/sync'
 import type { KeptVersions } from '../documents/kept-versions.ts'
@@ -36,22 +36,22 @@ export interface SweepOptions extends RemovalContext {
 /** A document that was just deleted. */
 export interface Deletion {
   readonly key: DocumentKey
-  /** Whether this server is receiving the file in a folder. */
+  /** Whether this server is currently receiving an upload into the given folder. */
   readonly isUploading: (folder: string) => boolean
 }
 
-/** A tenant whose upload needs the room of the files that are held for its deleted documents. */
+/** A tenant that needs space for an upload, so the retained files of its deleted documents can be removed. */
 interface Shortage {
   readonly tenant: string
 }
 
 /**
- * The files of a deleted document are held for 7 days, because the store may be a copy that nothing has detected yet.
- * The original then has this long to notice it.
+ * The files of a deleted document are retained for 7 days, because this store may be an undetected copy that shares its
+ * files with the original. The delay gives the original time to detect the copy.
  */
 const HELD_MS = 604_800_000
 
-/** Things of one kind that a sweep has left alone. */
+/** Counts the items of one kind that a sweep has skipped, and keeps a few examples. */
 export class Findings {
   count = 0
   readonly examples: string[] = []
@@ -67,7 +67,7 @@ const EXAMPLES_MAX = 5
 interface Judged {
   readonly verdict: Verdict
   readonly key: DocumentKey | undefined
-  /** If the file is complete and its document refers to it. */
+  /** The file's current binding. Set only if the file is complete and its document refers to it. */
   readonly used?: Binding | undefined
 }
 
@@ -78,20 +78,20 @@ const isDeletion = (verdict: Verdict): boolean =>
     ? verdict.record.deletedMs !== undefined
     : verdict.action === 'remove' && verdict.reason === 'deleted'
 
-/** One pass over all files, or over those of a deleted document, or of a tenant that is short of room. */
+/** One collection pass over all files, or over those of a deleted document or of a tenant that needs space. */
 export class Sweep {
   files = 0
   removed = 0
   readonly foreign: Findings = new Findings()
   readonly orphans: Findings = new Findings()
-  /** Files that could not be judged or changed, and the first reason. */
+  /** Files that could not be evaluated or changed. `failure` holds the first error. */
   readonly failed: Findings = new Findings()
   failure: unknown
   readonly #options: SweepOptions
   readonly #deletion: Deletion | undefined
   readonly #shortage: Shortage | undefined
   #hasAdvanced = false
-  /** Files of a document follow each other. */
+  /** Caches the last document read, because the files of a document are listed consecutively. */
   #last: { readonly folder: string; readonly referrer: Promise<Referrer>; kept?: Promise<KeptReferences> } | undefined
 
   constructor(options: SweepOptions, cause?: Deletion | Shortage) {
@@ -109,7 +109,7 @@ export class Sweep {
       if (signal.aborted) return
       this.files += 1
       if (sinceMs === undefined) continue
-      // The failure to read one document must not count for the files of the next.
+      // Clear the cache, so that a failed read of one document does not affect the files of the next.
       if (!file.folder.startsWith(this.#last?.folder ?? '')) this.#last = undefined
       try {
         const { verdict, key, used } = await this.#judge(file, sinceMs)
@@ -124,14 +124,14 @@ export class Sweep {
     }
   }
 
-  /** Undefined while no file may be removed. */
+  /** Returns the earliest time from which retention periods count, or undefined if no file may be removed. */
   async #countsSinceMs(): Promise<number | undefined> {
     const { files, store, period } = this.#options
     const ownedMs = await ownedSinceMs(files, store.identity.storeId)
     return ownedMs === undefined ? undefined : Math.max(ownedMs, await period.sinceMs())
   }
 
-  /** If a copy of the store has used the place, it is no longer owned afterwards. */
+  /** Rotates the history token once per sweep. If that detects a copy of the store, removals stop. */
   async #advanceOnce(): Promise<void> {
     if (!this.#hasAdvanced) await advanceToken(this.#options)
     this.#hasAdvanced = true
@@ -145,7 +145,7 @@ export class Sweep {
       if (file === undefined || sinceMs === undefined) return
       await this.#forgetIfChanged()
       const { verdict, key } = await this.#judge(file, sinceMs)
-      // Reading kept versions takes long. If one was named meanwhile, the next search decides.
+      // Reading kept versions is slow. If a version was named meanwhile, leave the file to the next sweep.
       if (await this.#haveVersionsChanged()) return
       await renew()
       if (isDeletion(verdict)) await unlistFile(store, folder)
@@ -193,7 +193,7 @@ export class Sweep {
     return this.#last.referrer
   }
 
-  /** Kept versions are only read for a file that the document no longer refers to. */
+  /** Reads a document's file references, and its kept versions only if it no longer refers to `hash`. */
   async #referrerOf(key: DocumentKey, hash: string): Promise<Referrer> {
     const referrer = await this.#referrer(key)
     const { head, text } = referrer

@@ -1,4 +1,4 @@
-/** Cuts the body of a request into pieces. What has arrived is written even if the body breaks off. */
+/** Splits a request body into pieces. The bytes received so far are written even if the body is aborted. */
 import { ServerError } from '../errors.ts'
 import type { Piece } from './pieces.ts'
 
@@ -7,7 +7,7 @@ export async function cutIntoPieces(
   { size, from, pieceBytesMax }: { readonly size: number; readonly from: number; readonly pieceBytesMax: number },
   write: (piece: Piece, bytes: Uint8Array) => Promise<void>,
 ): Promise<void> {
-  // Chunks are copied: kept separately, small ones would take many times their size.
+  // Copy chunks into one buffer: retaining many small chunks would use many times their size in memory.
   const buffer = Buffer.allocUnsafeSlow(Math.max(0, Math.min(pieceBytesMax, size - from)))
   let [start, length] = [from, 0]
   const flush = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-/** The one rule by which a deletion ends a file. Downloads, uploads, backups and the collector all follow it. */
+/** Decides whether a file was deleted with its document. Used by downloads, uploads, backups and the collector. */
 import { readHeads } from '@joinery/storage/archive'
 import { DamagedStoreError, type DocumentHead, type DocumentKey, type LogEntry, type Store } from '@joinery/sync'
 import { authorOf, documentAttributes } from '../documents/attributes.ts'
@@ -7,17 +7,17 @@ import type { Binding, FileRecord } from './record.ts'
 import type { FileScope } from './saved-files.ts'
 
 export interface Tombstone extends Pick<LogEntry, 'version' | 'incarnation'> {
-  /** When the document was deleted, milliseconds since 1970. */
+  /** When the document was deleted, in milliseconds since the epoch. */
   readonly storedMs?: number | undefined
 }
 
 export interface DocumentState {
   readonly head: Pick<DocumentHead, 'incarnation' | 'deleted' | 'version'> | undefined
-  /** Its last deletion. */
+  /** The document's most recent deletion. */
   readonly tombstone: Tombstone | undefined
 }
 
-/** A document that has been deleted at least once. It may exist again. */
+/** A document that has been deleted at least once. It may have been recreated since. */
 export type DocumentDeletion = DocumentKey & DocumentState
 
 /** The clocks of servers may differ by this much. */
@@ -33,7 +33,7 @@ export function isDeletedSince(
   if (version === undefined || incarnation === head?.incarnation) return false
   const isLower = version < tombstone.version
   if (boundMs === undefined || tombstone.storedMs === undefined) return isLower
-  // After a restore, a binding may come from another history, whose versions say nothing about this one.
+  // Compare times: after a restore, a binding may be from another history, whose versions are not comparable.
   return boundMs <= tombstone.storedMs + (isLower ? SKEW_MS : 0)
 }
 
@@ -42,7 +42,7 @@ export function precedesDeletion(record: FileRecord, state: DocumentState): bool
   return bindingsOf(record).every((binding) => isDeletedSince(binding, state))
 }
 
-/** Whether a file has ended with its document. It is then neither served nor backed up, and only its content is held. */
+/** Whether a file was deleted with its document. If so, it is still retained but not served or backed up. */
 export function hasEnded(record: FileRecord, state: DocumentState): boolean {
   // Earlier releases wrote no version, and did not change the record of a file that was added again.
   const mayBeAddedAgain = record.version === undefined && record.deletedMs === undefined && !state.head?.deleted
@@ -61,7 +61,7 @@ export async function readState(store: Store, key: DocumentKey): Promise<Documen
   return { head: await store.head(key), tombstone: await readTombstone(store, key) }
 }
 
-/** Documents with a damaged head are left out, so that their files are kept. `verifyStore` reports them. */
+/** Yields all documents ever deleted. Skips damaged heads (see `verifyStore`), so their files are kept. */
 export async function* documentDeletions(store: Store, scope: FileScope): AsyncGenerator<DocumentDeletion> {
   try {
     for await (const head of readHeads(store, scope, undefined, () => {})) {
@@ -75,7 +75,7 @@ export async function* documentDeletions(store: Store, scope: FileScope): AsyncG
   }
 }
 
-/** If the tombstone is damaged, the head still proves the deletion. */
+/** Reads a document's tombstone, or derives it from the head if it is damaged. */
 async function lastDeletion(store: Store, head: DocumentHead): Promise<Tombstone | undefined> {
   try {
     return await readTombstone(store, head.key)

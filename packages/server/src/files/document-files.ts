@@ -1,4 +1,4 @@
-/** Who may add and read the files of a document. */
+/** Access control for uploading and downloading the files of a document. */
 import type { DocumentHead } from '@joinery/sync'
 import { documentAttributes, grantsOf } from '../documents/attributes.ts'
 import type { ServiceContext } from '../documents/context.ts'
@@ -45,7 +45,7 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     const requirePermission = () => this.#requireWriter(caller, id, file)
     const head = await requirePermission()
     await requireOrigin(this.#options, head, file)
-    // The file belongs to the incarnation whose permissions were checked, however long its bytes take.
+    // Bind the file to the incarnation whose permissions were checked, however long the upload takes.
     const bound = head?.deleted === false && { incarnation: head.incarnation }
     const lastDeletion = (await this.#options.store.tombstone(key))?.version ?? 0
     const recipient = { incarnation: file.incarnation, ...bound, lastDeletion, sender: senderOf(caller.subject) }
@@ -92,7 +92,7 @@ export class FileAccess implements Pick<DocumentFiles, 'upload' | 'open'> {
     return file
   }
 
-  /** Who may change any field may add files that it refers to. Returns the head whose grants allow it. */
+  /** Throws unless the caller may write at least one field. Returns the head whose grants were checked. */
   async #requireWriter(caller: Caller, id: string, { hash, size }: FileUpload): Promise<DocumentHead | undefined> {
     const { gate, permissions, previews, store } = this.#options
     const key = { tenant: caller.tenant, id }

@@ -14,16 +14,16 @@ export interface FileSource {
   readonly record: FileRecord
   /** Throws if too many transfers are in progress. */
   readonly takeSlot: () => Slot
-  /** Receives a failure. Once the response has begun, the client sees it only as a broken connection. */
+  /** Called on failure. Once the response has begun, the client sees only a broken connection. */
   readonly onFailure: (error: unknown) => void
 }
 
-/** Pieces are passed on as copies of this size, so that a download without a slot holds no piece in memory. */
+/** Pieces are sent as copied chunks of this size, so that a download without a slot retains no whole piece. */
 const CHUNK_BYTES = 65_536
 
 export function openFile(source: FileSource): OpenFile {
   const { size, imageType } = source.record
-  // Nothing is read before it is needed.
+  // `highWaterMark: 0` disables read-ahead.
   return {
     size,
     imageType,
@@ -77,7 +77,7 @@ class Download {
     this.#slot?.release()
   }
 
-  /** A download that has lost its slot takes another one when its client reads on. */
+  /** Marks the download as waiting for its client. If its slot is reclaimed, the next `pull` acquires another. */
   #wait(): void {
     this.#slot?.waiting(() => {
       this.#slot = undefined

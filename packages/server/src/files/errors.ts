@@ -1,4 +1,4 @@
-/** Refusals of requests about files, in a table of their own: released programs list all codes of `ServerErrorCode`. */
+/** Errors for file requests. Separate from `ServerErrorCode`, which existing programs match exhaustively. */
 import { type RefusalClass, refusalClass } from '@joinery/http'
 
 export const fileErrors = {
@@ -39,7 +39,7 @@ export const fileErrors = {
   },
 }
 
-/** Stored content is not what was written. Not a refusal: the code makes the log show the message. */
+/** Creates the error for corrupted content: a plain `Error` with a `code`, so that its message is logged. */
 export function damagedFile(folder: string, problem: string): Error {
   const message = `the file in ${folder} is damaged: ${problem}. Add it again, or restore it from a backup`
   return Object.assign(new Error(message), { code: 'FILE_DAMAGED' })

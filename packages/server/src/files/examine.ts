@@ -1,4 +1,4 @@
-/** Reads the pieces of a file to find out what they are. */
+/** Reads the pieces of a file to compute its hash and detect its image type. */
 import { createHash } from 'node:crypto'
 import type { FileStore } from '@joinery/sync'
 import { imageTypeOf } from './image-type.ts'
@@ -9,7 +9,7 @@ export interface Examined {
   readonly imageType: string | undefined
 }
 
-/** Returns undefined if a piece is missing or has another length. */
+/** Returns a file's hash and image type, or undefined if a piece is missing or has the wrong length. */
 export async function examine(
   store: FileStore,
   folder: string,

@@ -1,8 +1,8 @@
 /**
- * The store's own list of the files that were uploaded, by which their loss is noticed. Backups contain only the
- * entries that records do not imply: the commands that fill a store, its first server and each search add the files
- * that they find. A file that was removed as unused stays in it until its document is deleted, so that a late
- * reference to it is noticed too.
+ * The store's own list of uploaded files, used to detect lost files. Backups contain only the entries that cannot be
+ * derived from file records; the rest are added by the commands that fill a store, by its first server and by each
+ * sweep. A file removed as unused stays listed until its document is deleted, so that a late reference to it is
+ * detected too.
  */
 import { type DocumentHead, type DocumentKey, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
 import { hasLostGrants } from '../damage/lost-grants.ts'
@@ -18,16 +18,16 @@ import { referencesOf } from './stored-references.ts'
 
 const PREFIX = `${ownValuePrefix}file-list/`
 
-/** The id of the store, once the files that were in its place have been listed. */
+/** The value that is set to the store id once the existing files have been listed. */
 const LISTED = `${ownValuePrefix}files-listed`
 
-/** When the backup was made that the store was restored from. */
+/** The value that holds the time of the backup from which the store was restored. */
 const BACKUP_TIME = `${ownValuePrefix}files-backup-time`
 
 export interface ExpectedFile extends DamagedFile {
-  /** Of its document, unless that is damaged. */
+  /** The state of the file's document; absent if the document is damaged. */
   readonly state?: DocumentState
-  /** The list does not say that the file belongs to the present document, so its record has to. */
+  /** Set if the list entry does not bind the file to the current incarnation, so the file record must. */
   readonly needsBinding?: true
 }
 
@@ -37,11 +37,11 @@ export interface ListedFile extends DamagedFile, Binding {
 }
 
 interface Entry extends ListedFile {
-  /** An import is about to write the file. It is expected, but the entry does not say whose it is. */
+  /** An import is about to write the file. It is expected, but not yet bound to an incarnation. */
   readonly isAnnounced?: true
 }
 
-/** So many entries are written at a time, and share a flush. */
+/** The number of entries written concurrently, so that they share one disk flush. */
 const WRITES_MAX = 500
 
 const folderOf = ({ tenant, document: id, hash }: DamagedFile): string => folderOfFile({ tenant, id }, hash)
@@ -67,7 +67,7 @@ export async function listFile(store: Store, file: DamagedFile, binding: Binding
 
 /** Whether a file was uploaded after the last deletion of its document. */
 export async function isListed(store: Store, folder: string, state: DocumentState): Promise<boolean> {
-  // Without a deletion, nothing depends on it.
+  // The entry matters only if the document has ever been deleted.
   const entry = state.tombstone && (await readEntry(store, folder))
   return entry !== undefined && state.head?.deleted === false && !isDeletedSince(entry, state)
 }
@@ -80,8 +80,8 @@ export async function hasHadFile(store: Store, folder: string, state: DocumentSt
 }
 
 /**
- * Whether a file belongs to a document that a restore has lost, and whose id another one has taken. The list knows
- * better than the record if a store that shares the place has bound the file since it was uploaded here.
+ * Whether a file belongs to a document that was lost in a restore and whose id has been reused. The list entry
+ * overrides the file record, which another store that shares the files may have rebound since the upload.
  */
 export async function isWithheld(
   store: Store,
@@ -98,16 +98,16 @@ function belongsTo(entry: Entry | undefined, { incarnation }: Pick<DocumentHead,
   return (entry.incarnation ?? incarnation) === incarnation
 }
 
-/** The end of a rule takes no version, so a file is later even at a version that the store has. */
+/** Whether a file was bound after the restored backup. Uses time, since rule changes do not advance versions. */
 async function isAfterBackup(store: Store, { boundMs = 0 }: FileRecord): Promise<boolean> {
   const time = await unlessDamaged(store.value(BACKUP_TIME))
   return time !== undefined && boundMs > Number(time)
 }
 
 /**
- * Whether a file is from a part of its document's history that the store has lost, and with it perhaps the end of a
- * role. It is served once the document refers to it, or it is uploaded again. The list remembers that, because other
- * writes take the lost version numbers.
+ * Whether a file was added during a part of its document's history that the store has lost, which may also have revoked
+ * a role. Such a file is not served until the document refers to it or it is uploaded again. The list records this
+ * state, because new writes reuse the lost version numbers.
  */
 export async function isAwaited(
   store: Store,
@@ -118,22 +118,22 @@ export async function isAwaited(
   const isLater = entry
     ? entry.isAwaited
     : lastBoundVersion(record, head) > head.version || (!isBrought && (await isAfterBackup(store, record)))
-  // A document that a backup has left out comes back closed, and gets the files that were restored without it.
+  // A document omitted from a backup is recreated without grants, so its restored files are safe to serve.
   if (!isLater || (entry === undefined && (await hasLostGrants(store, head.key)))) return false
   return !(await referencesOf(store, head.key)(hash))
 }
 
 interface Listing {
-  /** The folders of the files that came with the documents, and that their source did not await. */
+  /** The folders of the files copied along with the documents, except those marked `isAwaited` in the source. */
   readonly brought?: ReadonlySet<string>
-  /** When the backup was made that the store is restored from. */
+  /** The time of the backup that is being restored. */
   readonly backupMs?: number | undefined
   readonly scope?: FileScope
   readonly nowMs: number
   readonly signal?: AbortSignal
 }
 
-/** Lists the files in a place that the store serves. Returns their number. */
+/** Adds the files in `files` that belong to the store's documents to its list. Returns their number. */
 export async function listServedFiles(store: Store, files: FileStore, options: Listing): Promise<number> {
   const { scope = {}, nowMs, signal, brought, backupMs } = options
   if (backupMs !== undefined) await store.setValue(BACKUP_TIME, String(backupMs))
@@ -148,14 +148,14 @@ export async function listServedFiles(store: Store, files: FileStore, options: L
     const [file, binding] = [{ tenant, document, hash }, boundTo(state, nowMs)]
     const isBrought = brought?.has(folder) === true
     if (await isWithheld(store, folder, record, state)) {
-      // It stays withheld, but is reported if the document refers to it. An upload replaces the entry.
+      // Keep the file withheld, but report it if the document refers to it. An upload replaces the entry.
       const elsewhere = { ...binding, incarnation: record.incarnation, version: state.tombstone?.version ?? 0 }
       if (isBrought && (await referencesOf(store, { tenant, id: document })(hash)))
         await listFile(store, file, elsewhere)
       continue
     }
     const head = { ...state.head, key: { tenant, id: document } }
-    // An import may add files to an older copy of their document; its guard has compared the grants.
+    // An import may add files to an older copy of their document; `ImportGuard` has compared the grants.
     const isImported = isBrought && backupMs === undefined
     if (isImported || !(await isAwaited(store, { record, hash, isBrought }, head))) await listFile(store, file, binding)
     else await store.setValue(PREFIX + folder, JSON.stringify({ ...file, ...binding, isAwaited: true } satisfies Entry))
@@ -164,14 +164,14 @@ export async function listServedFiles(store: Store, files: FileStore, options: L
   return count
 }
 
-/** The same once for each store, which may come from an earlier release or have got its files from a copy. */
+/** Runs `listServedFiles` once per store, which may predate the list or use copied files. */
 export async function listServedFilesOnce(store: Store, files: FileStore, options: Listing): Promise<void> {
   const { storeId } = store.identity
   if ((await unlessDamaged(store.value(LISTED))) === storeId) return
   if ((await listServedFiles(store, files, options)) > 0) await store.setValue(LISTED, storeId)
 }
 
-/** Lists files that the source of a restore, import or migration did not have, so that they are still missed. */
+/** Lists files missing from the source of a restore, import or migration, so that they are still reported. */
 export async function listLostFiles(store: Store, lost: Iterable<DamagedFile>, nowMs: number): Promise<void> {
   for (const { tenant, document, hash } of lost) {
     if ((await readAnyEntry(store, folderOf({ tenant, document, hash })))?.isAwaited) continue
@@ -180,7 +180,7 @@ export async function listLostFiles(store: Store, lost: Iterable<DamagedFile>, n
   }
 }
 
-/** The entries of the list, whether or not documents refer to their files. */
+/** Yields the list entries, whether or not documents refer to their files. */
 export async function* listedFiles(store: Store, scope: FileScope): AsyncGenerator<ListedFile, void, undefined> {
   for (const { value } of await store.values(PREFIX + folderOfScope(scope), () => {})) {
     const entry = parseEntry(value)
@@ -188,7 +188,7 @@ export async function* listedFiles(store: Store, scope: FileScope): AsyncGenerat
   }
 }
 
-/** The entries that a copy of the store needs, because it could not derive them from the records in a place. */
+/** Returns the entries that a copy of the store needs because it cannot derive them from the file records. */
 export async function entriesToCarry(
   files: FileStore | undefined,
   listed: readonly ListedFile[],
@@ -219,7 +219,7 @@ export function announceFiles(store: Store, files: readonly DamagedFile[], nowMs
   })
 }
 
-/** After a complete import, forgets the announced files that it has not listed. */
+/** After a complete import, removes the entries of announced files that the import did not list. */
 export function withdrawAnnouncedFiles(store: Store, files: readonly DamagedFile[]): Promise<void> {
   return forEachFile(files, async (_, folder) => {
     if ((await readAnyEntry(store, folder))?.isAnnounced) await unlistFile(store, folder)
@@ -234,7 +234,7 @@ async function forEachFile<File extends DamagedFile>(
     await Promise.all(files.slice(at, at + WRITES_MAX).map((file) => write(file, folderOf(file))))
 }
 
-/** Forgets the files that have ended with a document, including those that were removed as unused before. */
+/** Removes the entries of files deleted with a document, including files removed earlier as unused. */
 export async function unlistEndedFiles(store: Store, key: DocumentKey): Promise<void> {
   for (const { name, value } of await store.values(PREFIX + folderOfScope(key), () => {})) {
     if (isDeletedSince(parseEntry(value), await readState(store, key))) await store.setValue(name, undefined)
@@ -245,7 +245,7 @@ export function unlistFile(store: Store, folder: string): Promise<void> {
   return store.setValue(PREFIX + folder, undefined)
 }
 
-/** The uploaded files that their documents or kept versions refer to. Damage to the store is left to `verifyStore`. */
+/** Yields the uploaded files that documents or kept versions refer to. Store damage is left to `verifyStore`. */
 export async function* expectedFiles(store: Store, scope: FileScope): AsyncGenerator<ExpectedFile, void, undefined> {
   let last: (DocumentKey & { readonly refersTo: (hash: string) => Promise<boolean> }) | undefined
   for (const { value } of await store.values(PREFIX + folderOfScope(scope), () => {})) {
@@ -261,7 +261,7 @@ export async function* expectedFiles(store: Store, scope: FileScope): AsyncGener
   }
 }
 
-/** The expected files that are not served from a place, except those that were given up. */
+/** Returns the expected files that cannot be served, except those whose loss was accepted. */
 export async function missingFiles(files: FileStore, expected: Iterable<ExpectedFile>): Promise<ExpectedFile[]> {
   const givenUp = new Set(
     Buffer.from((await files.read(GIVEN_UP)) ?? '')
@@ -271,7 +271,7 @@ export async function missingFiles(files: FileStore, expected: Iterable<Expected
   return (await absent(files, expected)).filter((file) => !givenUp.has(folderOf(file)))
 }
 
-/** Notes in a place which expected files are not there, so that they are no longer reported. Returns their number. */
+/** Accepts the loss of all missing files, so that they are no longer reported. Returns their number. */
 export async function giveUpMissingFiles(files: FileStore, expected: Iterable<ExpectedFile>): Promise<number> {
   const folders = (await absent(files, expected)).map(folderOf)
   if (folders.length === 0) await files.remove([GIVEN_UP])

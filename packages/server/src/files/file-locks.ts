@@ -1,9 +1,9 @@
 /**
- * Mutual exclusion for changes of one file. A `FileStore` has no conditional writes, so without it a removal could take
- * a file that an upload has just acknowledged.
+ * Per-file locks. A `FileStore` has no conditional writes, so without a lock the collector could remove a file that an
+ * upload has just acknowledged.
  *
- * Servers that share a store lock through its values: each writes an entry, and then holds the lock if it finds no
- * other. Of two that try at once, at least one sees the other. The entry of a crashed server expires.
+ * Servers that share a store lock through its values: each writes an entry, and holds the lock if it then finds no
+ * other entry. Of two concurrent attempts, at least one sees the other. The entry of a crashed server expires.
  */
 import { createHash, randomInt, randomUUID } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -17,11 +17,11 @@ export type Renew = () => Promise<void>
 
 const PREFIX = `${ownValuePrefix}file-locks/`
 const EXPIRY_MS = 600_000
-/** The holder gives up long before the others take over, which allows for slow requests and for clocks that differ. */
+/** The holder treats its lock as expired well before other servers do, to allow for slow I/O and clock skew. */
 const HELD_MS_MAX = 240_000
 const RENEW_MS = 30_000
 const BACKOFF = { minMs: 10, maxMs: 1_000 }
-/** About 20 seconds. */
+/** With backoff, these attempts take about 20 seconds. */
 const ATTEMPTS_MAX = 32
 
 export class FileLocks {
@@ -34,7 +34,7 @@ export class FileLocks {
     this.#nowMs = nowMs
   }
 
-  /** Runs a task while it holds the lock of the file in this folder. Throws `OVERLOADED` if the lock stays taken. */
+  /** Runs a task under the lock of the file in `folder`. Throws `OVERLOADED` if the lock cannot be acquired. */
   run<Result>(folder: string, task: (renew: Renew) => Promise<Result>): Promise<Result> {
     const isShared = this.#store.identity.seat !== undefined
     return this.#mutex.run(folder, () => (isShared ? this.#runShared(folder, task) : task(async () => {})))
@@ -63,7 +63,7 @@ export class FileLocks {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       await this.#store.setValue(entry, String(this.#nowMs()))
       const others = (await this.#store.values(prefix)).filter(({ name }) => name !== entry)
-      // Another entry of this owner slot was left by a crash or a failure: the mutex admits one task at a time.
+      // Any other entry of this server's slot is left over from a failure, as the mutex allows one task at a time.
       const stale = others.filter(
         ({ name, value }) => name.startsWith(own) || this.#nowMs() - Number(value) > EXPIRY_MS,
       )

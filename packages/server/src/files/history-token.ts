@@ -1,7 +1,7 @@
 /**
- * Detects two copies of a store that have the same id, as a physical copy of a database or a snapshot of a machine
- * does. The store and its place hold the same random token, which servers replace regularly and before they remove
- * files. A copy that finds a token that it does not know marks the place as forked, which stops the other copy too.
+ * Detects two copies of a store with the same id, as created by a physical database copy or a VM snapshot. The store
+ * and its file store hold the same random token, which servers rotate regularly and before removing files. A copy that
+ * finds an unknown token marks the file store as forked, which stops file removal in both copies.
  */
 import { randomUUID } from 'node:crypto'
 import { type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
@@ -9,7 +9,7 @@ import type { FileLocks } from './file-locks.ts'
 import { MARKS, readToken, writeMark, writeToken } from './marks.ts'
 import { ownedSinceMs } from './ownership.ts'
 
-/** The previous token and the present one: a crash may come between the write to the store and that to the place. */
+/** Holds the previous and the current token, in case of a crash between writing the store and the file store. */
 const TOKENS = `${ownValuePrefix}files-tokens`
 
 interface Parts {
@@ -18,7 +18,7 @@ interface Parts {
   readonly locks: FileLocks
 }
 
-/** Does nothing unless the store owns the place. A place without a token was just marked or claimed. */
+/** Rotates the token if the store owns the file store. A newly marked or claimed one has no token yet. */
 export function advanceToken({ files, store, locks }: Parts): Promise<void> {
   const { storeId } = store.identity
   return locks.run(MARKS, async (renew) => {

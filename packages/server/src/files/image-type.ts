@@ -1,6 +1,6 @@
-/** Recognizes images by their first bytes: whoever uploads a file does not decide what browsers make of it. */
+/** Detects image types from magic bytes, so that the uploader cannot choose how browsers interpret a file. */
 
-/** Kinds of images that cannot contain scripts, by what they begin with. `.` stands for any byte. */
+/** The signatures of image formats that cannot contain scripts. `.` matches any byte. */
 const images: Readonly<Record<string, RegExp>> = {
   'image/png': /^\x89PNG\r\n/,
   'image/jpeg': /^\xff\xd8\xff/,
@@ -9,7 +9,7 @@ const images: Readonly<Record<string, RegExp>> = {
   'image/avif': /^.{4}ftypavi[fs]/s,
 }
 
-/** Undefined for anything that might contain scripts. */
+/** Returns the MIME type of a safe image, or undefined for anything that might contain scripts. */
 export function imageTypeOf(bytes: Uint8Array): string | undefined {
   const beginning = Buffer.from(bytes.subarray(0, 16)).toString('latin1')
   return Object.entries(images).find(([, pattern]) => pattern.test(beginning))?.[0]

@@ -1,4 +1,4 @@
-/** Background work on the files of a store: when it runs, and what the operator is told about it. */
+/** Schedules background maintenance of a store's files, and logs the results. */
 
 import { randomUUID } from 'node:crypto'
 import { shownFailure } from '@joinery/http'
@@ -31,21 +31,21 @@ const doubts: Readonly<Partial<Record<Standing, string>>> = {
     'the files of this store are missing from their place. Mount or restore it, or run joinery claim-files to go on without them.',
 }
 
-/** No tenant has an empty name. */
+/** The task key for work on the whole file store. It cannot collide, because tenant names are never empty. */
 const WHOLE_PLACE = ''
 
-/** Uploads to a tenant that stays full cause one search for room in this time. */
+/** The minimum time between attempts to free space for a tenant that stays full. */
 const ROOM_SEARCH_MS = 60_000
 
-/** A value that changes with each deletion in a tenant, so that the other servers of a store look for room again. */
+/** Names a value that changes with each deletion in a tenant, so that other servers retry freeing space. */
 const deletionMark = (tenant: string): string => `${ownValuePrefix}last-deletion/${folderOfTenant(tenant)}`
 
 export class FileMaintenance {
   readonly #options: MaintenanceOptions & SweepOptions
   readonly #stop = new AbortController()
-  /** The deletions of a tenant run one after the other, and so does work on the whole place. */
+  /** Serializes tasks per tenant, and tasks on the whole file store under `WHOLE_PLACE`. */
   readonly #tasks = new KeyedMutex()
-  /** When room was last looked for, by tenant, unless a document was deleted since. */
+  /** The last attempt to free space, by tenant. Cleared when one of the tenant's documents is deleted. */
   readonly #roomSearches = new Map<string, { readonly atMs: number; readonly mark: string | undefined }>()
   #searching: Promise<Collected> | undefined
   #doubtedMs = Number.NEGATIVE_INFINITY
@@ -54,7 +54,7 @@ export class FileMaintenance {
     this.#options = { ...options, signal: this.#stop.signal, period: new ServicePeriod(options) }
   }
 
-  /** Reports a place that cannot be used or is not the store's own, in the background. */
+  /** Checks in the background that the file store is usable and owned by this store, and warns if not. */
   check(): void {
     this.#background(WHOLE_PLACE, 'the place for files cannot be used', async () => {
       const { files, store, nowMs, signal, period } = this.#options
@@ -86,7 +86,7 @@ export class FileMaintenance {
     return isDue ? await this.collect() : undefined
   }
 
-  /** Ends the files of a document that was just deleted. The next search finds what is left after a failure. */
+  /** Sweeps the files of a document that was just deleted. After a failure, the next sweep handles the rest. */
   removed(key: DocumentKey): void {
     const { usage, files, store, logger } = this.#options
     this.#roomSearches.delete(key.tenant)
@@ -105,7 +105,7 @@ export class FileMaintenance {
     })
   }
 
-  /** Removes the files that are held for the deleted documents of a tenant. */
+  /** Frees space by removing the retained files of a tenant's deleted documents. */
   async makeRoom(tenant: string): Promise<void> {
     const { store, usage, nowMs } = this.#options
     const mark = await unlessDamaged(store.value(deletionMark(tenant)))
@@ -124,7 +124,7 @@ export class FileMaintenance {
     await this.#tasks.settled((key) => key === tenant)
   }
 
-  /** Ends a search before its next file, and waits for what is in progress. */
+  /** Stops any sweep before its next file, and waits for running tasks. */
   async close(): Promise<void> {
     this.#stop.abort()
     await this.#tasks.idle()
@@ -136,7 +136,7 @@ export class FileMaintenance {
     })
   }
 
-  /** Repeats a warning, and the search for evidence that may end the doubt, only once per `filesSearchMs`. */
+  /** Like `#isOwned`, but after a negative result repeats the full check and warning once per `filesSearchMs`. */
   async #isOwnedAgain(): Promise<boolean> {
     const { files, store, nowMs, filesSearchMs } = this.#options
     const isRecent = nowMs() - this.#doubtedMs < filesSearchMs

@@ -1,13 +1,13 @@
 /**
- * The marks in a folder, table or bucket that say which stores have written files to it. They are in a folder of their
- * own: for a piece at the top level, the collector of earlier releases would remove every file.
+ * Ownership marks, which record the stores that have written files to a folder, table or bucket. They are kept in a
+ * subfolder, because a top-level entry would make the collector of earlier releases remove every file.
  */
 import { createHash } from 'node:crypto'
 import type { FileStore } from '@joinery/sync'
 
 /**
- * The owner wrote first, or has claimed the place. A guest has added files to a place that it does not own. A fork is
- * a store that has found that a copy of it uses the place too.
+ * A store's relation to a file store. The `owner` wrote first or has claimed it. A `guest` has added files without
+ * owning it. `fork` means that two copies of the same store were found to use it.
  */
 export type Role = 'owner' | 'guest' | 'fork'
 
@@ -18,14 +18,14 @@ export interface Mark {
 }
 
 export const MARKS = 'joinery-stores/'
-/** The folders of lost files that the operator has given up, one on each line. */
+/** Lists the folders of files whose loss the operator has accepted, one per line. */
 export const GIVEN_UP: string = `${MARKS}given-up`
 const MARK = /^joinery-stores\/(owner|guest|fork)-[0-9a-f]{32}$/
 const TOKEN = /^joinery-stores\/token-[0-9a-f]{32}$/
 
 export const isMark = (name: string): boolean => MARK.test(name) || TOKEN.test(name) || name === GIVEN_UP
 
-/** Names of pieces cannot have all characters of a store id. */
+/** Hashes a store id, which may contain characters that are not allowed in piece names. */
 const digest = (storeId: string): string => createHash('sha256').update(storeId).digest('hex').slice(0, 32)
 
 export const isMarkOf = ({ name }: Mark, storeId: string): boolean => name.endsWith(digest(storeId))
@@ -46,7 +46,7 @@ export async function writeMark(files: FileStore, storeId: string, role: Role, r
   await files.write(`${MARKS}${role}-${digest(storeId)}`, Buffer.from(text))
 }
 
-/** Whether no other store has marked the place, now or before. */
+/** Whether no other store has ever marked this file store. */
 export async function isOnlyUser(files: FileStore, storeId: string): Promise<boolean> {
   for (const mark of await readMarks(files)) {
     if (mark.role === 'fork' || !isMarkOf(mark, storeId)) return false
@@ -57,7 +57,7 @@ export async function isOnlyUser(files: FileStore, storeId: string): Promise<boo
 
 const tokenOf = (storeId: string): string => `${MARKS}token-${digest(storeId)}`
 
-/** See `history-token.ts`. */
+/** Reads a store's history token. See `history-token.ts`. */
 export async function readToken(files: FileStore, storeId: string): Promise<string | undefined> {
   const bytes = await files.read(tokenOf(storeId))
   return bytes && Buffer.from(bytes).toString()
@@ -68,8 +68,8 @@ export function writeToken(files: FileStore, storeId: string, token: string): Pr
 }
 
 /**
- * Makes a store the only owner of a place for files. From then on its servers remove the files there that its
- * documents do not refer to, also those that other stores have added. Returns the number of marks that were replaced.
+ * Makes a store the sole owner of a file store. From then on, its servers remove all files that its documents do not
+ * refer to, including files added by other stores. Returns the number of marks replaced.
  */
 export async function claimFiles(files: FileStore, storeId: string): Promise<number> {
   const tokens: string[] = []
@@ -78,10 +78,10 @@ export async function claimFiles(files: FileStore, storeId: string): Promise<num
   return await replaceMarks(files, storeId)
 }
 
-/** Unlike a claim, it leaves the token of the previous owner, by which that one can tell that nobody decided this. */
+/** Like `claimFiles`, but keeps the previous owner's token, so that it can detect the automatic takeover. */
 export async function replaceMarks(files: FileStore, storeId: string): Promise<number> {
   const others = (await readMarks(files)).filter((mark) => mark.role === 'fork' || !isMarkOf(mark, storeId))
-  // A store that is moved back gets its earlier id again.
+  // Remove any stale token: a store that is moved back to its old location regains its earlier id.
   await files.remove([tokenOf(storeId)])
   await writeMark(files, storeId, 'owner', TAKEN_OVER)
   await files.remove(others.map(({ name }) => name))

@@ -1,8 +1,8 @@
-/** Opens the place in which a server keeps files. */
+/** Opens a server's file store. */
 import { type FilesUrl, openFileStore } from '@joinery/storage/files'
 import type { FileStore } from '@joinery/sync'
 
-/** Creates a missing schema, which cannot even be read. A missing bucket is left for the server to report. */
+/** Creates a missing PostgreSQL schema, which even reads need. A missing bucket is left to the startup check. */
 export async function openServedFiles(
   url: FilesUrl,
   variables?: Readonly<Record<string, string | undefined>>,
@@ -10,7 +10,7 @@ export async function openServedFiles(
   const files = await openFileStore(url, variables)
   if (url.kind !== 'postgres') return files
   await files.prepare?.().catch(() => {
-    // Documents are served all the same. The check at the start logs the place, and each upload tries again.
+    // Documents can still be served. The startup check logs the problem, and each upload retries.
   })
   return files
 }

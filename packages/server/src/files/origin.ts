@@ -1,7 +1,7 @@
 /**
- * The conditions under which a device sends a file: the incarnation that it was added to, and the changes of the
- * document that the device has seen. Every change of a grant is among those. Changes that a restore has lost return
- * in the commit that closes the document, so a file never arrives under permissions that its sender knows to be past.
+ * Checks the preconditions of an upload: the incarnation that the file was added to, and the changes that the device
+ * has seen, which include grant changes. Changes lost in a restore are recovered in the same commit that closes the
+ * document, so a file is never accepted under permissions that its sender knows to be outdated.
  */
 import type { ActorId } from '@joinery/core'
 import type { DocumentHead } from '@joinery/sync'
@@ -16,7 +16,7 @@ export interface OriginParts {
   readonly loader: DocumentLoader
 }
 
-/** An incarnation that a restore has lost may come back, unless another one has taken its place, even a deleted one. */
+/** Throws if the incarnation was deleted or replaced. A missing document passes, as a device may restore it. */
 export function requireIncarnation(incarnation: string | undefined, head: DocumentHead | undefined): void {
   if (incarnation === undefined || head === undefined) return
   const message = `the file was added to a document "${head.key.id}" that`
@@ -25,7 +25,7 @@ export function requireIncarnation(incarnation: string | undefined, head: Docume
   throw new ServerError('INCARNATION_MISMATCH', `${message} has been replaced by another one`)
 }
 
-/** Throws `GONE`, `INCARNATION_MISMATCH`, `DOCUMENT_BEHIND`. */
+/** Checks an upload's preconditions. Throws `GONE`, `INCARNATION_MISMATCH` or `DOCUMENT_BEHIND`. */
 export async function requireOrigin(
   parts: OriginParts,
   head: DocumentHead | undefined,

@@ -1,6 +1,6 @@
 /**
- * A part may repeat bytes that have arrived before. Only the hash of the whole file tells which are right, so where they
- * differ the newer ones win: an earlier upload with wrong bytes must not spoil a correct one.
+ * An uploaded part may overlap bytes that are already stored. Only the hash of the whole file shows which are correct,
+ * so the newer bytes win: an earlier upload with wrong bytes must not spoil a correct one.
  */
 import { endOf, type Piece } from './pieces.ts'
 
@@ -10,8 +10,8 @@ export interface Part {
 }
 
 /**
- * Returns what has to be stored of a part. It begins at the end of the pieces, or at the first piece that differs.
- * @param pieces the beginning of the file. The part does not begin after their end.
+ * Skips the bytes of a part that are already stored. The result starts after `pieces`, or at the first that differs.
+ * @param pieces the stored prefix of the file. The part must not start beyond its end.
  */
 export async function withoutKnown(
   { from, content }: Part,

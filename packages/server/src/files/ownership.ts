@@ -1,4 +1,4 @@
-/** Decides whether a place for files belongs to a store. In every doubt files are served, and none is removed. */
+/** Decides whether a store owns its file store. If ownership is in doubt, files are served but never removed. */
 import { DamagedRecordError, type FileStore, ownValuePrefix, type Store } from '@joinery/sync'
 import { unlessDamaged } from '../damage/watched-store.ts'
 import { bindingsOf } from './bindings.ts'
@@ -9,21 +9,22 @@ import { DAMAGED, type FileRecord, readRecord } from './record.ts'
 import { storedFiles } from './stored-files.ts'
 
 /**
- * - `owned`: only this store has marked the place.
+ * The ownership status of a file store:
+ * - `owned`: only this store has marked it.
  * - `empty`: it has neither marks nor files.
- * - `unmarked`: it has files and no owner, as earlier releases and `copy-files` leave it.
- * - `missing`: this store has marked it, but the mark and the files are gone, as on a disk that is not mounted.
- * - `foreign`: another store has marked it, which may be the original of this one.
+ * - `unmarked`: it has files but no owner, as written by earlier releases and `copy-files`.
+ * - `missing`: this store has marked it, but the mark and the files are gone, as with an unmounted disk.
+ * - `foreign`: another store, possibly the original of this one, has marked it.
  * - `shared`: this store owns it, and another one has written to it.
  * - `forked`: two copies of one store have used it.
  */
 export type Standing = 'owned' | 'empty' | 'unmarked' | 'missing' | 'foreign' | 'shared' | 'forked'
 
-/** What the store remembers of its mark. A backup does not have it, but a copy of the database does. */
+/** The store's own record of its ownership mark. Backups omit it, but physical database copies include it. */
 interface Marked {
   readonly storeId: string
   readonly place: string | undefined
-  /** Files were added while the place was `missing`, so it only looks complete. */
+  /** Files were added while the file store was `missing`, so it appears complete but is not. */
   readonly hasGap?: true
 }
 
@@ -31,21 +32,21 @@ const MARKED = `${ownValuePrefix}files-marked`
 
 type Values = Pick<Store, 'value'>
 
-/** Undefined if the store has not marked its present place, or if that place may end with the process. */
+/** Returns the store's record of its mark; undefined if its file store is unmarked or may not be persistent. */
 async function markedBy(store: Values): Promise<Marked | undefined> {
   const place = await filesPlace(store)
   const marked = await store.value(MARKED).then(
     (text) => (text === undefined ? undefined : (JSON.parse(text) as Marked)),
     (error: unknown): Marked => {
       if (!(error instanceof DamagedRecordError)) throw error
-      // Assumes the worst, so that a place without the store's mark does not pass for complete.
+      // Assume the worst, so that a file store without this store's mark is not considered complete.
       return { storeId: '', place, hasGap: true }
     },
   )
   return marked?.place === place && place !== 'memory:' && place !== UNKNOWN_FILES_PLACE ? marked : undefined
 }
 
-/** What a command needs to know of a store to judge a place for its files. */
+/** The facts about a store that are needed to determine whether it owns a file store. */
 export interface FilesOwner {
   readonly storeId: string
   /** Whether the store is known to have written files. */
@@ -72,7 +73,7 @@ async function judge(files: FileStore, marks: readonly Mark[], owner: FilesOwner
   return owner.hasWritten ? 'missing' : 'empty'
 }
 
-/** Marks a place before a store writes files to it. Only an empty place becomes the store's own. */
+/** Marks a file store before files are written to it: as owner if it is empty, otherwise as guest. */
 export async function markFiles(files: FileStore, store: Values & Pick<Store, 'identity' | 'setValue'>): Promise<void> {
   const { storeId } = store.identity
   const marks = await readMarks(files)
@@ -95,7 +96,7 @@ async function remember(
   if ((await unlessDamaged(store.value(MARKED))) !== text) await store.setValue(MARKED, text)
 }
 
-/** When the store became the only owner, by the clock of the medium; undefined if it is not. */
+/** Returns when the store became the sole owner, by the file store's clock, or undefined if it is not. */
 export async function ownedSinceMs(files: FileStore, storeId: string): Promise<number | undefined> {
   const marks = await readMarks(files)
   if (!marks.every((mark) => mark.role !== 'fork' && isMarkOf(mark, storeId))) return undefined
@@ -103,8 +104,8 @@ export async function ownedSinceMs(files: FileStore, storeId: string): Promise<n
 }
 
 /**
- * A store gets a new id when it is moved, copied or fails over. The files beside it have made the same move, so their
- * place stays its own. A place with an address or behind a link does not: the original may still use it.
+ * Transfers ownership to the new id that a store gets after a move, copy or failover. Applies only to files next to the
+ * store, which moved with it. Files at a URL or behind a symlink may still be in use by the original.
  */
 export async function followStore(files: FileStore, store: Store): Promise<void> {
   const marked = await markedBy(store)
@@ -114,12 +115,12 @@ export async function followStore(files: FileStore, store: Store): Promise<void>
   if ((await ownedSinceMs(files, marked.storeId)) !== undefined) await replaceMarks(files, storeId)
 }
 
-/** A copy has taken the place over although it was not copied along, as happens with a mount that both can reach. */
+/** Whether a copy of this store took over its file store automatically, as happens with a shared mount. */
 async function wasTakenOver(files: FileStore, store: Store): Promise<boolean> {
   return (await readToken(files, store.identity.storeId)) !== undefined
 }
 
-/** Returns the standing, after adopting an unmarked place in which every file belongs to a document of this store. */
+/** Returns the ownership status. Adopts an unmarked file store if all its files belong to this store. */
 export async function settleStanding(files: FileStore, store: Store, signal: AbortSignal): Promise<Standing> {
   let standing = await standingOf(files, await filesOwner(store))
   if (standing === 'foreign' && (await wasTakenOver(files, store))) {
@@ -146,7 +147,7 @@ async function areAllKnown(files: FileStore, store: Store, signal: AbortSignal):
   return known > 0
 }
 
-/** Incarnations are random, so an unrelated store with a document of the same name has another one. */
+/** Whether a file belongs to this store. Compares incarnations, since unrelated stores can share document ids. */
 async function isKnown(record: FileRecord, store: Store): Promise<boolean> {
   const { head, tombstone } = await readState(store, { tenant: record.tenant, id: record.document })
   if (head === undefined) return false

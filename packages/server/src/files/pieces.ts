@@ -1,4 +1,4 @@
-/** The pieces of a file. Each is named by where it begins and how long it is, so that uploads of the same file by several devices do not disturb each other. */
+/** File pieces are named by offset and length, so that concurrent uploads of the same file do not conflict. */
 import { createHash } from 'node:crypto'
 import type { DocumentKey } from '@joinery/sync'
 
@@ -12,15 +12,15 @@ const START_DIGITS = 15
 export const nameOfPiece = ({ start, length }: Piece): string =>
   `${String(start).padStart(START_DIGITS, '0')}-${length}`
 
-/** Undefined for what is no piece of a file. */
+/** Parses a piece name. Returns undefined for any other name. */
 export function pieceNamed(name: string): Piece | undefined {
   const [, start, length] = /^(\d{15})-(\d{1,15})$/.exec(name) ?? []
   return start === undefined ? undefined : { start: Number(start), length: Number(length) }
 }
 
-/** The pieces that are the beginning of a file together, as far as it has arrived. @param pieces ascending by their start. */
+/** Returns the longest contiguous run of pieces from offset 0. `pieces` must be sorted by `start`. */
 export function beginningOf(pieces: Iterable<Piece>): readonly Piece[] {
-  /** By where they end. */
+  /** The pieces reachable from offset 0, keyed by end offset. */
   const reaching = new Map<number, Piece>()
   let end = 0
   for (const piece of pieces) {
@@ -33,13 +33,13 @@ export function beginningOf(pieces: Iterable<Piece>): readonly Piece[] {
   return run
 }
 
-/** Where the last of these pieces ends. */
+/** Returns the end offset of the last piece. */
 export function endOf(pieces: readonly Piece[]): number {
   const { start = 0, length = 0 } = pieces.at(-1) ?? {}
   return start + length
 }
 
-/** Names of documents have any characters and up to 256 bytes, which folders cannot have. */
+/** Hashes an id for use as a folder name, because ids can be 256 bytes long and contain any character. */
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 32)
 
 export const folderOfTenant = (tenant: string): string => `${digest(tenant)}/`

@@ -1,21 +1,21 @@
 /**
- * Where the files of a store are kept, if not beside it. The server writes it into the store, so that a backup finds them without being told. A copy of
- * the store has files of its own, and not this value.
+ * The location of a store's files, if they are not next to the store. The server records it in the store so that
+ * backups find the files automatically. A copy of the store has its own files and does not inherit this value.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import { unlessDamaged } from '../damage/watched-store.ts'
 
 const PLACE = `${ownValuePrefix}files`
 
-/** In place of an address: a program has passed a `FileStore` of its own. */
+/** Recorded instead of an address when the application supplies its own `FileStore`. */
 export const UNKNOWN_FILES_PLACE = 'unknown'
 
-/** The address, or `UNKNOWN_FILES_PLACE`; undefined for the place beside the store. */
+/** Returns the file store's address or `UNKNOWN_FILES_PLACE`; undefined if the files are next to the store. */
 export function filesPlace(store: Pick<Store, 'value'>): Promise<string | undefined> {
   return store.value(PLACE)
 }
 
-/** @param place an address without passwords. */
+/** Records the file store's address, which must not contain a password. */
 export async function setFilesPlace(
   store: Pick<Store, 'value' | 'setValue'>,
   place: string | undefined,

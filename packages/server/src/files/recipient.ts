@@ -1,6 +1,6 @@
 /**
- * The pieces of an unfinished upload count only for the incarnation that they were sent to. Their names do not tell
- * which one that is, so the store has a note for each folder, from before its first piece until the file is complete.
+ * The pieces of an unfinished upload are valid only for the incarnation that they were sent to. Piece names do not
+ * identify it, so the store records it per folder, from before the first piece until the file is complete.
  */
 import { createHash } from 'node:crypto'
 import { ownValuePrefix, type Store } from '@joinery/sync'
@@ -8,21 +8,21 @@ import { unlessDamaged } from '../damage/watched-store.ts'
 
 const PREFIX = `${ownValuePrefix}file-recipient/`
 
-/** Fixed when a request begins, however long its bytes take. */
+/** The document incarnation that an upload is for, determined when the request begins. */
 export interface Recipient {
-  /** Absent if there is no document, and the request names none. */
+  /** Absent if the document does not exist and the request specifies no incarnation. */
   readonly incarnation?: string | undefined
   /** The version of the last deletion of the document, or 0. */
   readonly lastDeletion: number
-  /** See `senderOf`. */
+  /** The hashed subject of the uploader. See `senderOf`. */
   readonly sender?: string | undefined
 }
 
-/** A hash, because erasing a person does not search these notes. */
+/** Hashes the uploader's subject, because erasing a user does not clean up these records. */
 export const senderOf = (subject: string | undefined): string | undefined =>
   subject && createHash('sha256').update(subject).digest('base64url')
 
-/** Pieces that were sent before the document existed are their sender's, until a document with that id is deleted. */
+/** Whether stored pieces may be reused. If they predate the document, only by their sender, until a deletion. */
 export function mayContinue(recipient: Recipient, noted: Recipient | undefined): boolean {
   if (noted === undefined) return false
   if (noted.incarnation !== undefined) return noted.incarnation === recipient.incarnation

@@ -1,16 +1,16 @@
-/** What is known about a complete file. It is written last and removed first: without it, there is no file. */
+/** The metadata of a complete file. It is written last and removed first, so a file exists only with a record. */
 import { createHash } from 'node:crypto'
 import type { FileStore } from '@joinery/sync'
 import { z } from 'zod'
 import { folderOfDocument, type Piece } from './pieces.ts'
 
-/** See `bindings.ts`. */
+/** Ties a file to an incarnation of its document. See `bindings.ts`. */
 export interface Binding {
   /** The incarnation of the document that the file belongs to; absent if the document did not exist at the time. */
   readonly incarnation?: string | undefined
-  /** The version of the document at that time, or 0. Only a later deletion ends the file. Earlier releases omit it. */
+  /** The document version when bound, or 0. Only a later deletion affects the file. Earlier releases omit it. */
   readonly version?: number | undefined
-  /** When `incarnation` and `version` were read, milliseconds since 1970. Unlike a write time, it survives a copy. */
+  /** When the binding was made, in milliseconds since the epoch. Unlike a file's mtime, it survives copying. */
   readonly boundMs?: number | undefined
 }
 
@@ -20,21 +20,21 @@ export interface FileRecord extends Binding {
   readonly size: number
   /** The lengths of the pieces, in order. */
   readonly pieces: readonly number[]
-  /** Of an image that browsers may show. */
+  /** The MIME type, if the file is an image that browsers may safely display. */
   readonly imageType?: string | undefined
-  /** Its bindings to other incarnations, newest first. */
+  /** The file's bindings to other incarnations, newest first. */
   readonly others?: readonly Binding[] | undefined
-  /** When the document was first found not to refer to it, milliseconds since 1970; absent while it does. */
+  /** When the file was first found unreferenced, in milliseconds since the epoch; absent while referenced. */
   readonly unusedSinceMs?: number | undefined
-  /** The version of the document at that time. Without it, that time is the one of the upload, and does not count. */
+  /** The document version at `unusedSinceMs`. If absent, that is only the upload time and starts no countdown. */
   readonly unusedVersion?: number | undefined
-  /** When the document was first found to be deleted. It says how long the content is held, not whether it is served. */
+  /** When the document was first found deleted. Affects how long the content is retained, not access to it. */
   readonly deletedMs?: number | undefined
 }
 
 export const RECORD = 'record'
 
-/** In place of a record that cannot be parsed, fails its checksum, or that does not belong in its folder. */
+/** Returned instead of a record that cannot be parsed, fails its checksum or is in the wrong folder. */
 export const DAMAGED = 'damaged'
 
 const count = z.int().nonnegative()
@@ -66,7 +66,7 @@ export async function readRecord(store: FileStore, folder: string): Promise<File
 export function parseRecord(bytes: Uint8Array): FileRecord | undefined {
   try {
     const text = Buffer.from(bytes).toString()
-    // The members are returned as they are, so that a copy of the record has the same bytes.
+    // Return the parsed object rather than the schema's output, so that re-encoding yields the same bytes.
     const { checksum: _, ...record } = JSON.parse(text) as FileRecord & { readonly checksum?: unknown }
     if (!schema.safeParse(record).success) return undefined
     return text.endsWith('}') || encodeRecord(record).equals(bytes) ? record : undefined
@@ -77,8 +77,8 @@ export function parseRecord(bytes: Uint8Array): FileRecord | undefined {
 }
 
 /**
- * The final newline says that the checksum applies. An earlier release that changes a record keeps the member, which
- * is then outdated, but drops the newline.
+ * Encodes a record with a checksum. The trailing newline marks the checksum as valid: an earlier release that rewrites
+ * a record keeps the stale `checksum` field but drops the newline.
  */
 export function encodeRecord(record: FileRecord): Buffer {
   const checksum = createHash('sha256').update(JSON.stringify(record)).digest('hex').slice(0, 16)

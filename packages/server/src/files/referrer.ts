@@ -1,4 +1,4 @@
-/** Reads what a document says about its files, at present and in its history. */
+/** Finds references to files in a document's current state and in its history. */
 import { type Doc, Struct } from '@joinery/core'
 import { type Found, fieldsOf } from '@joinery/core/internal'
 import type { DocumentHead, DocumentKey, Store } from '@joinery/sync'
@@ -9,10 +9,10 @@ import { isRichText, richTextOf } from '../rich-text/stored.ts'
 import { readTombstone } from './deletions.ts'
 import type { Referrer } from './verdict.ts'
 
-/** Changes read at a time. */
+/** The number of log entries per read. */
 const PAGE = 250
 
-/** Throws if the document cannot be read: that does not mean that it refers to no files. */
+/** Reads a document's file references. Throws if it is unreadable, which must not count as having none. */
 export async function readReferrer(
   { store, loader }: { readonly store: Store; readonly loader: Pick<DocumentLoader, 'load'> },
   key: DocumentKey,
@@ -26,8 +26,8 @@ export async function readReferrer(
 }
 
 /**
- * Everything in which a document can refer to a file. Its snapshot is all that a new replica gets, and has every string
- * as plain UTF-8, whether it shows or not. Throws `CORE_FORMAT_UNSUPPORTED` if the document has unknown types.
+ * Returns all text of a document that can refer to a file. Includes the snapshot, which is all that a new replica gets
+ * and holds every string, visible or not, as UTF-8. Throws `CORE_FORMAT_UNSUPPORTED` for unknown types.
  */
 export function referringText(doc: Doc): string {
   const { buffer, byteOffset, length } = doc.snapshot()
@@ -35,23 +35,23 @@ export function referringText(doc: Doc): string {
   return [JSON.stringify(doc.toJSON()), stored, ...richTextsIn(doc.find([]))].join(' ')
 }
 
-/** As people read them. In the stored text, a suggested insertion can interrupt a hash. */
+/** Yields each rich text as displayed, because in the stored form a suggested insertion can split a hash. */
 function* richTextsIn(found: Found): Iterable<string> {
   if (!(found instanceof Struct)) for (const child of contentOf(found)) yield* richTextsIn(child)
   else if (isRichText(found)) yield richTextOf(found).toString()
   else for (const [, field] of fieldsOf(found)) yield* richTextsIn(field)
 }
 
-/** Every run of digits that can contain a hash. */
+/** Returns every run of hex digits that is long enough to contain a SHA-256 hash. */
 export const hashRuns = (text: string): string[] => text.match(/[0-9a-f]{64,}/g) ?? []
 
 export interface KeptReferences {
   readonly text: string
-  /** Whether no version was added or removed since. The head of the document does not show that. */
+  /** Whether no kept version was added or removed since the read. The document's head does not reflect that. */
   isCurrent(): Promise<boolean>
 }
 
-/** The same from the versions that a document keeps beyond its log. */
+/** Collects the file references in a document's kept versions. */
 export async function keptReferences(
   keptVersions: KeptVersions | undefined,
   head: DocumentHead,
@@ -64,7 +64,7 @@ export async function keptReferences(
   return { text: [...runs].join(' '), isCurrent: async () => revision === (await keptVersions?.revision(head.key)) }
 }
 
-/** Whether a change after a version contains the hash, as far as the history has not been compacted. */
+/** Whether any change after `version` contains the hash. Compacted changes are not searched. */
 export async function isInHistory(store: Store, head: DocumentHead, version: number, hash: string): Promise<boolean> {
   for (let after = version; after < head.version; ) {
     const entries = await store.log(head.key, { after, limit: PAGE })

@@ -1,4 +1,4 @@
-/** The only code that removes content from a place for files. Every removal is logged and counted. */
+/** The only code that removes content from a file store. Every removal is logged and counted. */
 import type { DocumentKey, FileStore } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { ServiceObserver } from '../metrics/observer.ts'
@@ -7,11 +7,11 @@ import type { StoredFile } from './stored-files.ts'
 import type { FileUsage } from './usage.ts'
 
 /**
- * - `unused`: no reference for `filesKeptMs`.
+ * - `unused`: the file was unreferenced for `filesKeptMs`.
  * - `deleted`: its document was deleted.
- * - `abandoned`: an upload that was not continued.
- * - `leftover`: pieces that a complete file does not need.
- * - `invalid`: pieces that do not form the file of their hash.
+ * - `abandoned`: its upload was not continued.
+ * - `leftover`: the pieces are not part of the completed file.
+ * - `invalid`: the pieces do not match the file's hash.
  */
 export type RemovalReason = 'unused' | 'deleted' | 'abandoned' | 'leftover' | 'invalid'
 
@@ -24,16 +24,16 @@ export interface RemovalContext {
 
 export interface Removal {
   readonly reason: RemovalReason
-  /** Unknown for incomplete files that a search finds. */
+  /** The file's document; undefined for an incomplete file found by a sweep. */
   readonly key: DocumentKey | undefined
-  /** Of the lock of the file, under which it must have been listed. */
+  /** Renews the file's lock, which must have been held since the file was listed. */
   readonly renew: Renew
 }
 
-/** Pieces that are removed between two renewals of the lock. */
+/** The number of pieces removed between two renewals of the lock. */
 const BATCH = 16
 
-/** Removes exactly the listed record and pieces. A reader that has begun finds that the rest is missing. */
+/** Removes exactly the listed record and pieces. A download in progress fails at its next piece. */
 export async function removeListed(
   { files, usage, logger, observer }: RemovalContext,
   { folder, hash, record, pieces }: StoredFile,
@@ -41,7 +41,7 @@ export async function removeListed(
 ): Promise<void> {
   const bytes = pieces.reduce((sum, piece) => sum + piece.bytes, 0)
   await renew()
-  // Logged first, so that a removal that fails half-way has its line too.
+  // Log first, so that a removal that fails halfway is logged too.
   logger?.info({ tenant: key?.tenant, document: key?.id, hash, folder, bytes, reason }, 'removing a file')
   observer?.fileRemoved?.(reason, bytes)
   if (record !== undefined) await files.remove([record.name])

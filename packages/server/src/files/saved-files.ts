@@ -1,4 +1,4 @@
-/** Reads whole files, piece by piece, to save them or copy them to another place. Damaged ones are found on the way, and left out. */
+/** Reads whole files piece by piece, for backups and copies. Damaged files are reported and skipped. */
 import { isDeepStrictEqual } from 'node:util'
 import { type FileStore, StoreError } from '@joinery/sync'
 import { mergeRecords } from './bindings.ts'
@@ -28,7 +28,7 @@ export interface FilePiece {
   readonly bytes: Uint8Array
 }
 
-/** If `readFiles` finds the record itself damaged, `tenant` and `document` are the names of their folders. */
+/** Identifies a file. If its record is damaged, `tenant` and `document` hold the hashed folder names. */
 export interface DamagedFile {
   readonly tenant: string
   readonly document: string
@@ -38,18 +38,18 @@ export interface DamagedFile {
 export interface ReadFilesOptions {
   readonly scope?: FileScope
   readonly wants?: (file: StoredFile) => boolean | Promise<boolean>
-  /** Leaves out the files that these have ended. Read them before the documents that are saved with the files. */
+  /** Files affected by these deletions are skipped. Read the deletions before the documents being saved. */
   readonly deletions?: readonly DocumentDeletion[]
   readonly onDamaged: (file: DamagedFile) => void
 }
 
-/** Names of all pieces in the scope begin with it. */
+/** Returns the name prefix of all pieces in the scope. */
 export function folderOfScope({ tenant, id }: FileScope): string {
   if (tenant === undefined) return ''
   return id === undefined ? folderOfTenant(tenant) : folderOfDocument({ tenant, id })
 }
 
-/** The record of a file is its last piece, so a copy that is interrupted has no file without its content. */
+/** Whether a piece is a file's record. It is copied last, so an interrupted copy exposes no partial file. */
 export const isEndOfFile = ({ name }: Pick<FilePiece, 'name'>): boolean => name.endsWith(`/${RECORD}`)
 
 export async function hasFiles(store: FileStore, scope: FileScope): Promise<boolean> {
@@ -57,7 +57,7 @@ export async function hasFiles(store: FileStore, scope: FileScope): Promise<bool
   return false
 }
 
-/** The pieces of all complete files. Each file is read twice: first to check it, because none of its pieces may replace those of an intact copy if it is damaged. */
+/** Yields the pieces of all complete files. Verifies each first, so that damage never overwrites a good copy. */
 export async function* readFiles(
   store: FileStore,
   { scope = {}, wants = () => true, deletions = [], onDamaged }: ReadFilesOptions,
@@ -67,7 +67,7 @@ export async function* readFiles(
     if (!file.record) continue
     const { folder, hash } = file
     const record = await readRecord(store, folder)
-    // It may have been removed since it was listed.
+    // The file may have been removed since it was listed.
     if (record === undefined) continue
     const state = states.get(`${folder.split('/', 2).join('/')}/`)
     if ((record !== DAMAGED && state && hasEnded(record, state)) || !(await wants(file))) continue
@@ -86,7 +86,7 @@ async function* piecesIn(store: FileStore, folder: string, record: FileRecord): 
   for (const piece of piecesOf(record)) {
     const name = folder + nameOfPiece(piece)
     const bytes = await store.read(name)
-    // Removed since it was checked: without its record, the rest is no file.
+    // The file was removed after the check. Without a record, the pieces already yielded are ignored.
     if (bytes === undefined) return
     yield { name, bytes }
   }
@@ -94,11 +94,11 @@ async function* piecesIn(store: FileStore, folder: string, record: FileRecord): 
 }
 
 export interface CopiedFiles {
-  /** Those that the target has at the end. */
+  /** The number of files that were copied or already present. */
   readonly files: number
-  /** Pieces that were written. */
+  /** The number of pieces written. */
   readonly copied: number
-  /** Pieces that were there already. */
+  /** The number of pieces that were already present. */
   readonly present: number
 }
 
@@ -112,10 +112,10 @@ async function isIntact(store: FileStore, folder: string, record: FileRecord): P
   return found !== undefined && folder.endsWith(`/${found.hash}/`)
 }
 
-/** Compares values as they are stored. */
+/** Compares a value with a stored one after a JSON round trip, which drops undefined properties. */
 const isSame = (next: unknown, stored: unknown): boolean => isDeepStrictEqual(JSON.parse(JSON.stringify(next)), stored)
 
-/** Whether the target has an intact file, whose record the source's would add nothing to. */
+/** Whether the target has the file intact, and merging the source's record would change nothing. */
 async function hasFile(from: FileStore, to: FileStore, folder: string): Promise<boolean> {
   const [source, target] = [await readRecord(from, folder), await readRecord(to, folder)]
   if (typeof source !== 'object' || typeof target !== 'object') return false
@@ -124,8 +124,8 @@ async function hasFile(from: FileStore, to: FileStore, folder: string): Promise<
 }
 
 /**
- * Writes a piece from an archive or another place, unless the same is there. Returns whether it wrote. A record is
- * merged with the one that is there, because any store may be serving the file from this place.
+ * Writes a piece from an archive or another file store unless it is already present, and returns whether it wrote. A
+ * record is merged with the existing one, because another store may be serving the file from this file store.
  */
 export async function writePiece(files: FileStore, piece: FilePiece): Promise<boolean> {
   if (await hasPiece(files, piece)) return false
@@ -136,10 +136,10 @@ export async function writePiece(files: FileStore, piece: FilePiece): Promise<bo
     return true
   }
   const incoming = parseRecord(piece.bytes) ?? present
-  // A server may be reading the pieces of the present record, and removing the others.
+  // Prefer the existing pieces: a server may be reading them, and removing all others as leftovers.
   const keepsPieces = isSame(present.pieces, incoming.pieces) || (await isIntact(files, folder, present))
   const { size, pieces } = keepsPieces ? present : incoming
-  // It is read again, because the check of a large file takes long.
+  // Reread the record, which may have changed while a large file was being verified.
   const latest = await readRecord(files, folder)
   const merged = { ...mergeRecords(typeof latest === 'object' ? latest : present, incoming), size, pieces }
   if (isSame(merged, latest)) return false
@@ -152,7 +152,7 @@ async function hasPiece(store: FileStore, { name, bytes }: FilePiece): Promise<b
   return found !== undefined && Buffer.compare(found, bytes) === 0
 }
 
-/** Copies the files that the target does not have, has in part, or has damaged. Each written piece is read back. */
+/** Copies the files that are missing, incomplete or damaged in the target. Verifies each written piece. */
 export async function copyFiles(
   from: FileStore,
   to: FileStore,
@@ -172,7 +172,7 @@ export async function copyFiles(
       present += 1
       continue
     }
-    // A server that uses the target may change a record at any time.
+    // Records are not verified, because a server that uses the target may change them at any time.
     if (!isEndOfFile(piece) && !(await hasPiece(to, piece))) {
       throw new StoreError('STORE_IO', `the piece ${piece.name} differs after it was written: check the target`)
     }

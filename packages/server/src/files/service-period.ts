@@ -1,17 +1,17 @@
 /**
- * Since when a store has been served without a long pause. Only this time counts towards the removal of a file: while
- * no server runs, no device can bring a reference back, and a store that was restored or copied may have lost some.
+ * Tracks how long a store has been served without a long pause. Only this time counts towards removing an unused file:
+ * while no server runs, no device can restore a reference, and a restored or copied store may have lost some.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import { unlessDamaged } from '../damage/watched-store.ts'
 
-/** Backups and migrations leave it out, and a physical copy has it with the id of the original. */
+/** The value that holds the `Period`. Backups and migrations omit it; a physical copy has the original's id. */
 const PERIOD = `${ownValuePrefix}files-served`
 
 interface Period {
   readonly storeId: string
   readonly sinceMs: number
-  /** When a server last noted that it runs. */
+  /** The time of the last heartbeat from any server. */
   readonly lastMs: number
 }
 
@@ -36,15 +36,15 @@ export class ServicePeriod {
   }
 
   /**
-   * For the timer of a server. Once there is one, a gap within this process is a pause too: the machine was suspended,
-   * or its clock has jumped. A program without the timer may search as rarely as it likes.
+   * Called by the server's timer. After the first call, a gap within this process also counts as a pause, since the
+   * machine was suspended or its clock jumped. A program without the timer may sweep at any interval.
    */
   async tick(): Promise<void> {
     this.#isTimed = true
     await this.sinceMs()
   }
 
-  /** Notes that the store is being served, and returns the start of the present period. */
+  /** Records a heartbeat, and returns the start of the current period. */
   async sinceMs(): Promise<number> {
     const { store, filesKeptMs } = this.#parts
     const { storeId } = store.identity
@@ -61,7 +61,7 @@ export class ServicePeriod {
   }
 }
 
-/** Restarts all countdowns, for a command that puts earlier states of documents into a store. */
+/** Restarts the retention period of all files. For commands that write older document states into a store. */
 export function endServicePeriod(store: Pick<Store, 'setValue'>): Promise<void> {
   return store.setValue(PERIOD, undefined)
 }

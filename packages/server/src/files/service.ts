@@ -1,4 +1,4 @@
-/** The files of documents as one service. */
+/** Combines file uploads, downloads and maintenance into one service. */
 import type { FileStore } from '@joinery/sync'
 import type { Logger } from 'pino'
 import type { KeptVersions } from '../documents/kept-versions.ts'
@@ -12,7 +12,7 @@ import { FileUsage } from './usage.ts'
 export interface FileOptions {
   readonly store: FileStore
   readonly limits?: Partial<FileLimits> | undefined
-  /** Receives a line for each removal, and warnings about the place. */
+  /** Receives a line for each removal, and warnings about the file store. */
   readonly logger?: Pick<Logger, 'info' | 'warn'> | undefined
 }
 

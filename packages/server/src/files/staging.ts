@@ -1,7 +1,7 @@
 /**
- * An upload must not touch pieces that it has no right to replace: those of a held file, and all in a place that the
- * store does not own. It then collects its own in a staging folder, and they are copied once they have the right hash.
- * To the collector, and to earlier releases, that folder is an incomplete file.
+ * An upload must not replace the pieces of a retained file, or any pieces in a file store that this store does not own.
+ * In those cases it writes to a staging folder, from which the pieces are copied once the hash is verified. The
+ * collector and earlier releases treat a staging folder as an incomplete file.
  */
 import { createHash } from 'node:crypto'
 import type { DocumentKey, Store } from '@joinery/sync'
@@ -9,14 +9,14 @@ import type { Renew } from './file-locks.ts'
 import { folderOfFile, nameOfPiece, type Piece } from './pieces.ts'
 import type { RemovalContext } from './removal.ts'
 
-/** Each store has its own, and another after each deletion of the document. */
+/** Returns a file's staging folder, which differs per store and changes with each deletion of the document. */
 export async function stagingFolder(store: Store, key: DocumentKey, hash: string): Promise<string> {
   const name = JSON.stringify([store.identity.storeId, (await store.tombstone(key))?.version, hash])
   // Not SHA-256, so that nobody can upload a file that has this name as its hash.
   return folderOfFile(key, createHash('sha512').update(name).digest('hex').slice(0, 64))
 }
 
-/** Returns false if a piece is gone. */
+/** Copies pieces to another folder. Returns false if a piece is missing. */
 export async function copyPieces(
   { files, usage }: RemovalContext,
   pieces: readonly Piece[],

@@ -1,26 +1,26 @@
-/** The files in a place, complete or not, one after the other. Anything that a server did not name is passed over. */
+/** Iterates over the complete and incomplete files in a file store, skipping entries with unrecognized names. */
 import type { FileStore, StoredPiece } from '@joinery/sync'
 import { isMark } from './marks.ts'
 import { beginningOf, type Piece, pieceNamed } from './pieces.ts'
 import { RECORD } from './record.ts'
 
-/** When a server last looked for unused files. */
+/** The entry that holds the time of the last sweep for unused files. */
 export const SEARCHED = 'searched'
 
 export interface StoredFile {
   readonly folder: string
   readonly hash: string
-  /** Only complete files have one. */
+  /** Undefined until the file is complete. */
   readonly record: StoredPiece | undefined
   readonly pieces: readonly StoredPiece[]
 }
 
-/** The digests of tenant and document, the hash of the content, and the name of the record or of a piece. */
+/** Matches `TENANT_HASH/DOCUMENT_HASH/CONTENT_HASH/`, followed by `record` or a piece name. */
 const OWN_NAME = /^([0-9a-f]{32}\/[0-9a-f]{32}\/([0-9a-f]{64})\/)(?:record|\d{15}-\d{1,15})$/
 
 /**
- * @param within the folder of a tenant, a document or a file; empty for all.
- * @param onForeign receives the names of everything else in the place.
+ * @param within the folder of a tenant, a document or a file; empty for all files.
+ * @param onForeign is called with the name of each unrecognized entry.
  */
 export async function* storedFiles(
   store: FileStore,
@@ -49,7 +49,7 @@ export async function storedFile(store: FileStore, folder: string): Promise<Stor
   return undefined
 }
 
-/** The pieces that form the beginning of a file of this size. */
+/** Returns the stored pieces that form a contiguous prefix of a file of the given size. */
 export function arrived(listed: StoredFile | undefined, size: number): readonly Piece[] {
   const pieces = listed?.pieces.flatMap(({ name }) => pieceNamed(name.slice(listed.folder.length)) ?? []) ?? []
   return beginningOf(pieces.filter(({ start, length }) => start + length <= size))

@@ -1,4 +1,4 @@
-/** Reads from a store, with or without a server, whether a document refers to a file. Damaged records are skipped. */
+/** Checks directly in a store whether a document refers to a file. Damaged records are skipped. */
 import { actorId, CoreError, Doc, HybridClock, replicaId } from '@joinery/core'
 import { blocksOf, type DocumentKey, readConsistently, readContent, type Store } from '@joinery/sync'
 import { companionPrefix, companionTenant } from '@joinery/sync/internal'
@@ -7,7 +7,7 @@ import { hashRuns, referringText } from './referrer.ts'
 
 const PAGE = 1_000
 
-/** Returns a test for hashes. Kept versions are read only for a file that the document itself does not refer to. */
+/** Returns a function that tests whether a document refers to a hash. Reads kept versions only if needed. */
 export function referencesOf(store: Store, key: DocumentKey): (hash: string) => Promise<boolean> {
   let present: Promise<string> | undefined
   let kept: Promise<string> | undefined
@@ -43,7 +43,7 @@ function knownReferences(doc: Doc): string {
     return referringText(doc)
   } catch (error) {
     if (!(error instanceof CoreError && error.code === 'CORE_FORMAT_UNSUPPORTED')) throw error
-    // A type of a later release must not stop a backup. The collector keeps all files of such a document.
+    // A data type from a later release must not stop a backup. The collector keeps all files of such a document.
     return JSON.stringify(doc.toJSON())
   }
 }

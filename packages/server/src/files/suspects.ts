@@ -1,6 +1,6 @@
 /**
- * The files that downloads have found damaged. A range cannot be compared with the hash, so a client that resumes such a
- * download would get wrong content without an error.
+ * Tracks files that downloads have found to be damaged. A range cannot be checked against the hash, so a client that
+ * resumes such a download would otherwise get wrong content without an error.
  */
 import type { OpenFile } from '../files.ts'
 import { isDamagedFile } from './errors.ts'
@@ -17,7 +17,7 @@ export class Suspects {
     this.#folders.add(folder)
   }
 
-  /** Reads all of a file that was damaged, since anybody may have repaired it. Throws `FILE_DAMAGED`. */
+  /** Rereads a file that was found damaged, in case it has been repaired. Throws `FILE_DAMAGED` if not. */
   async requireRepaired(folder: string, file: OpenFile): Promise<void> {
     if (!this.#folders.has(folder)) return
     await file.read(0, file.size).pipeTo(new WritableStream())

@@ -1,15 +1,15 @@
 /**
- * Bounds the uploads and downloads in progress. When no slot is free, a transfer whose client has stopped moving gives
- * up its slot, so that one closed laptop cannot lock out a tenant.
+ * Limits concurrent uploads and downloads. When no slot is free, a stalled transfer loses its slot, so that one
+ * unresponsive client cannot lock out a tenant.
  */
 import { Budget } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 import type { FileLimits } from './limits.ts'
 
 export interface Slot {
-  /** The transfer waits for its client from now on. `onEvicted` is called if it loses the slot meanwhile. */
+  /** Marks the transfer as waiting for its client. `onEvicted` is called if it loses the slot meanwhile. */
   waiting(onEvicted: () => void): void
-  /** The client has moved. */
+  /** Marks the transfer as active again. */
   working(): void
   release(): void
 }
@@ -27,7 +27,7 @@ export class Transfers {
   readonly #budget: Budget
   readonly #tenantMax: number
   readonly #nowMs: () => number
-  /** The one that has waited longest comes first. */
+  /** The transfers that are waiting for their clients, longest wait first. */
   readonly #waiting = new Map<Slot, Waiting>()
 
   constructor({ fileTransfersMax, fileTransfersTenantMax }: FileLimits, nowMs: () => number) {
@@ -36,7 +36,7 @@ export class Transfers {
     this.#nowMs = nowMs
   }
 
-  /** Throws `OVERLOADED`, `RATE_LIMITED`. */
+  /** Acquires a slot. Throws `OVERLOADED` at the server's limit, or `RATE_LIMITED` at the tenant's. */
   take(tenant: string): Slot {
     const giveBack = this.#budget.take(tenant, 1) ?? this.#takeFromStalled(tenant)
     if (giveBack === undefined) {
@@ -67,7 +67,7 @@ export class Transfers {
   }
 }
 
-/** Passes on the body of a request. Throws `OVERLOADED` if the slot is lost while the client sends nothing. */
+/** Yields the chunks of a request body. Throws `OVERLOADED` if the slot is lost while the client is idle. */
 export async function* whileMoving(content: AsyncIterable<Uint8Array>, slot: Slot): AsyncIterable<Uint8Array> {
   const chunks = content[Symbol.asyncIterator]()
   let isEvicted = false

@@ -1,7 +1,7 @@
 /**
- * Receives files in parts. Each piece is stored as soon as it is full, and so is the rest when the connection breaks,
- * so that an upload continues where it stopped, also at another server. A file becomes visible when all its bytes are
- * there and have its hash. Every step that changes the file holds its lock; waiting for the client does not.
+ * Resumable uploads. Each piece is stored as soon as it is full or the connection breaks, so an upload can resume where
+ * it stopped, even on another server. A file becomes visible once all bytes have arrived and match its hash. The file's
+ * lock is held for every change, but not while waiting for the client.
  */
 import type { DocumentKey, Store } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
@@ -48,21 +48,21 @@ export interface PermittedUpload extends Omit<FileUpload, 'incarnation'> {
   readonly requirePermission: () => Promise<unknown>
 }
 
-/** Pieces beyond those that a file needs, for connections that break often. */
+/** The number of extra pieces allowed per file, since each broken connection leaves a short piece. */
 const BREAKS_MAX = 2_000
 
-/** One request that sends a part of a file, or asks how much has arrived. */
+/** Handles one request that uploads part of a file or queries the upload's progress. */
 export class Upload {
   readonly #context: UploadContext
   readonly #key: DocumentKey
   readonly #file: PermittedUpload
   readonly #folder: string
-  /** Where its pieces go: the folder of the file, or its staging folder. */
+  /** The folder that pieces are written to: the file's own folder or its staging folder. */
   #target: string
   #staging: string | undefined
-  /** What the last review found in the target of an incomplete file. */
+  /** The contents of the target folder at the last `#review`, if the file was incomplete. */
   #listed: StoredFile | undefined
-  /** Whether it found pieces there that were sent to another recipient. */
+  /** Whether the target folder has pieces that were uploaded for a different `Recipient`. */
   #hasForeignPieces = false
 
   constructor(context: UploadContext, key: DocumentKey, file: PermittedUpload) {
@@ -74,8 +74,8 @@ export class Upload {
   }
 
   /**
-   * Throws `UPLOAD_ELSEWHERE`, `FILE_DIFFERS`, `FILES_FULL`, `LIMIT_EXCEEDED`, `BODY_INVALID`, `OVERLOADED`, `GONE`,
-   * `INCARNATION_MISMATCH`, and what `requirePermission` throws.
+   * Stores the uploaded part and returns the progress. Throws `UPLOAD_ELSEWHERE`, `FILE_DIFFERS`, `FILES_FULL`,
+   * `LIMIT_EXCEEDED`, `BODY_INVALID`, `OVERLOADED`, `GONE`, `INCARNATION_MISMATCH`, or an error of `requirePermission`.
    */
   async receive(): Promise<Progress> {
     const { from, content } = this.#file
@@ -90,7 +90,7 @@ export class Upload {
     try {
       return await this.#store({ from, content: { [Symbol.asyncIterator]: () => chunks } }, received)
     } finally {
-      // A refusal may leave the body half read.
+      // Close the body, which an error may have left partly read.
       await chunks.return?.()
     }
   }
@@ -100,7 +100,7 @@ export class Upload {
     const { size } = this.#file
     if (this.#hasForeignPieces) await this.#discardForeign()
     const rest = await withoutKnown(sentPart, arrived(this.#listed, size), (piece) => this.#read(piece))
-    // Earlier uploads had other bytes, or named a larger size.
+    // Discard pieces from earlier uploads that sent different bytes or declared a larger size.
     if (rest.from < received) await this.#discardBeyond(rest.from)
     else if (beyond(this.#listed, size).length > 0) await this.#discardBeyond(size)
     const room = await this.#reserve(size - rest.from)
@@ -120,7 +120,7 @@ export class Upload {
     }
   }
 
-  /** Wrong bytes of earlier uploads are no fault of this one, which starts from the beginning then. */
+  /** Returns the progress of earlier uploads. If their bytes fail the hash check, restarts from offset 0. */
   async #reviewEarlier(): Promise<Progress> {
     try {
       return await this.#review()
@@ -173,19 +173,19 @@ export class Upload {
     })
   }
 
-  /** Pieces count if they were sent to this recipient, or if the document has had the whole file. */
+  /** Whether stored pieces may be reused: they were sent for this recipient, or the document once had the file. */
   async #mayUseTarget(): Promise<boolean> {
     const { files, store } = this.#context
     const { recipient } = this.#file
     const noted = await readRecipient(store, this.#target)
     if (mayContinue(recipient, noted)) return true
-    // Earlier releases keep no notes. Their pieces are this document's if no other one can have had its id.
+    // Earlier releases record no recipient. Accept their pieces if no other document can have had this id.
     const isUnnoted = noted === undefined && recipient.lastDeletion === 0
     if (isUnnoted && (await isOnlyUser(files, store.identity.storeId))) return true
     return await hasHadFile(store, this.#folder, await readState(store, this.#key))
   }
 
-  /** Notes whose the pieces in the target are. Returns false if it has those of another recipient. */
+  /** Records this upload's recipient for the target folder. Returns false if it has another recipient's pieces. */
   async #claimTarget(): Promise<boolean> {
     const { files, store } = this.#context
     const { recipient } = this.#file
@@ -196,14 +196,14 @@ export class Upload {
     return true
   }
 
-  /** What has arrived in the target for this recipient. */
+  /** Lists the target folder. Returns undefined if its pieces belong to another recipient. */
   async #listTarget(): Promise<StoredFile | undefined> {
     const listed = await storedFile(this.#context.files, this.#target)
     this.#hasForeignPieces = listed !== undefined && !(await this.#mayUseTarget())
     return this.#hasForeignPieces ? undefined : listed
   }
 
-  /** Throws if the recipient has been deleted or replaced. */
+  /** Reads the document's current state. Throws if it was deleted or replaced during the upload. */
   async #presentState(): Promise<DocumentState> {
     const { store } = this.#context
     const { incarnation, lastDeletion } = this.#file.recipient
@@ -219,7 +219,7 @@ export class Upload {
     if (pieces.length > 0) await this.#remove({ ...listed, record: undefined, pieces }, renew, 'invalid')
   }
 
-  /** Another device may have completed the file, whose verified pieces are never replaced. */
+  /** Writes a piece, unless another device has completed the file: verified pieces are never replaced. */
   #write(piece: Piece, bytes: Uint8Array, room: Reservation): Promise<void> {
     const { files, locks } = this.#context
     return locks.run(this.#folder, async (renew) => {
@@ -231,7 +231,7 @@ export class Upload {
     })
   }
 
-  /** Finds out how much has arrived, and completes the file if that is all of it. */
+  /** Returns the upload's progress, and completes the file if all bytes have arrived. */
   #review(): Promise<Progress> {
     const { files, store, locks } = this.#context
     return locks.run(this.#folder, async (renew) => {
@@ -242,7 +242,7 @@ export class Upload {
       if (arrived(staged, Number.POSITIVE_INFINITY).length > 0) return await this.#assemble(staged, renew)
       const record = await readRecord(files, this.#folder)
       const isValid = typeof record === 'object'
-      // Knowing its hash must not yield the file of a deleted or lost document: it has to be sent again.
+      // Require a full upload, so that knowing a hash gives no access to a deleted or lost document's file.
       const needsContent = isValid && (hasEnded(record, state) || isBoundElsewhere(record, state))
       if (needsContent) return await this.#assemble(staged, renew)
       if (isValid && (await this.#isIntact(record, renew))) {
@@ -254,7 +254,7 @@ export class Upload {
       if (standing !== 'owned' && standing !== 'empty') return await this.#assemble(staged, renew)
       this.#target = this.#folder
       if (record !== undefined) {
-        // A damaged file makes way. Without a valid record, its pieces may still be the file.
+        // Remove the damaged file. If only its record is invalid, keep the pieces, which may be intact.
         const stored = await storedFile(files, this.#folder)
         if (stored !== undefined) await this.#remove(isValid ? stored : { ...stored, pieces: [] }, renew, 'invalid')
       }
@@ -262,7 +262,7 @@ export class Upload {
     })
   }
 
-  /** Completes the file if the pieces in the target are all of it. */
+  /** Verifies and completes the file if the target folder has all of its pieces. */
   async #assemble(listed: StoredFile | undefined, renew: Renew): Promise<Progress> {
     const { files, fileLimits } = this.#context
     const { size, hash } = this.#file
@@ -277,7 +277,7 @@ export class Upload {
     const found = await examine(files, this.#target, pieces, renew)
     if (found?.hash !== hash) {
       await this.#discard(listed, renew)
-      // A search may remove old staged pieces at any time, since it locks their own folder.
+      // A sweep may remove old staged pieces at any time, because it uses the staging folder's lock.
       if (found === undefined) throw elsewhere(0, 'the others were removed meanwhile')
       throw new FileError('FILE_DIFFERS', `the ${size} bytes that arrived have another SHA-256`)
     }
@@ -289,7 +289,7 @@ export class Upload {
     return { received, complete: true }
   }
 
-  /** Copies the staged pieces, unless the file is there and intact. Returns what the folder of the file then has. */
+  /** Copies the staged pieces to the file's folder unless it has an intact file. Returns the resulting layout. */
   async #install(staged: Content, renew: Renew): Promise<Content> {
     const record = await readRecord(this.#context.files, this.#folder)
     if (typeof record === 'object' && (await this.#isIntact(record, renew))) return record
@@ -302,7 +302,7 @@ export class Upload {
     return (await examine(this.#context.files, this.#folder, piecesOf(record), renew))?.hash === this.#file.hash
   }
 
-  /** A file that is added again is kept as if it were new: its next reference is on the way. */
+  /** Writes the file's record. Re-adding a file resets its retention period, as a new reference is expected. */
   async #record({ size, pieces, imageType }: Content, renew: Renew): Promise<void> {
     const { files, store, nowMs } = this.#context
     const { tenant, id: document } = this.#key

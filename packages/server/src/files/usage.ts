@@ -1,4 +1,4 @@
-/** How much room the files of each tenant take: measured by listing them, and counted between measurements. */
+/** Tracks each tenant's file storage usage, measured by listing the files and adjusted between measurements. */
 import type { FileStore } from '@joinery/sync'
 import { FileError } from './errors.ts'
 import { folderOfTenant } from './pieces.ts'
@@ -6,19 +6,19 @@ import { storedFiles } from './stored-files.ts'
 
 interface Measurement {
   readonly bytes: Promise<number>
-  /** What this server has written and removed since the measurement began. */
+  /** The net number of bytes that this server has added since the measurement began. */
   change: number
-  /** Undefined while it is in progress. */
+  /** Undefined while the measurement is in progress. */
   expiresMs: number | undefined
 }
 
-/** Room for the rest of a file that is being received. */
+/** Space reserved for the remaining bytes of an upload. */
 export interface Reservation {
   written(bytes: number): void
   release(): void
 }
 
-/** Other servers add and remove files too. A measurement is repeated the sooner, the less time it took. */
+/** Measurements expire, since other servers change files too. Their lifetime is proportional to their cost. */
 const VALID = { minMs: 2_000, maxMs: 600_000, timesDuration: 50 }
 
 const tenantFolderOf = (folder: string): string => folder.slice(0, folder.indexOf('/') + 1)
@@ -26,9 +26,9 @@ const tenantFolderOf = (folder: string): string => folder.slice(0, folder.indexO
 export class FileUsage {
   readonly #store: FileStore
   readonly #nowMs: () => number
-  /** By the folder of the tenant. */
+  /** Keyed by tenant folder. */
   readonly #measurements = new Map<string, Measurement>()
-  /** At most one for each transfer. */
+  /** The active reservations, at most one per transfer. */
   readonly #uploads = new Set<{ readonly folder: string; bytes: number }>()
 
   constructor(store: FileStore, nowMs: () => number) {
@@ -36,7 +36,7 @@ export class FileUsage {
     this.#nowMs = nowMs
   }
 
-  /** Reserves room for the file in a folder. Throws `FILES_FULL`. */
+  /** Reserves space for the file in `folder`. Throws `FILES_FULL`. */
   async reserve(folder: string, bytes: number, filesTenantBytesMax: number): Promise<Reservation> {
     const tenant = tenantFolderOf(folder)
     const measurement = this.#measurement(tenant)
@@ -71,12 +71,12 @@ export class FileUsage {
     if (measurement?.expiresMs !== undefined) measurement.change -= bytes
   }
 
-  /** Has the room of a tenant measured again, because another server may have removed files. */
+  /** Discards a tenant's cached measurement, because another server may have removed files. */
   forget(tenant: string): void {
     this.#measurements.delete(folderOfTenant(tenant))
   }
 
-  /** What uploads of other files will add. Several uploads of one file count once. */
+  /** Returns the bytes reserved by the tenant's uploads of other files. Uploads of the same file count once. */
   #reserved(tenant: string, except: string): number {
     const files = new Map<string, number>()
     for (const { folder, bytes } of this.#uploads) {

@@ -1,6 +1,6 @@
 /**
- * Decides what becomes of a stored file. A document refers to a file if its state contains the hash anywhere. The file
- * stays for a time after that ended, for undo and for devices that were offline.
+ * Decides whether to keep or remove a stored file. A document refers to a file if its state contains the hash anywhere.
+ * An unreferenced file is retained for a while, for undo and for devices that were offline.
  */
 import type { DocumentHead } from '@joinery/sync'
 import { boundTo, keepingBindings } from './bindings.ts'
@@ -13,27 +13,27 @@ import type { StoredFile } from './stored-files.ts'
 /** The document that a file was added to. */
 export interface Referrer extends DocumentState {
   readonly head: DocumentHead | undefined
-  /** Its `referringText`. */
+  /** The text to search for file hashes. See `referringText`. */
   readonly text: string
 }
 
 export interface Times {
   readonly nowMs: number
   readonly filesKeptMs: number
-  /** How long the files of a deleted document are held. */
+  /** How long the files of a deleted document are retained. */
   readonly heldMs: number
-  /** No earlier time counts towards a removal: the store did not own the place, or was not being served. */
+  /** The earliest start of any retention period. Before it, the store did not own its files or was not served. */
   readonly countsSinceMs: number
 }
 
 export type Verdict =
   | { readonly action: 'keep' }
-  /** The document existed, and the store has neither it nor its deletion. A device may still bring it back. */
+  /** The document existed but is missing from the store, without a tombstone. A device may still restore it. */
   | { readonly action: 'keep'; readonly isOrphan: true }
   | { readonly action: 'update'; readonly record: FileRecord }
   | { readonly action: 'remove'; readonly reason: RemovalReason; readonly listed: StoredFile }
 
-/** Pieces that an upload left beside a complete file are removed after this time. */
+/** Unneeded pieces in the folder of a complete file are removed after this time. */
 const LEFTOVER_MS = 86_400_000
 
 export function judgeIncomplete(file: StoredFile, times: Times): Verdict {
@@ -54,7 +54,7 @@ export function judgeComplete(
   const { unusedSinceMs, unusedVersion, deletedMs, ...rest } = record
   if (head === undefined && record.incarnation !== undefined) return { action: 'keep', isOrphan: true }
   const rebound = (from: FileRecord) => keepingBindings({ ...from, ...boundTo(referrer, times.nowMs) }, from)
-  // Something has put an older record in the place of that of the last upload.
+  // The record of the last upload was overwritten by an older one, so rebind the file.
   if (referrer.isListed && precedesDeletion(record, referrer)) return { action: 'update', record: rebound(rest) }
   if (deletedMs !== undefined) {
     // A copy of this store has deleted the document, or the store was restored to an earlier time.
@@ -73,9 +73,9 @@ export function judgeComplete(
   }
   const version = head?.version ?? 0
   const isUnbound = record.incarnation === undefined && head?.deleted === false
-  // Only a search starts the countdown: a reference may precede the upload, and its end does not name the file.
+  // Only a sweep starts the countdown: a reference may predate the upload, and its removal leaves no hash in the log.
   const isCounting = unusedSinceMs !== undefined && unusedVersion !== undefined
-  // After a set-back, the history would be searched for references from a version of another history.
+  // Also restart it after a rollback, because `unusedVersion` then belongs to another history.
   if (!isCounting || wasUsed || unusedSinceMs < times.countsSinceMs || unusedVersion > version) {
     const unused = { ...rest, unusedSinceMs: times.nowMs, unusedVersion: version }
     return { action: 'update', record: isUnbound ? rebound(unused) : unused }
@@ -90,7 +90,7 @@ function isExpired(file: StoredFile, usedMs: number, times: Times): boolean {
   return times.nowMs - lastMs(file, usedMs, times) > times.filesKeptMs
 }
 
-/** When a countdown began. A record that was copied into the place brings its times along, but was written later. */
+/** Returns the start of a file's retention period. Write times count too, as copied records keep old times. */
 function lastMs({ record, pieces }: StoredFile, recordedMs: number, { countsSinceMs }: Times): number {
   const first = Math.max(recordedMs, countsSinceMs, record?.writtenMs ?? 0)
   return pieces.reduce((last, { writtenMs }) => Math.max(last, writtenMs), first)

@@ -1,18 +1,18 @@
-/** Puts the lines that a late author has added beside those that they followed, wherever these are now. */
+/** Positions each line added by a late (concurrent) change after the line it followed, even if that has moved. */
 import type { ActorId, PlacedBlock } from '@joinery/core'
 import { sharedDepth } from '../rich-text/block-kinds.ts'
 import type { Line } from '../rich-text/flat-text.ts'
 import type { Identified } from '../rich-text/identified.ts'
 
-/** The states of one rich text around late changes. */
+/** The states of one rich text before and after late changes: those made without seeing an HTTP request's edit. */
 export interface Moments {
-  /** What their author had before them. */
+  /** The author's state before the late changes. */
   readonly base: Identified
-  /** What their author had after them. */
+  /** The author's state after the late changes. */
   readonly author: Identified
-  /** What the server had before them. */
+  /** The server's state before it applied the late changes. */
   readonly server: Identified
-  /** What the server has after them. */
+  /** The server's state after it applied the late changes. */
   readonly merged: Identified
   readonly isServer: (actor: ActorId) => boolean
 }
@@ -22,7 +22,7 @@ type Placed = Line<PlacedBlock>
 const isIn = (line: Line | undefined, container: unknown): boolean =>
   line !== undefined && (container === undefined || line.block.inside.some(({ ref }) => ref === container))
 
-/** The lines of `merged` in the order that they should have. */
+/** Returns the lines of `merged`, with the author's added lines moved to their intended positions. */
 export function withAddedLines(moments: Moments): Placed[] {
   const { base, author, merged } = moments
   const added = author.lines.flatMap((line) => {
@@ -44,12 +44,12 @@ export function withAddedLines(moments: Moments): Placed[] {
 interface Target {
   /** The innermost container of the line that has other lines; undefined for the text itself. */
   readonly parent: unknown
-  /** How many containers that makes. */
+  /** The nesting depth of `parent`; 0 for the top level. */
   readonly depth: number
   readonly order: readonly Placed[]
 }
 
-/** Behind the nearest earlier sibling that is still in the parent, and behind what has replaced those between. */
+/** Returns the index after the nearest surviving earlier sibling and any lines that replaced those in between. */
 function indexFor(line: Line, target: Target, { base, author, merged }: Moments): number {
   const { parent, order } = target
   const within = isIn(line, parent) ? parent : undefined
@@ -68,7 +68,7 @@ function indexFor(line: Line, target: Target, { base, author, merged }: Moments)
   return Math.max(0, at)
 }
 
-/** The end of the parent's child that has a line. */
+/** Returns the index just after the parent's child that contains `line`. */
 function indexBehind(line: Placed, { depth, order }: Target): number {
   let at = order.lastIndexOf(line) + 1
   while (sharedDepth(line.block.inside, order[at]?.block.inside ?? []) > depth) at += 1

@@ -1,4 +1,4 @@
-/** Notices the changes after which the copy of a list element may lack edits. Only a replay of the log can tell for sure. */
+/** Detects changes after which a restored list element may be missing edits. Only a log replay can confirm it. */
 import type { ChangeHeader, Doc, Head, Rga } from '@joinery/core'
 import { type Forwarded, isDropped, isReplaced, listName, watchLists } from '@joinery/core/internal'
 import { revisionOf } from '../documents/revision.ts'
@@ -9,7 +9,7 @@ export class CopyWatch {
   #heads: readonly Head[] | undefined
   /** The lists in which a change since `reset` has edited or assigned an element that a copy replaces. */
   readonly #lists = new Set<Rga>()
-  /** What the last replay has found. Concurrent assignments are common, and need none in other lists. */
+  /** The lists with restored elements, per the last replay. Concurrent assignments elsewhere need no replay. */
   #restored: { readonly lists: ReadonlySet<string>; readonly revision: string | undefined } | undefined
   #isWaiting = false
 
@@ -33,12 +33,12 @@ export class CopyWatch {
     if (this.#lists.size > 0) this.#lists.clear()
   }
 
-  /** Whether anything was noticed since `reset`. */
+  /** Whether a restoration, or a change to a replaced element, was detected since `reset`. */
   get isAlerted(): boolean {
     return this.#heads !== undefined || this.#lists.size > 0
   }
 
-  /** @param headers of the changes since `reset`. */
+  /** Whether the log must be replayed to find missing edits. `headers` are those of the changes since `reset`. */
   needsReplay(headers: readonly (ChangeHeader | undefined)[]): boolean {
     if (this.#heads !== undefined && (this.#isWaiting || !followAll(headers, this.#heads))) return true
     const known = this.#restored?.revision === revisionOf(this.#doc) ? this.#restored?.lists : undefined
@@ -51,7 +51,7 @@ export class CopyWatch {
   }
 }
 
-/** Whether changes have one author, who had seen all that these heads stand for. */
+/** Whether all the changes are by one author and causally follow all of `heads`. */
 function followAll(headers: readonly (ChangeHeader | undefined)[], heads: readonly Head[]): boolean {
   const [first] = headers
   if (first === undefined || headers.some((header) => header?.actor !== first.actor)) return false

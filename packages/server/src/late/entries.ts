@@ -3,10 +3,10 @@ import { SERVER } from '../documents/arrivals.ts'
 import { writeEntryAttributes } from '../documents/attributes.ts'
 import type { Outcome } from '../documents/outcome.ts'
 
-/** No session has sent a repair, so the late author gets it, too. */
+/** The source of repair changes. It matches no session, so the late author receives the repair too. */
 const NO_SESSION = {}
 
-/** Appends repairs that the document of an outcome has to its entries. */
+/** Appends log entries to an outcome for repair changes that were already applied to its document. */
 export function withRepairs<A>(outcome: Outcome<A>, repairs: readonly Uint8Array[], nowMs: number): Outcome<A> {
   if (repairs.length === 0) return outcome
   const { entries, sources = [] } = outcome
@@ -19,7 +19,7 @@ export function withRepairs<A>(outcome: Outcome<A>, repairs: readonly Uint8Array
   }
 }
 
-/** Also the second change of a request, which takes its edits to a restored record (`since/undeleted.ts`). */
+/** Whether an entry is a repair, or repeats a request's edits in a restored record (`since/undeleted.ts`). */
 export function isRepair({ attributes }: Pick<NewEntry, 'attributes'>): boolean {
   const { op } = JSON.parse(attributes) as Parameters<typeof writeEntryAttributes>[0]
   return op.type === 'none'

@@ -1,4 +1,4 @@
-/** Adds a repair to a commit that makes the edits of a deleted list element concurrent with its restoration. */
+/** Repeats edits of a deleted list element in its concurrently restored copy, by adding a repair to the commit. */
 import { Doc, isSnapshot } from '@joinery/core'
 import { forwardEdits } from '@joinery/core/internal'
 import { type DocumentHead, type LogEntry, type NewEntry, readLog, type Store } from '@joinery/sync'
@@ -12,9 +12,9 @@ import { commonRanges } from '../records/write-text.ts'
 import { CopyWatch } from './copy-watch.ts'
 import { isRepair, withRepairs } from './entries.ts'
 
-/** A compaction may replace the snapshot while the log is read. */
+/** The maximum attempts to read the log, since a compaction may replace the snapshot during a read. */
 const READS_MAX = 3
-/** After this long, other requests get their turn. */
+/** How long a replay runs before it yields to the event loop. */
 const TURN_MS = 10
 
 export interface ForwardedEditsOptions {
@@ -33,7 +33,7 @@ export class ForwardedEdits implements Repairs {
   readonly #options: ForwardedEditsOptions
   readonly #watches = new WeakMap<Doc, CopyWatch>()
 
-  /** @param inner the repairs that come first. */
+  /** @param inner the repairs to apply before these. */
   constructor(inner: Repairs, options: ForwardedEditsOptions) {
     this.#inner = inner
     this.#options = options
@@ -99,7 +99,7 @@ async function inTurns<T>(work: Generator<void, T>, nowMs: () => number): Promis
 
 const hasSnapshot = ({ change }: Pick<NewEntry, 'change'>): boolean => isSnapshot(change)
 
-/** The document up to its last snapshot, which may be an entry of the log, and the entries after that. */
+/** Reads a document's data up to its last snapshot, which may be a log entry, and the entries after that. */
 async function storedLog(
   store: ForwardedEditsOptions['store'],
   head: DocumentHead,

@@ -1,4 +1,4 @@
-/** Adds repairs to a commit whose changes have edited a rich text without knowing of a request. */
+/** Adds repairs to a commit whose changes edited a rich text concurrently with an HTTP request. */
 import { type ActorId, type ChangeHeader, Doc, isSnapshot, type Struct } from '@joinery/core'
 import type { LogEntry, Store } from '@joinery/sync'
 import { isOfServer } from '../documents/attributes.ts'
@@ -16,7 +16,7 @@ import { tailBefore } from './log-tail.ts'
 import { applyLate } from './repair.ts'
 import { RichTextWatch } from './watch.ts'
 
-/** Each needs an earlier version of the document, which is loaded while its other writes wait. */
+/** The maximum runs repaired per commit. Each loads an earlier document version while other writes wait. */
 const RUNS_MAX = 16
 
 export interface LateChangesOptions {
@@ -43,7 +43,7 @@ export class LateChanges implements Repairs {
     this.#options = options
   }
 
-  /** Runs the admission of changes, and repairs what they have torn. The caller holds the lock of the document. */
+  /** Runs `admit`, then repairs any rich text structure that the changes broke. The caller holds the lock. */
   admit<A>(loaded: LoadedDocument | undefined, admit: () => Outcome<A>): Outcome<A> | Promise<Outcome<A>> {
     if (loaded?.doc === undefined || !loaded.arrivals.hasServerChanges) return admit()
     const watch = new RichTextWatch(loaded.doc)
@@ -62,7 +62,7 @@ export class LateChanges implements Repairs {
     return withRepairs(outcome, repairs, this.#options.nowMs())
   }
 
-  /** Replays the commit on a copy, which is repaired after each late run. */
+  /** Returns the repair changes, found by replaying the commit on a copy and repairing it after each late run. */
   async #repairs(
     { head, doc, arrivals }: ExistingDocument,
     changes: readonly Uint8Array[],
@@ -95,7 +95,7 @@ export class LateChanges implements Repairs {
   }
 }
 
-/** The runs that have rearranged blocks. */
+/** Groups changes into runs, and returns the runs that rearranged rich text blocks. */
 function runsOf(headers: readonly (ChangeHeader | undefined)[], watch: RichTextWatch): Run[] {
   const runs: Run[] = []
   for (const [index, header] of headers.entries()) {

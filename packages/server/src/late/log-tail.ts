@@ -3,7 +3,7 @@ import { type ActorId, type ChangeHeader, isReservedActor, isSnapshot, openChang
 import { type DocumentHead, readLog, type Store } from '@joinery/sync'
 import { documentAttributes } from '../documents/attributes.ts'
 
-/** Most authors are only a few versions behind. */
+/** Log entries per read. Small, because most authors are only a few versions behind. */
 const PAGE = 50
 
 export interface TailEntry {
@@ -13,15 +13,15 @@ export interface TailEntry {
 }
 
 export interface Tail {
-  /** The author is taken to have seen the log up to this version. */
+  /** The author is assumed to have seen the log up to this version. */
   readonly version: number
-  /** The changes after it, oldest first. */
+  /** The changes after `version`, oldest first. */
   readonly entries: readonly TailEntry[]
 }
 
 /**
- * Clients get the changes of other devices in the order of the log, so the search ends at the last one of those that the
- * author had seen, or else where the history does.
+ * Returns the end of the log, marking which entries a change's author had seen. Clients receive other devices' changes
+ * in log order, so the backward scan stops at the last such change seen, or at the start of the history.
  * @param pending the changes that follow the stored ones and precede this one.
  */
 export async function tailBefore(
@@ -51,7 +51,7 @@ export async function tailBefore(
   return { version, entries: entries.reverse() }
 }
 
-/** Ends at the earliest version that can still be loaded. */
+/** Yields the pending and stored changes, newest first, back to the earliest version that can be loaded. */
 async function* newestFirst(
   store: Pick<Store, 'log'>,
   head: DocumentHead,

@@ -1,6 +1,6 @@
 /**
- * The first block has no marker, so blocks that a request puts before it share the start of the text with it. What a late
- * author has typed there can land before them, and the type that the author has given the first block covers them, too.
+ * The first block has no marker, so blocks that an HTTP request prepends share the start of the text with it. Text that
+ * a late author typed there can end up before them, and the author's block type can apply to them too.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { unitsOf } from '@joinery/core/internal'
@@ -12,9 +12,9 @@ import type { Moments } from './added-lines.ts'
 type Placed = Line<PlacedBlock>
 
 /**
- * Puts the blocks that a request has prepended before all that the late author has written. Writing the request's text
- * again leaves the author's units where further typing expects them.
- * @returns the number of blocks that now precede the author's first one; undefined if the text was left alone.
+ * Moves the blocks that a request prepended in front of the late author's text. Rewrites the request's text rather than
+ * the author's, whose character ids must stay valid for further typing.
+ * @returns the number of blocks that now precede the author's first one; undefined if nothing was changed.
  */
 export function restorePrepended(target: RichText, moments: Moments): number | undefined {
   const { author, server, merged, isServer } = moments
@@ -22,12 +22,12 @@ export function restorePrepended(target: RichText, moments: Moments): number | u
   const now = former && merged.lineWith(server, former.start)
   if (former === undefined || now === undefined) return undefined
   const prepended = server.lines.slice(0, former.index).map(({ block }) => block)
-  // Each marker but the first is a unit of the stored text.
+  // Every block marker except the first is a character of the stored text.
   const ids = server.ids.slice(1, former.start + 1)
-  // Whoever has typed in these blocks may still be doing so, and needs their units.
+  // Do not rewrite blocks that a client has typed in: its further edits depend on their character ids.
   const canRewrite = range(1, former.start).every((unit) => isServer(server.actorOf(unit)))
   if (canRewrite && now.block.runs.length === 0 && author.lines.every(({ block }) => block.from > 0)) {
-    // The author has deleted the first block, which hides only as long as it is the first.
+    // The author deleted the first block, which stays hidden only while it is first in the stored text.
     target.replaceIds(undefined, ids, '')
     target.replace(0, 0, prepended)
     return 0
@@ -46,7 +46,7 @@ export function restorePrepended(target: RichText, moments: Moments): number | u
   return prepended.length
 }
 
-/** A line of the author, with the type and containers that either side has given the first block. */
+/** Returns an author's block with the type, attributes and containers that either side gave the first block. */
 function withOwnHead(block: Block, index: number, sent: Block, { base, author }: Moments): Block {
   const [first, written] = [(base.lines[0] as Placed).block, (author.lines[index] as Placed).block]
   const { type, attrs = {} } = mergeHead(first, written, sent)
@@ -54,7 +54,7 @@ function withOwnHead(block: Block, index: number, sent: Block, { base, author }:
   return { ...block, type, attrs, inside: (isWrapped ? written : sent).inside }
 }
 
-/** Blocks before a first one that is in a container were moved there, so they only need to be moved again. */
+/** Sorts prepended blocks first if the original first block is in a container. No rewrite is needed then. */
 export function withPrependedFirst(order: readonly Placed[], moments: Moments): readonly Placed[] {
   const { base, author, server, merged, isServer } = moments
   const count = server.lines.findIndex((line) => [base, author].some((then) => then.lineEnding(server, line)))
@@ -68,7 +68,7 @@ export function withPrependedFirst(order: readonly Placed[], moments: Moments): 
   return [...prepended, ...order.filter((line) => !prepended.has(line))]
 }
 
-/** The line of `server` that was the first one of `base`, if a request has put only new blocks before it. */
+/** Returns the first line of `base` as found in `server`, if a request has put only new blocks before it. */
 function formerFirst({ base, server, isServer }: Moments): Placed | undefined {
   const line = firstLineIn(server, base)
   if (line === undefined || line.index === 0 || !isInStoredOrder(server, line.index)) return undefined
@@ -76,7 +76,7 @@ function formerFirst({ base, server, isServer }: Moments): Placed | undefined {
   return isNew && isServer(server.actorOf(line.start)) ? line : undefined
 }
 
-/** Finds the first line of `base` by its text, or an empty one by the line behind it. */
+/** Finds the first line of `base` in `server` by its text or, if it is empty, by the following line. */
 function firstLineIn(server: Identified, base: Identified): Placed | undefined {
   const [first, second] = base.lines
   if (first?.block.from !== 0) return undefined
@@ -89,7 +89,7 @@ function firstLineIn(server: Identified, base: Identified): Placed | undefined {
   return line?.block.runs.length === 0 ? line : undefined
 }
 
-/** Whether the lines up to one begin the stored text, and show as it has them. */
+/** Whether the lines up to index `last` are displayed at the same positions as in the stored text. */
 function isInStoredOrder({ lines }: Identified, last: number): boolean {
   return lines.slice(0, last + 1).every(({ block, start }) => block.from === start)
 }

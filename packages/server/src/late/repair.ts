@@ -1,6 +1,6 @@
 /**
- * Merges changes whose author had not seen a request. Blocks are stored in one sequence, which knows nothing of columns
- * and sections, so such changes can tear a table or leave a block behind. A further change puts the blocks in order.
+ * Merges client changes that are concurrent with an HTTP request. Blocks are stored in one flat sequence without
+ * columns or sections, so the merge can break a table or misplace a block. An extra change repairs the order.
  */
 import { counterpart, type Doc, type PlacedBlock, type RichText, Struct, type Wrapper } from '@joinery/core'
 import type { Line } from '../rich-text/flat-text.ts'
@@ -17,15 +17,15 @@ import { strayText } from './stray-text.ts'
 type Path = readonly Wrapper[]
 
 export interface LateRun {
-  /** The document as their author had it before them. They are applied to it, too. */
+  /** The author's state before the late changes. `applyLate` applies the changes to this document too. */
   readonly seen: Doc
   readonly changes: readonly Uint8Array[]
-  /** The rich texts to repair, in any replica. */
+  /** The rich texts to repair. They may belong to any replica of the document. */
   readonly texts: readonly Struct[]
   readonly isServer: Moments['isServer']
 }
 
-/** Applies late changes. Returns the change that has repaired the document, if it needed one. */
+/** Applies late changes and repairs the result. Returns the repair change, if one was needed. */
 export function applyLate(doc: Doc, { seen, changes, texts, isServer }: LateRun): Uint8Array | undefined {
   const before = texts.map((text) => ({ text, base: read(text, seen), server: read(text, doc) }))
   for (const change of changes) for (const each of [doc, seen]) each.apply(change)
@@ -56,7 +56,7 @@ function repair(target: RichText, moments: Moments, prepended: number | undefine
   else write(target, moments.merged, withFewMoves(blocks))
 }
 
-/** Throws if text was written again instead of moved: further late changes would then edit the wrong block. */
+/** Writes the new block order. Throws if text was recreated, not moved, which would misdirect later edits. */
 function write(target: RichText, merged: Identified, blocks: readonly MergedBlock[]): void {
   rewrite(target, merged.lines, blocks)
   const after = new Identified(target)
@@ -66,8 +66,8 @@ function write(target: RichText, merged: Identified, blocks: readonly MergedBloc
 }
 
 /**
- * The markers of the empty blocks to be deleted that were added behind a deleted one, the last first. Deleting them as
- * blocks would replace the format which keeps the typing in that one out of other blocks.
+ * Returns the marker positions, descending, of unwanted empty blocks that were added after a deleted block. Deleting
+ * them as blocks would overwrite the format that keeps text typed in the deleted block out of other blocks.
  */
 function deletedAmongDeleted({ author, merged }: Moments, blocks: readonly MergedBlock[]): number[] {
   const kept = new Set(blocks.flatMap(({ sources }) => sources))
@@ -82,7 +82,7 @@ function deletedAmongDeleted({ author, merged }: Moments, blocks: readonly Merge
   return markers.sort((a, b) => b - a)
 }
 
-/** The server's side has the place of the request. A deleted table is one without rows. */
+/** Returns the base, server and author grids of each table, for a three-way merge. A deleted table has no rows. */
 function tablesIn({ base, server, author }: Moments): TableGrids {
   const [sent, current, torn] = [gridsIn(server), gridsIn(author), tornTables(author)]
   const tables = new Map<unknown, Sides<Grid>>()
@@ -92,7 +92,7 @@ function tablesIn({ base, server, author }: Moments): TableGrids {
   return tables
 }
 
-/** Those with a row in several parts. Its author sees each part as a row, which a grid cannot express. */
+/** Returns the tables with a non-contiguous row. The author sees several rows, which a grid cannot express. */
 function tornTables({ lines }: Identified): Set<unknown> {
   const [torn, rows] = [new Set<unknown>(), new Set<unknown>()]
   let last: unknown
@@ -113,14 +113,14 @@ function blocksInOrder(moments: Moments): MergedBlock[] {
     const block = { ...line.block, inside, runs: runs ?? line.block.runs, sources: [line], unchanged }
     const own = runs?.length === 0 && moments.merged.isLoose(line) ? [] : [block]
     if (homeless === undefined) return own
-    // A cell that has no column ends up behind its table.
+    // Use a new cell without a column, which is then placed after its table.
     const place = placeOf(inside)
     const apart = place ? [...inside.slice(0, place.depth + 2), { ...place.cell, ref: {} }] : inside
     return [...own, { ...block, inside: apart, runs: homeless, sources: [] }]
   })
 }
 
-/** Text that has lost its marker belongs to the cell in which it was typed. */
+/** Returns a lookup of each line's containers. Text that lost its block marker stays in its original cell. */
 function pathsIn({ author, server, merged }: Moments): (line: Line<PlacedBlock>) => Path {
   const present = new Map<unknown, Path>()
   for (const { inside } of merged.lines.map(({ block }) => block)) {

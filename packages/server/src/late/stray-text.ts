@@ -1,6 +1,6 @@
 /**
- * Text of a request that late changes have taken into another block: one that was inserted at the same place, or a cell
- * that has changed its column. Nobody goes on typing a request's text, so it can be written again where it belongs.
+ * Finds text from an HTTP request that late changes moved into the wrong block: one inserted at the same position, or a
+ * cell that changed columns. Nobody is still typing that text, so it can safely be rewritten where it belongs.
  */
 import type { Run } from '@joinery/core'
 import { emptyCells } from '../rich-text/empty-cells.ts'
@@ -8,9 +8,9 @@ import { contentOf, type FlatText, type Line } from '../rich-text/flat-text.ts'
 import type { Moments } from './added-lines.ts'
 
 export interface StrayText {
-  /** The runs of the lines of `merged` that lose or gain text. */
+  /** The new text runs for each line of `merged` that loses or gains text. */
   readonly runs: ReadonlyMap<Line, readonly Run[]>
-  /** By the line that has it, text whose block is gone. */
+  /** Text whose original block was deleted, keyed by the line that now contains it. */
   readonly homeless: ReadonlyMap<Line, readonly Run[]>
 }
 
@@ -40,7 +40,7 @@ function isOfRequest(unit: number, { base, author, merged, isServer }: Moments):
   return isUnseen && isServer(merged.actorOf(unit))
 }
 
-/** Finds the line of `merged` in which a unit of a request belongs. */
+/** Returns a function that finds the line of `merged` where a character written by a request belongs. */
 function homesIn({ base, author, server, merged }: Moments): (line: Line, unit: number) => Line | undefined {
   const successors = emptyCells(base, author)
   return (line, unit) => {

@@ -1,4 +1,4 @@
-/** Notices the changes of clients that may need a repair if they are late. */
+/** Detects client changes to rich text that may need a repair if they are concurrent with an HTTP request. */
 import type { ChangeHeader, Doc, Patch, RichText, Struct } from '@joinery/core'
 import { isRichText, richTextOf } from '../rich-text/stored.ts'
 
@@ -29,7 +29,7 @@ export class RichTextWatch {
     }
   }
 
-  /** The rich texts whose blocks a change has rearranged while it was concurrent with any other. */
+  /** Returns the rich texts whose blocks a change rearranged, if it was concurrent with another change. */
   textsOf(header: ChangeHeader): Struct[] {
     return [...(this.#texts.get(nameOf(header)) ?? [])]
   }
@@ -45,23 +45,23 @@ export class RichTextWatch {
   }
 }
 
-/** The path of the record in which a patch writes where a block shows. */
+/** Returns the path of the rich text if the patch changes its block layout, otherwise undefined. */
 function layoutPath(patch: Patch): Patch['path'] | undefined {
   const isFormat = patch.type === 'set' && patch.path.at(-2) === 'formats' && Array.isArray(patch.value)
   return isFormat && isLayout(patch.value) ? patch.path.slice(0, -2) : undefined
 }
 
-/** The type and attributes of the first block count, too: they also cover the blocks that a request puts before it. */
+/** Whether a format affects layout. The first block's type and attributes do, as prepended blocks inherit them. */
 function isLayout([name, , begin]: readonly unknown[]): boolean {
   return LAYOUT.includes(name) || (begin === '' && `${name}`.startsWith(':'))
 }
 
-/** Whether inserted text adds no block, is in none that was deleted, and is not at the very start. */
+/** Whether an insertion is plain typing: it adds no block, is not in a deleted block and is not at position 0. */
 function isTyping(rich: RichText, position: number, units: string): boolean {
   if (position === 0 || units.includes('\n')) return false
   const index = rich.blockAt(Math.min(position + 1, rich.length))
   const blocks = rich.slice(Math.max(0, index - 1), index + 1)
   const [block, before] = blocks.reverse()
-  // The first block has no marker, so it comes back in its container.
+  // The first block has no marker, so typing revives a deleted one inside its container.
   return block?.from === 0 ? block.inside.length === 0 : block?.from !== before?.to
 }

@@ -1,11 +1,11 @@
 /**
- * Calls that wait for the answer of another server. A server that sends nothing for a moment is taken for hanging. One that is only busy, and answers other
- * calls meanwhile or has lately been slow, has more time: whoever does its work as well would only make both slower.
+ * Tracks pending calls to other servers. A server that is silent for a short time is considered hung. A busy server,
+ * which is answering other calls or was recently slow, gets more time, since duplicating its work slows both servers.
  */
 import type { Scheduler } from '@joinery/sync'
 import type { PeerLimits } from './limits.ts'
 
-/** A call or its answer does not fit into a message. That says nothing about the other server. */
+/** Thrown if a call or its response exceeds the message size limit. Does not indicate a peer failure. */
 export class TooLong extends Error {
   static readonly reason = 'the message is too long'
 
@@ -14,15 +14,15 @@ export class TooLong extends Error {
   }
 }
 
-/** A server may be silent for so many times as long as its answers usually take. */
+/** A server may be silent for this multiple of its average response time. */
 const PATIENCE = 4
-/** The part that the latest answer has in what is usual. */
+/** The weight of the latest sample in the moving average of response times. */
 const LATEST = 1 / 8
 
 export interface CallsOptions {
   readonly scheduler: Scheduler
   readonly limits: Pick<PeerLimits, 'answerMsMax' | 'busyMsMax'>
-  /** The server has not answered in time. */
+  /** Called when a call to a server times out. */
   readonly onLate: (server: string) => void
 }
 
@@ -39,7 +39,7 @@ export class Calls {
   readonly #pending = new Map<number, Pending>()
   /** When each server last sent something. */
   readonly #heardMs = new Map<string, number>()
-  /** How long each server usually takes to answer. */
+  /** The moving average of each server's response time. */
   readonly #usualMs = new Map<string, number>()
   #last = 0
 
@@ -47,7 +47,7 @@ export class Calls {
     this.#options = options
   }
 
-  /** @param send answers false for a call that is too long. */
+  /** Starts a call and resolves to its response. `send` returns false if the message is too long. */
   begin(server: string, send: (call: number) => boolean): Promise<unknown> {
     this.#last += 1
     const call = this.#last
@@ -76,7 +76,7 @@ export class Calls {
       onLate(server)
       this.fail(call, 'the server did not answer in time')
     }
-    // This process may have stood still: answers that are there already are read first.
+    // Defer the check so that responses already received are read first, in case this process was stalled.
     pending.cancel = scheduler.after(inMs, () => scheduler.soon(check))
   }
 
@@ -97,7 +97,7 @@ export class Calls {
     this.#end(call)?.reject(reason === TooLong.reason ? new TooLong() : new Error(reason))
   }
 
-  /** There is no connection to this server any more. */
+  /** Fails all pending calls to a server after its connection has closed. */
   lost(server: string): void {
     this.#heardMs.delete(server)
     this.#usualMs.delete(server)

@@ -1,4 +1,4 @@
-/** Values that exist as long as they are used. */
+/** A map of reference-counted values, created on first use. */
 export class Counted<Key, Value> {
   readonly #make: (key: Key) => Value
   readonly #used = new Map<Key, { readonly value: Value; users: number }>()
@@ -14,7 +14,7 @@ export class Counted<Key, Value> {
     return used.value
   }
 
-  /** Answers whether that was the last user. */
+  /** Releases a reference. Returns true if it was the last one. */
   release(key: Key): boolean {
     const used = this.#used.get(key)
     if (used === undefined) return false

@@ -1,4 +1,4 @@
-/** The documents of this server among those of the others: who stores their changes, and who is told of them. */
+/** Coordinates documents between servers: routes writes to each document's home, and distributes its changes. */
 
 import { isSnapshot } from '@joinery/core'
 import type { DocumentHead, DocumentKey, LogEntry, Store, Submission, Verdict } from '@joinery/sync'
@@ -25,7 +25,7 @@ export interface DocumentPeersOptions {
   readonly network: PeerNetwork
   readonly store: Store
   readonly lease?: Pick<AccessLease, 'isValid'> | undefined
-  /** These exist when the first message arrives. */
+  /** Getters, because these objects are created later, but before the first message arrives. */
   readonly registry: () => DocumentRegistry
   readonly writes: () => Parameters<typeof carryOut>[0]
   readonly isDraining: () => boolean
@@ -43,7 +43,7 @@ export class DocumentPeers implements Peers, PeerEvents {
   readonly #late: LateNews
   readonly #storing = new WeakMap<FollowedDocument, Submit>()
   readonly #underWay = new Set<Promise<Verdict>>()
-  /** Numbers of the sessions whose changes are under way to other servers. */
+  /** Numeric ids for the sessions whose changes are being forwarded to other servers. */
   readonly #sources: Counted<object, number>
   readonly #numbered = new Map<number, object>()
   #lastSource = 0
@@ -70,8 +70,8 @@ export class DocumentPeers implements Peers, PeerEvents {
   }
 
   /**
-   * The other server that should store a write; undefined for this one. Only servers whose clients follow the document count, if there are any: a document
-   * that is used through one server has its home there.
+   * Returns the server that should store a write, or undefined for this server. If any servers have clients that follow
+   * the document, only those are candidates, so a document used through one server has its home there.
    */
   #homeOf(key: DocumentKey): string | undefined {
     const { network, isDraining } = this.#options
@@ -91,11 +91,11 @@ export class DocumentPeers implements Peers, PeerEvents {
     const { registry } = this.#options
     const route = new EditRoute({
       store,
-      // Who brings back what was lost has a turn here, and only this server knows whether to close the document.
+      // Store recoveries locally: this server holds the recovery turn and decides whether to close the document.
       homeFor: ({ payload }) =>
         payload.length > messageBytesMax / 2 || isSnapshot(payload) || document.isLost ? undefined : this.#homeOf(key),
       forward: (server, submission) => this.#forward(server, key, submission),
-      // It is needed in memory where it is written.
+      // Only the server that writes the document needs it in memory.
       onMoved: () => void registry().locked(key, async () => registry().drop(key)),
     })
     return async (submission) => {
@@ -137,7 +137,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     }
   }
 
-  /** For writes over HTTP. */
+  /** The options for forwarding HTTP writes to a document's home. */
   get forwarding(): ForwardedWritesOptions {
     return {
       newKey: this.#options.newKey,
@@ -147,7 +147,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     }
   }
 
-  /** Whoever has written through this server reads that here, too. */
+  /** Brings the local document up to `version`, so that clients of this server can read their own writes. */
   async #reach(key: DocumentKey, version: number): Promise<void> {
     const { store, registry, tracer, onWarning } = this.#options
     await reach(key, version, { store, registry: registry(), tracer }).catch((error: unknown) => {
@@ -156,7 +156,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     })
   }
 
-  /** Resolves when everything that was forwarded is stored. */
+  /** Resolves when all pending submissions have settled. */
   async settled(): Promise<void> {
     // biome-ignore lint/plugin: the server that forwarded a write gets its result.
     await Promise.allSettled([...this.#underWay])
@@ -179,7 +179,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     })
     const bytes = Buffer.concat(entries.map(({ change }) => change))
     const { network } = this.#options
-    // They read from the store what is too long for a message.
+    // If the changes exceed the message limit, send only the head; the peers then read them from the store.
     if (!network.tell(servers, { kind: 'stored', head, entries: sent }, bytes)) {
       network.tell(servers, { kind: 'stored', head, entries: [] })
     }
@@ -193,7 +193,7 @@ export class DocumentPeers implements Peers, PeerEvents {
   }
 
   connected(server: string): void {
-    // The other end may not have noticed that there was no connection for a moment.
+    // Reset the peer's state about this server, in case it did not notice a brief disconnection.
     this.#options.network.tell([server], { kind: 'begin' })
     this.#followed.connected(server)
   }
@@ -201,7 +201,7 @@ export class DocumentPeers implements Peers, PeerEvents {
   disconnected(server: string): void {
     this.#followed.disconnected(server)
     this.#presence.disconnected(server)
-    // What it has stored last may not have arrived.
+    // The peer's last changes may not have arrived, so read them from the store.
     this.#late.readNow()
   }
 
@@ -236,7 +236,7 @@ export class DocumentPeers implements Peers, PeerEvents {
     }
   }
 
-  /** What was stored before this server heard of the followers was not sent to them. */
+  /** Sends the heads of newly followed documents, because changes stored before now were not sent to that peer. */
   #tellHeads(server: string, { documents }: Extract<Note, { readonly kind: 'follows' }>): void {
     const { network, registry } = this.#options
     for (const [tenant, id, isFollowed] of documents) {
@@ -253,13 +253,13 @@ export class DocumentPeers implements Peers, PeerEvents {
       const change = body.slice(at - bytes, at)
       return { key: head.key, incarnation: head.incarnation, version, position, attributes, change }
     })
-    // Looked up now: a verdict that follows ends the number.
+    // Resolve the session ids now, because the response that follows releases them.
     const sources = entries.map(({ source }) =>
       source?.[0] === network.self ? this.#numbered.get(source[1]) : undefined,
     )
     const news: StoredNews = { head, entries: stored, sources }
     const into = { store, registry: registry(), tracer }
-    // Reading the store renews the lease.
+    // If the access lease has expired, read the changes from the store, which renews the lease.
     const taken = this.#options.lease?.isValid === false ? reach(head.key, head.version, into) : takeNews(news, into)
     taken.catch((error: unknown) => onWarning?.(`news of ${labelOf(head.key)} could not be used`, error))
   }

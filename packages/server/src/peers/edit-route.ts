@@ -1,6 +1,7 @@
 /**
- * The way of one document's changes: all to its home, or all into the store from here. Changes refer to earlier ones, so the way changes only when nothing is
- * under way. If the home fails, everything that it has not answered is stored here, in its order; the store knows what it has already.
+ * Routes one document's changes either to its home server or to the store directly. Changes depend on earlier ones, so
+ * the route switches only when none are in flight. If the home fails, its unacknowledged changes are stored locally in
+ * order, and duplicates are ignored.
  */
 import type { Submission, Verdict } from '@joinery/sync'
 import type { Submit } from '../documents/peers.ts'
@@ -12,20 +13,20 @@ interface Waiting {
 }
 
 export interface EditRouteOptions {
-  /** Stores changes from here. */
+  /** Stores changes on this server. */
   readonly store: Submit
-  /** The server that should store this; undefined for this one. */
+  /** Returns the server that should store a submission, or undefined for this server. */
   readonly homeFor: (submission: Submission) => string | undefined
-  /** Rejects if the other server does not do it. */
+  /** Sends a submission to another server. Rejects if that server fails to process it. */
   readonly forward: (server: string, submission: Submission) => Promise<Verdict>
-  /** Another server is the home from now on. */
+  /** Called when another server becomes the document's home. */
   readonly onMoved?: () => void
 }
 
 export class EditRoute {
   readonly #options: EditRouteOptions
   #home: string | undefined
-  /** What has no verdict yet, in its order. */
+  /** The submissions in flight, in order. */
   readonly #open = new Set<Waiting>()
   readonly #waiting: Waiting[] = []
 
@@ -56,7 +57,7 @@ export class EditRoute {
   #forward(home: string, next: Waiting): void {
     this.#options.forward(home, next.submission).then(
       (verdict) => {
-        // Otherwise it is being stored here, and that verdict counts.
+        // Ignore a late response after a fallback to local storage, whose result is used instead.
         if (this.#home === home) this.#settle(next, () => next.resolve(verdict))
       },
       () => {

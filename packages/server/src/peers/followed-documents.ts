@@ -1,4 +1,4 @@
-/** Which documents clients follow, through this server and through the others. Servers tell each other, so that news goes only where it is wanted. */
+/** Tracks which documents clients follow on each server, so that updates go only to servers that need them. */
 import type { DocumentKey } from '@joinery/sync'
 import { nameOf } from '../documents/document-name.ts'
 import type { FollowedDocument } from '../documents/peers.ts'
@@ -13,7 +13,7 @@ export class FollowedDocuments {
   readonly #network: PeerNetwork
   readonly #own = new Map<string, FollowedDocument>()
   readonly #servers = new Map<string, Set<string>>()
-  /** What has changed in this turn. */
+  /** Local follows and unfollows of this event loop turn, not yet sent to the peers. */
   #changed: FollowsNote['documents'][number][] = []
 
   constructor(network: PeerNetwork) {
@@ -30,7 +30,7 @@ export class FollowedDocuments {
     return this.#servers.get(nameOf(key)) ?? NOBODY
   }
 
-  /** Answers whether it is new. */
+  /** Marks a document as followed on this server. Returns false if it already was. */
   add(document: FollowedDocument): boolean {
     const name = nameOf(document.key)
     if (this.#own.get(name) === document) return false
@@ -39,7 +39,7 @@ export class FollowedDocuments {
     return true
   }
 
-  /** Answers whether it was there. */
+  /** Marks a document as no longer followed on this server. Returns false if it was not followed. */
   remove(document: FollowedDocument): boolean {
     const name = nameOf(document.key)
     if (this.#own.get(name) !== document) return false
@@ -79,7 +79,7 @@ export class FollowedDocuments {
     }
   }
 
-  /** Takes in what another server says. Answers the documents that are followed here as well, and whether they are there. */
+  /** Applies a peer's `follows` message. Returns its entries for the documents that are also followed locally. */
   told(server: string, { documents }: FollowsNote): readonly (readonly [FollowedDocument, boolean])[] {
     const shared: (readonly [FollowedDocument, boolean])[] = []
     for (const [tenant, id, isFollowed] of documents) {

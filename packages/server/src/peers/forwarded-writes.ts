@@ -1,7 +1,7 @@
 /**
- * Writes over HTTP: the home of a document carries them out for the other servers. They are not known by their content as changes are, so each has an
- * idempotency key. If the home does not answer, the server that received the write carries it out with the same key, and the receipt in the store tells
- * whether it was done.
+ * Forwards HTTP writes to the document's home server. Unlike changes, they cannot be deduplicated by content, so each
+ * has an idempotency key. If the home does not respond, the receiving server performs the write with the same key, and
+ * the stored receipt prevents a duplicate.
  */
 import type { JsonValue } from '@joinery/core'
 import { ConditionError, conditionErrors } from '@joinery/http'
@@ -13,7 +13,7 @@ import { QuotaError, type QuotaErrorCode, quotaErrors } from '../quotas/errors.t
 import type { Caller, DocumentState, Idempotency, Precondition } from '../types.ts'
 import type { RefusedWrite, WriteAnswer, WriteCall, WriteName } from './write-call.ts'
 
-/** How long the receipt of a key is kept that no client knows: longer than any server tries. */
+/** How long the receipt for a server-generated idempotency key is kept. Longer than any retry takes. */
 const MADE_UP_MS = 60_000
 
 interface AnyRequest {
@@ -25,15 +25,15 @@ type Write<Request, Answer> = (caller: Caller, id: string, request: Request) => 
 
 export interface ForwardedWritesOptions {
   readonly homeOf: (tenant: string, id: string) => string | undefined
-  /** Rejects if the other server does not do it. */
+  /** Sends a write to another server. Rejects if that server fails to process it. */
   readonly ask: (server: string, call: WriteCall) => Promise<unknown>
   /** Resolves when this server has this version of the document, if it is in use here. */
   readonly reach: (key: DocumentKey, version: number) => Promise<void>
-  /** A new random text. */
+  /** Returns a new random idempotency key. */
   readonly newKey: () => string
 }
 
-/** A write that is carried out by the home of its document, if there is another one. */
+/** Wraps a write function so that it runs on the document's home, if that is another server. */
 export function forwarded<Request extends AnyRequest, Answer extends DocumentState>(
   kind: WriteName,
   write: Write<Request, Answer>,
@@ -65,7 +65,7 @@ type Writes = {
   readonly [Name in WriteName]: Write<Extract<WriteCall, { kind: Name }>['request'] & AnyRequest, unknown>
 }
 
-/** Carries out a write of another server. Rejects if that server should do it itself. */
+/** Performs a write forwarded by another server. Rejects if the sender should perform it instead. */
 export async function carryOut(
   writes: Writes,
   { kind, id, caller, request, conditions }: WriteCall,

@@ -1,4 +1,4 @@
-/** Changes of sessions at other servers, which are stored here because this server is the home of their document. */
+/** Stores the changes that other servers forward because this server is their document's home. */
 import { type DocumentKey, SessionRefusal, type Verdict } from '@joinery/sync'
 import { nameOf } from '../documents/document-name.ts'
 import type { LiveDocument } from '../documents/live-document.ts'
@@ -7,7 +7,7 @@ import type { DocumentRegistry } from '../documents/registry.ts'
 import { Counted } from './counted.ts'
 import type { ChangesAnswer, ChangesCall, RemoteSource } from './message.ts'
 
-/** Stands for a session at another server. */
+/** Represents a session on another server. */
 export class Guest {
   readonly source: RemoteSource
 
@@ -18,12 +18,12 @@ export class Guest {
 
 export interface GuestChangesOptions {
   readonly registry: () => Pick<DocumentRegistry, 'live' | 'locked' | 'find' | 'host'>
-  /** Stores changes of a document from here. */
+  /** Returns the function that stores a document's changes on this server. */
   readonly storing: (document: LiveDocument) => Submit
   readonly soon: (task: () => void) => void
 }
 
-/** The sender can store these itself. */
+/** Whether a refusal is a failure of this server, in which case the sender should store the changes itself. */
 const isOwnFailure = ({ code }: SessionRefusal): boolean =>
   code === 'shutting_down' || code === 'unavailable' || code === 'internal'
 
@@ -39,7 +39,7 @@ export class GuestChanges {
     this.#options = options
   }
 
-  /** Rejects if they cannot be stored here. Batches of one document stay in their order. */
+  /** Stores a forwarded batch, preserving the order per document. Rejects if this server cannot store it. */
   async store(
     server: string,
     { tenant, id, type, principal, source }: ChangesCall,
@@ -70,7 +70,7 @@ export class GuestChanges {
     opened.then(
       (document) => {
         this.#opening.delete(name)
-        // By then everybody who waited for the document has retained it.
+        // Defer the release until all callers that await the document have retained it.
         this.#options.soon(() => document.release())
       },
       () => {
@@ -89,7 +89,7 @@ function answerOf({ accepted, version, refusal }: Verdict): ChangesAnswer {
   return { accepted, version, refusal: { code, message, retryAfterMs } }
 }
 
-/** The verdict of another server as one of this one. */
+/** Converts another server's response to a `Verdict`. */
 export function verdictOf({ accepted, version, refusal }: ChangesAnswer): Verdict {
   if (refusal === undefined) return { accepted, version }
   const { code, message, retryAfterMs } = refusal

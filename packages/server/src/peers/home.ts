@@ -1,9 +1,9 @@
 /**
- * The home of a document, by rendezvous hashing: the server with the highest hash of its own name and the document's. All servers that know of the same
- * others agree without asking, and a server that stops moves only its own documents.
+ * Chooses a document's home by rendezvous hashing: the server with the highest combined hash of its name and the
+ * document's. Servers with the same member list agree without coordination, and if one stops, only its documents move.
  */
 
-/** FNV-1a. */
+/** Returns the 32-bit FNV-1a hash of a string. */
 function hashOf(text: string): number {
   let hash = 0x811c9dc5
   for (let i = 0; i < text.length; i += 1) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193)
@@ -17,7 +17,7 @@ function mixed(hash: number): number {
   return (mix ^ (mix >>> 16)) >>> 0
 }
 
-/** Throws if there are no servers. */
+/** Returns the home server of a document. Throws if `servers` is empty. */
 export function homeOf(document: string, servers: Iterable<string>): string {
   const own = mixed(hashOf(document))
   let [home, highest]: [string | undefined, number] = [undefined, -1]

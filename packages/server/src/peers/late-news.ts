@@ -1,6 +1,6 @@
 /**
- * Notifications of the store about changes that their server sends as well, which is faster and cheaper than reading them. Only what has not arrived after a
- * while is read. Many notifications share a timer.
+ * Defers store notifications about changes that a peer also sends directly, which is faster and cheaper than reading
+ * them. Changes are read from the store only if they have not arrived in time. All notifications share one timer.
  */
 import type { DocumentKey, Scheduler } from '@joinery/sync'
 import { nameOf } from '../documents/document-name.ts'
@@ -49,7 +49,7 @@ export class LateNews {
     for (const { key, version } of due.values()) this.#options.reach(key, version)
   }
 
-  /** Reads everything that has not arrived. */
+  /** Immediately reads all expected changes that have not arrived. */
   readNow(): void {
     this.#readOlder()
     this.#readOlder()

@@ -1,18 +1,18 @@
-/** Limits of the connections between servers on one store: name with its unit last, default, reason. */
+/** Default limits for the connections between servers that share a store. */
 export const peerLimits = {
-  /** If the home of a document sends nothing for this time while it has to store a write, the server that received the write stores it. */
+  /** If a document's home is silent for this long after a write was forwarded, the sender stores it instead. */
   answerMsMax: 500,
-  /** The same for a home that answers others meanwhile: it is busy, and would be busier if its work were done twice. */
+  /** The longer timeout for a home that is busy but still responding, since duplicating its work adds load. */
   busyMsMax: 5_000,
-  /** A server that did not answer in time is sent no writes for this time. */
+  /** After a timeout, no writes are forwarded to that server for this long. */
   restMs: 5_000,
-  /** Changes that another server has stored should arrive from it within this time, also if it is busy. After that they are read from the store. */
+  /** How long to wait for a peer, even a busy one, to send its stored changes before reading them from the store. */
   newsMsMax: 1_000,
-  /** One message. Longer writes are not forwarded, and longer news is read from the store. */
+  /** The maximum message size. Larger writes are not forwarded, and larger updates are read from the store. */
   messageBytesMax: 1_048_576,
-  /** Bytes that wait to be sent to one server. Beyond it writes are stored by the server that received them. */
+  /** The maximum bytes queued for one peer. Beyond this, writes are stored locally instead of forwarded. */
   waitingBytesMax: 67_108_864,
-  /** Documents in one message about which documents clients follow. */
+  /** The maximum number of documents in one `follows` message. */
   followedPerMessageMax: 1_000,
 } as const
 

@@ -1,31 +1,31 @@
 /**
- * Messages between servers: `length of the head (4 bytes, big-endian)  head (JSON)  body`. Only servers that know the secret can send any, so the head is
- * trusted as far as its type.
+ * Messages between servers consist of the head's length (4 bytes, big-endian), the head (JSON) and the body. Only
+ * servers that know the shared secret can send them, so the head is trusted to match its type.
  */
 import type { DocumentHead, LogEntry, Principal, RefusalCode } from '@joinery/sync'
 import type { SentEvent } from '@joinery/sync/internal'
 import type { WriteCall } from './write-call.ts'
 
-/** A batch of changes of a session. The body is the bundle. */
+/** A batch of changes from one session. The message body is the encoded bundle. */
 export interface ChangesCall {
   readonly kind: 'changes'
   readonly tenant: string
   readonly id: string
   readonly type: string
   readonly principal: Principal
-  /** Number of the session at the server that forwards the batch. */
+  /** The session's numeric id on the forwarding server. */
   readonly source: number
 }
 
 export type Call = ChangesCall | WriteCall
 
-/** The console of another server asks. */
+/** A query from another server's console. */
 export interface ConsoleCall {
   readonly kind: 'console'
   readonly question: unknown
 }
 
-/** What became of a batch. */
+/** The result of storing a forwarded batch. */
 export interface ChangesAnswer {
   readonly accepted: number
   readonly version: number
@@ -42,26 +42,26 @@ export type SentEntry = Pick<LogEntry, 'version' | 'position' | 'attributes'> & 
 
 export type Presence = readonly [session: string, node: string, state: string]
 
-/** Messages without an answer. */
+/** One-way messages, which get no response. */
 export type Note =
-  /** The sender has connected and knows nothing of the receiver. */
+  /** The sender has just connected, so the receiver must reset and resend their shared state. */
   | { readonly kind: 'begin' }
-  /** Clients of the sender follow these documents from now on, or no longer. */
+  /** The sender's clients have started or stopped following these documents. */
   | {
       readonly kind: 'follows'
       readonly documents: readonly (readonly [tenant: string, id: string, isFollowed: boolean])[]
     }
   /** The sender has stored these changes. The body is their bytes. */
   | { readonly kind: 'stored'; readonly head: DocumentHead; readonly entries: readonly SentEntry[] }
-  /** Who is in a document through the sender. States are base64; an empty one is gone. */
+  /** The presence states of the sender's clients in a document, in base64. An empty state means the client left. */
   | { readonly kind: 'present'; readonly tenant: string; readonly id: string; readonly peers: readonly Presence[] }
-  /** A one-off event of a client of the sender. The body is its payload. Servers that do not know events ignore it. */
+  /** A one-off event from one of the sender's clients. The body is its payload. Older servers ignore it. */
   | ({ readonly kind: 'event'; readonly tenant: string; readonly id: string } & Omit<SentEvent, 'payload'>)
 
 export type Head =
   | { readonly call: number; readonly ask: Call | ConsoleCall }
   | { readonly call: number; readonly answer: unknown }
-  /** The other server cannot do it: the sender of the call has to. */
+  /** The call failed, and the calling server must do the work itself. */
   | { readonly call: number; readonly failed: string }
   | { readonly note: Note }
 
@@ -81,14 +81,14 @@ export function encodeMessage(head: Head, body: Uint8Array = new Uint8Array(0)):
   return message
 }
 
-/** Throws for bytes that are no message. The body is a part of them. */
+/** Decodes a message, or throws if it is malformed. The body is a view of `bytes`, not a copy. */
 export function decodeMessage(bytes: Uint8Array): Message {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   const end = LENGTH_BYTES + (buffer.length < LENGTH_BYTES ? Number.POSITIVE_INFINITY : buffer.readUInt32BE())
   if (end > buffer.length) throw new Error('the head of the message is incomplete')
   const head: unknown = JSON.parse(buffer.toString('utf8', LENGTH_BYTES, end))
   if (typeof head !== 'object' || head === null) throw new Error('the head of the message is no object')
-  // No `Buffer`: its `slice` does not copy.
+  // Use a plain `Uint8Array`: callers copy it with `slice`, and `Buffer.slice` does not copy.
   const body = new Uint8Array(bytes.buffer, bytes.byteOffset + end, bytes.length - end)
   return { head: head as Head, body }
 }

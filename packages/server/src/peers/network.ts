@@ -1,6 +1,6 @@
 /**
- * The connections to the other servers on the same store, one to each: TLS, where both ends prove that they know the secret. A call has an answer in time,
- * or it fails; the caller then does the work itself.
+ * Maintains one TLS connection to each other server on the same store, mutually authenticated by a shared secret. A
+ * call that gets no timely response fails, and the caller then does the work itself.
  */
 import type { Scheduler, Store } from '@joinery/sync'
 import { type NodeTransport, secretAuthentication, TransportError } from '@joinery/transport/nodes'
@@ -11,36 +11,36 @@ import { type Call, type ConsoleCall, decodeMessage, encodeMessage, type Head, t
 import { ServerList } from './server-list.ts'
 
 export interface PeerNetworkOptions {
-  /** `tcp://HOST:PORT`, where this server listens and the others reach it. */
+  /** The address, `tcp://HOST:PORT`, on which this server listens and to which its peers connect. */
   readonly listen: string
-  /** At least 32 bytes, the same for all servers. */
+  /** The secret shared by all servers; at least 32 bytes. */
   readonly secret: Uint8Array
   readonly random: (bytes: number) => Uint8Array
-  /** Its clock is never set back. */
+  /** Must have a monotonic clock. */
   readonly scheduler: Scheduler
   readonly limits?: Partial<PeerLimits>
 }
 
-/** What the documents of this server do with the messages of others. None of these may throw. */
+/** Handlers for peer connections and messages. They must not throw. */
 export interface PeerEvents {
   connected(server: string): void
   disconnected(server: string): void
-  /** Resolves to the answer. A rejection leaves the work to the caller. */
+  /** Handles a call and resolves to the response. If it rejects, the calling server does the work itself. */
   asked(server: string, call: Call, body: Uint8Array): Promise<unknown>
   told(server: string, note: Note, body: Uint8Array): void
-  /** How many other servers run, and with how many of them there is no connection. */
+  /** Reports how many other servers are running, and how many of them are unreachable. */
   counted(running: number, unreachable: number): void
   warning(message: string, cause: unknown): void
 }
 
-/** Names of servers are random, so one that was restarted is another one. */
+/** Server names are random, so a restarted server counts as a new peer. */
 const NAME_BYTES = 15
 const CLUSTER = 'joinery serve'
-/** A server that hangs is noticed by calls that it does not answer, and leaves the list. This is for networks that lose a connection silently. */
+/** Pings detect silently dropped connections. Hung servers are detected by call timeouts and the server list. */
 const PING_MS = 1_000
 const SILENT_MS = 5_000
 const TOLD_MS = 60_000
-/** Servers trust each other, so they are read as fast as they send. */
+/** Servers trust each other, so their messages are not rate-limited. */
 const UNLIMITED = Number.MAX_SAFE_INTEGER
 
 export class PeerNetwork {
@@ -50,12 +50,12 @@ export class PeerNetwork {
   readonly #transport: NodeTransport
   readonly #calls: Calls
   readonly #outbox: (readonly [server: string, message: Uint8Array])[] = []
-  /** Servers that did not answer in time, and until when they are left alone. */
+  /** For each server that timed out, the time until which no writes are forwarded to it. */
   readonly #resting = new Map<string, number>()
-  /** When each reason for a failed connection was last told. */
+  /** When each connection error code was last logged. */
   readonly #toldMs = new Map<string, number>()
   readonly #leave = new Map<string, () => void>()
-  /** Answers the consoles of the other servers. */
+  /** Handles queries from the consoles of other servers. */
   answerConsole: ((question: unknown) => Promise<unknown>) | undefined
   #address = ''
   #events: PeerEvents | undefined
@@ -92,7 +92,7 @@ export class PeerNetwork {
     })
   }
 
-  /** Says who takes the messages of others. */
+  /** Registers the handlers for peer events. Must be called before `open`. */
   serve(events: PeerEvents): void {
     this.#events = events
   }
@@ -120,7 +120,7 @@ export class PeerNetwork {
         events.counted(running, running - this.connected().length)
       },
       onFound: (server, at) => {
-        // One of the two dials: if both did, messages could be lost with the connection that is one too many.
+        // Only one side connects. If both did, closing the duplicate connection could lose messages.
         if (self < server) this.#leave.set(server, this.#transport.join(at))
         if (this.#transport.reaches(server)) events.connected(server)
       },
@@ -138,7 +138,7 @@ export class PeerNetwork {
     return this.#address
   }
 
-  /** Where the others listen that run. */
+  /** The addresses of the other running servers, by name. */
   get addresses(): ReadonlyMap<string, string> {
     return this.#list?.addresses ?? new Map()
   }
@@ -148,18 +148,18 @@ export class PeerNetwork {
     return this.#list?.running.has(server) === true && this.#transport.reaches(server)
   }
 
-  /** The same for the server in an owner slot of the store. */
+  /** Whether there is a connection to the server that occupies the given owner slot. */
   isConnectedAt(seat: string): boolean {
     const server = this.#list?.at(seat)
     return server !== undefined && this.isConnected(server)
   }
 
-  /** The others that there is a connection to. */
+  /** Returns the names of the connected peers. */
   connected(): string[] {
     return [...(this.#list?.running ?? [])].filter((server) => this.#transport.reaches(server))
   }
 
-  /** Whether a server answers, as far as is known. */
+  /** Whether a server is connected and has not timed out recently. */
   answers(server: string): boolean {
     if (!this.isConnected(server)) return false
     const untilMs = this.#resting.get(server)
@@ -169,21 +169,21 @@ export class PeerNetwork {
     return true
   }
 
-  /** Rejects if the other server does not do it: in time, or at all. */
+  /** Calls another server and resolves to its response. Rejects if the call fails or times out. */
   ask(server: string, ask: Call | ConsoleCall, body?: Uint8Array): Promise<unknown> {
     return this.#calls.begin(server, (call) => this.#send([server], { call, ask }, body))
   }
 
-  /** Sends a note to some servers, without those that have no room. Answers false for one that is too long. */
+  /** Sends a one-way message, skipping peers whose send queue is full. Returns false if it is too long. */
   tell(servers: Iterable<string>, note: Note, body?: Uint8Array): boolean {
     return this.#send(servers, { note }, body)
   }
 
-  /** Answers false for a message that is too long. */
+  /** Queues a message for sending. Returns false if it is too long. */
   #send(servers: Iterable<string>, head: Head, body?: Uint8Array): boolean {
     const message = encodeMessage(head, body)
     if (message.length > this.limits.messageBytesMax) return false
-    // What is sent in one turn leaves in one piece.
+    // Batch all messages of one event loop turn.
     if (this.#outbox.length === 0) this.scheduler.soon(() => this.#flush())
     for (const server of servers) this.#outbox.push([server, message])
     return true
@@ -221,7 +221,7 @@ export class PeerNetwork {
     }
   }
 
-  /** Servers try again and again, so each reason is told once in a while. */
+  /** Logs a failed connection at most once per `TOLD_MS` for each error code, because servers keep retrying. */
   #refused(remote: string, error: TransportError): void {
     const { code } = error
     const nowMs = this.scheduler.nowMs()

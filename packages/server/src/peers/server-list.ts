@@ -1,8 +1,8 @@
-/** The other servers on the store that take part, and where they are. Servers of earlier releases tell nothing, and are not in the list. */
+/** Discovers the other servers on the store and their addresses. Earlier releases do not register themselves. */
 import type { Scheduler, Store } from '@joinery/sync'
 import { BEAT_MS, ServerBeats } from '../values/server-beats.ts'
 
-/** Servers that speak another version do not connect to each other: each stores what it receives. */
+/** The peer protocol version. Servers with different versions do not connect, and each stores its own writes. */
 const VERSION = 1
 
 interface Told {
@@ -15,12 +15,12 @@ export interface ServerListOptions {
   readonly store: Pick<Store, 'identity' | 'values' | 'setValue'>
   /** Name of this server. */
   readonly self: string
-  /** Where the others reach it. */
+  /** The address at which peers can reach this server. */
   readonly address: string
   readonly scheduler: Scheduler
   readonly onFound: (server: string, address: string) => void
   readonly onGone: (server: string) => void
-  /** The list is up to date. */
+  /** Called after each successful refresh of the list. */
   readonly onRead: () => void
   readonly onWarning: (message: string, cause: unknown) => void
 }
@@ -45,23 +45,23 @@ export class ServerList {
     })
   }
 
-  /** Other servers that run. */
+  /** The names of the other running servers. */
   get running(): ReadonlySet<string> {
     return this.#running
   }
 
-  /** Where they listen, by name. */
+  /** The addresses of the other running servers, by name. */
   get addresses(): ReadonlyMap<string, string> {
     const running = this.#beats.others.filter(([, { name }]) => this.#running.has(name))
     return new Map(running.map(([, { name, address }]) => [name, address]))
   }
 
-  /** The server that has an owner slot of the store. */
+  /** Returns the name of the server that occupies the given owner slot. */
   at(seat: string): string | undefined {
     return this.#bySeat.get(seat)
   }
 
-  /** Shows that this server runs, looks who else does, and goes on until `close`. */
+  /** Publishes this server's heartbeat and refreshes the list, periodically until `close`. */
   start(): Promise<void> {
     this.#beating = this.#beat()
     return this.#beating
@@ -74,7 +74,7 @@ export class ServerList {
     this.#cancel = this.#options.scheduler.after(BEAT_MS, () => void this.start())
   }
 
-  /** Looks who runs, also between two beats: a server may have connected that is not in the list yet. */
+  /** Rereads the list of running servers. Also called between heartbeats, when an unlisted server connects. */
   async refresh(): Promise<void> {
     const { onFound, onGone, onRead, onWarning } = this.#options
     try {

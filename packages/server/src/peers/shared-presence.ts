@@ -1,5 +1,5 @@
 /**
- * Presence of people at other servers. Each server sends the states and one-off events of its own sessions to those
+ * Shares presence between servers. Each server sends the states and one-off events of its own sessions to the peers
  * that follow the same document.
  */
 import { type DocumentKey, type Peers as PeersFrame, PresenceBoard } from '@joinery/sync'
@@ -16,13 +16,13 @@ type EventNote = Extract<Note, { readonly kind: 'event' }>
 
 const GONE = new Uint8Array(0)
 
-/** The watcher of a board is no session. */
+/** The session id with which this class watches a presence board. It matches no real session. */
 const NO_SESSION = ''
 
 export class SharedPresence {
   readonly #network: PeerNetwork
   readonly #documents: FollowedDocuments
-  /** Sessions at other servers, by document, with their servers. */
+  /** For each document, maps the remote sessions to their servers. */
   readonly #remote = new Map<string, Map<string, string>>()
   readonly #unwatch = new Map<FollowedDocument, () => void>()
 
@@ -45,7 +45,7 @@ export class SharedPresence {
     this.#remote.delete(nameOf(document.key))
   }
 
-  /** Another server follows the document from now on. */
+  /** Sends the current presence states to a server that has started following the document. */
   shared(server: string, { key, presence }: FollowedDocument): void {
     presence.watch({ session: NO_SESSION, peers: (states) => this.#send(new Set([server]), key, states) })()
   }
@@ -73,20 +73,18 @@ export class SharedPresence {
     }
   }
 
-  /**
-   * An event of another server goes to the clients here, and to no further server. They miss it if they get too many.
-   */
+  /** Delivers a peer's event to local clients only. It is dropped if they are receiving too many. */
   event({ tenant, id, session, node, who }: EventNote, payload: Uint8Array): void {
     const board = this.#documents.own({ tenant, id })?.presence
     if (board !== undefined) PresenceBoard.broadcast(board, { session, node, who, payload }, NO_SESSION)
   }
 
-  /** Nobody is present through this server any more. */
+  /** Removes the presence of all sessions on a disconnected server. */
   disconnected(server: string): void {
     for (const document of this.#unwatch.keys()) this.left(server, document)
   }
 
-  /** The same for one document. The server no longer says who leaves it when the last one has. */
+  /** Removes a peer's sessions from one document. A peer sends no presence updates once it stops following. */
   left(server: string, { key, presence }: FollowedDocument): void {
     for (const [session, at] of this.#remote.get(nameOf(key)) ?? []) {
       if (at === server) presence.set(session, '', GONE)

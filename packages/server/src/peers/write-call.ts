@@ -1,4 +1,4 @@
-/** A write over HTTP as one server forwards it to another. */
+/** The format in which one server forwards an HTTP write to another. */
 import type { JsonValue } from '@joinery/core'
 import type { Conditions } from '@joinery/http'
 import type { Caller, OpsRequest, PutRequest } from '../types.ts'
@@ -11,7 +11,7 @@ interface Writes {
 
 export type WriteName = keyof Writes
 
-/** The precondition travels as the headers that it was made of. */
+/** Omits the precondition, which is sent separately as its original header values. */
 type Plain<Request> = Omit<Request, 'precondition'>
 
 export type WriteCall = {

@@ -1,6 +1,6 @@
 /**
- * Closes a document whose roles a restore may have rolled back. Devices bring back content, but not roles, so the
- * sender keeps at most the role that it has at that moment.
+ * Closes a document (suspends its grants) when a restore may have rolled back its roles. Devices resend content but not
+ * roles, so the sender keeps at most its current role.
  */
 import type { Principal } from '@joinery/sync'
 import type { Permission } from './permission.ts'
@@ -10,17 +10,17 @@ import { EVERYBODY, ownNameOf, RULES } from './who.ts'
 export interface Closed {
   /** The grants that remain. */
   readonly access: Grants
-  /** The grants that count again only when an owner confirms them. */
+  /** The grants that take effect again only when an owner confirms them. */
   readonly suspended: Grants
 }
 
-/** What may have changed since the backup. */
+/** Which kinds of permissions may have changed since the backup. */
 export interface Doubts {
   readonly grants: boolean
   readonly rules: boolean
 }
 
-/** Who brings the document back, with the role that they have in it. */
+/** The client that resends the lost content, and its role in the document. */
 export interface Sender extends Pick<Permission, 'role' | 'source'> {
   readonly principal: Principal
   /** Whether the sender's device is among the authors of the document. */
@@ -37,7 +37,7 @@ export function closed(before: Before, doubts: Doubts, sender: Sender): Closed {
   return { access: { ...kept, ...rules }, suspended: { ...Object.fromEntries(others), ...rules } }
 }
 
-/** Roles of credentials need no grant. */
+/** Returns the grant that the sender keeps. None is needed if its role comes from its credential. */
 function grantsOfSender({ principal, role, source, hasWritten }: Sender): Grants {
   if (source.by === 'tenant' || source.by === 'credential') return {}
   const named = source.by === 'rule' ? source.rule.who : source.by === 'grant' ? source.who : EVERYBODY

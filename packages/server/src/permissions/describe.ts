@@ -1,12 +1,12 @@
-/** Permissions in words, and as clients are told them. */
+/** Describes permissions in words, and in the form that is sent to clients. */
 import { truncate } from '@joinery/core/internal'
 import { type AccessState, includesRole } from '@joinery/sync'
 import type { Permission, PermissionSource } from './permission.ts'
 
-/** A frame has room for 512 bytes. */
+/** The maximum length of a reason in UTF-16 code units, so that it fits the frame's 512-byte limit. */
 const REASON_UNITS_MAX = 160
 
-/** Undefined where nothing limits the principal. */
+/** Returns the access state to send to a client, or undefined if its access is unrestricted. */
 export function stateOf({ role, fields, source }: Permission): AccessState | undefined {
   if (source.by === 'default' || source.by === 'tenant') return undefined
   const isWriter = includesRole(role, 'writer')

@@ -1,11 +1,11 @@
-/** Patterns of document ids: `*` stands for any text, also with slashes, or none. */
+/** Matches document ids against patterns, in which `*` matches zero or more characters, including slashes. */
 
 export function matchesPattern(pattern: string, id: string): boolean {
   const [first = '', ...rest] = pattern.split('*')
   const last = rest.pop()
   if (last === undefined) return id === pattern
   if (!id.startsWith(first) || id.length < first.length + last.length || !id.endsWith(last)) return false
-  // Each part at its earliest place leaves the most room for those behind it. A regular expression could take quadratic time.
+  // Matching each part at its first occurrence needs no backtracking. A regular expression could be quadratic.
   const end = id.length - last.length
   let at = first.length
   for (const part of rest) {

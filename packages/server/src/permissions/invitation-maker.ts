@@ -1,6 +1,6 @@
 /**
- * An invitation counts only while its maker is an owner of the document. Invitations of earlier releases have only the
- * name of their maker, who may be an owner through a group or a token. They count until that name loses a role.
+ * An invitation is valid only while its creator owns the document. Invitations from earlier releases record only the
+ * creator's name, which cannot prove ownership via a group or token. They stay valid until that name loses a role.
  */
 import type { Principal } from '@joinery/sync'
 import type { KeyRing } from '../keys.ts'
@@ -8,7 +8,7 @@ import type { Grant, Invitation, InvitationMaker } from '../sharing.ts'
 import type { Grants, Permissions } from './permissions.ts'
 import { EVERYBODY, isDescribed, RULES } from './who.ts'
 
-/** A document, and what decides about the roles in it. */
+/** A document, and the data needed to determine the roles in it. */
 export interface Setting {
   readonly permissions: Permissions
   readonly keys: KeyRing | undefined
@@ -17,14 +17,14 @@ export interface Setting {
   readonly grants: Grants | undefined
 }
 
-/** The grants that decide about the makers of invitations. A role that is only suspended has not ended. */
+/** Returns the grants that invitation creators are checked against. Suspended roles still count for this. */
 export function withSuspended(grants: Grants | undefined, suspended: Grants | undefined): Grants | undefined {
   if (suspended === undefined) return grants
   const { [RULES]: _, ...all } = { ...suspended, ...grants }
   return all
 }
 
-/** The parts of a credential that its ownership may depend on. */
+/** Returns the parts of a caller's credential that may make it an owner, to store with an invitation. */
 export function makerOf(caller: Principal, { permissions, tenant, document, grants }: Setting): InvitationMaker {
   const { key, role, groups = [] } = caller
   const owns = (group: string): boolean => {
@@ -34,7 +34,7 @@ export function makerOf(caller: Principal, { permissions, tenant, document, gran
   return { key, role, groups: isDescribed(caller) ? groups.filter(owns) : undefined }
 }
 
-/** @param ended a role in the document that has just been removed or lowered. */
+/** Whether an invitation's creator is still an owner. `ended` is a grant that was just removed or lowered. */
 export function hasOwningMaker(invitation: Invitation, setting: Setting, ended?: Grant): boolean {
   const { permissions, keys, tenant, document, grants } = setting
   const { by, maker } = invitation

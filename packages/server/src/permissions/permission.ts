@@ -4,7 +4,7 @@ import type { TenantRule } from './tenant-rules.ts'
 
 /** Where a role comes from. */
 export type PermissionSource =
-  /** Nothing limits anybody: there are no rules, the document has no grants, and the credential names no role. */
+  /** Access is unrestricted: there are no rules, the document has no grants, and the credential has no role. */
   | { readonly by: 'default' }
   /** The principal acts for the whole tenant. */
   | { readonly by: 'tenant' }
@@ -14,12 +14,12 @@ export type PermissionSource =
   | { readonly by: 'rule'; readonly rule: TenantRule }
   /** There are rules or grants, but none for this principal. */
   | { readonly by: 'nobody' }
-  /** The key does not reach this document. */
+  /** The document is outside the key's scope. */
   | { readonly by: 'scope' }
 
 export interface Permission {
   readonly role: Role
-  /** The role that a change of a root field needs, where rules name one. Other fields need `writer`. */
+  /** The role required to change each root field that a rule mentions. Other fields require `writer`. */
   readonly fields: ReadonlyMap<string, Role>
   readonly source: PermissionSource
 }
@@ -30,12 +30,12 @@ export const EVERYTHING: Permission = { role: 'owner', fields: NO_FIELDS, source
 export const BY_DEFAULT: Permission = { ...EVERYTHING, source: { by: 'default' } }
 export const OUT_OF_SCOPE: Permission = { role: 'none', fields: NO_FIELDS, source: { by: 'scope' } }
 
-/** Whether nothing is forbidden, so that the fields of a change need not be read. */
+/** Whether every field is writable, so that the fields of a change need not be checked. */
 export function isUnlimited({ role, fields }: Permission): boolean {
   return role === 'owner' || (role === 'writer' && fields.size === 0)
 }
 
-/** Why a change of these root fields is not allowed; undefined if it is. */
+/** Returns the reason why these root fields may not be changed, or undefined if they may. */
 export function writeDenial({ role, fields }: Permission, changed: readonly string[] | 'all'): string | undefined {
   if (changed === 'all') {
     const needed = [...fields].find(([, need]) => !includesRole(role, need))
@@ -51,7 +51,7 @@ export function writeDenial({ role, fields }: Permission, changed: readonly stri
   return changed.length > 0 || includesRole(role, 'commenter') ? undefined : roleDenial(role, 'writer')
 }
 
-/** Why something that needs a role is not allowed; undefined if it is. */
+/** Returns the reason for denying an action that requires the role `needed`, or undefined if it is allowed. */
 export function denial({ role }: Permission, needed: Role): string | undefined {
   return includesRole(role, needed) ? undefined : roleDenial(role, needed)
 }

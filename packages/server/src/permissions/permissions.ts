@@ -1,6 +1,7 @@
 /**
- * The built-in rules: what a principal may do in a document, by the strongest of its grants, the rules of the tenant, and the role of the credential. They
- * answer at once, so a writer asks while it holds the lock of the document, and no change is accepted after a permission was taken away.
+ * Built-in authorization. A principal's role in a document is the strongest of its grants, the tenant's rules and its
+ * credential's role. Checks are synchronous and run under the document's lock, so no change is accepted after a
+ * permission is revoked.
  */
 import { includesRole, type Principal, type Role } from '@joinery/sync'
 import { matchesPattern } from './document-pattern.ts'
@@ -8,17 +9,17 @@ import { BY_DEFAULT, EVERYTHING, OUT_OF_SCOPE, type Permission, type PermissionS
 import { noRules, type TenantRule, type TenantRules, unknownRules } from './tenant-rules.ts'
 import { isDescribed, namesOf, ownNameOf, RULES } from './who.ts'
 
-/** Roles that a document grants, by name. */
+/** The roles that a document grants, keyed by grantee, such as `user:ID`. */
 export type Grants = Readonly<Record<string, Role>>
 
-/** Documents that grant a role to one of these names, and those whose ids match a pattern. */
+/** A set of documents: those that grant a role to one of `names`, or whose id matches one of `patterns`. */
 export interface Reach {
   readonly names: readonly string[]
   readonly patterns: readonly string[]
 }
 
 export interface DefaultRole {
-  /** Of a principal without `role`: their role in documents that are open to everybody, instead of `owner`. */
+  /** For a principal without `role`: the role to use instead of `owner` in documents open to everybody. */
   readonly defaultRole?: Role
 }
 
@@ -28,19 +29,19 @@ interface Known {
   readonly permission: Permission
 }
 
-/** Documents of one session whose permissions are remembered. */
+/** The maximum number of cached document permissions per session. */
 const KNOWN_MAX = 1_000
 
 export class Permissions {
   readonly rules: TenantRules
-  /** Sessions ask about each change. Grants and rules are replaced, never changed, so the same ones give the same answer. */
+  /** Caches results, since every change is checked. Grants and rules are immutable, so identity is compared. */
   readonly #known = new WeakMap<Principal, Map<string, Known>>()
 
   constructor(rules: TenantRules = noRules) {
     this.rules = rules
   }
 
-  /** @param grants of the document; undefined if it has none, or does not exist. */
+  /** Returns a principal's permission. `grants` is undefined if the document has none or does not exist. */
   of(principal: Principal, document: string, grants: Grants | undefined): Permission {
     if (principal.documents === undefined && !isDescribed(principal)) return EVERYTHING
     const rules = this.rules.of(principal.tenant)
@@ -53,7 +54,7 @@ export class Permissions {
     return permission
   }
 
-  /** Where a principal may find documents to read; undefined if any document may be one. */
+  /** Returns the set of documents that a principal might be able to read, or undefined if it could be any. */
   reachOf(principal: Principal): Reach | undefined {
     const { role = 'none', tenant } = principal
     const rules = this.rules.of(tenant)
@@ -64,7 +65,7 @@ export class Permissions {
     return { names, patterns: helpful.map(({ documents }) => documents) }
   }
 
-  /** Whether a principal owns all documents of its tenant, and so its rules. */
+  /** Whether a principal owns all documents of its tenant, and may therefore manage its rules. */
   administers(principal: Principal): boolean {
     const { documents, role, tenant } = principal
     if (documents !== undefined) return false
@@ -73,21 +74,21 @@ export class Permissions {
     return this.rules.of(tenant)?.some((rule) => isForAdministrators(rule) && names.includes(rule.who)) === true
   }
 
-  /** Whether a rule lets somebody into a document, other than this principal and the owners of all documents. */
+  /** Whether a rule gives access to a document to anyone besides this principal and tenant administrators. */
   hasRulesForOthers(principal: Principal, document: string): boolean {
     const letsIn = (rule: TenantRule): boolean =>
       rule.role !== 'none' && rule.who !== ownNameOf(principal) && matchesPattern(rule.documents, document)
     return this.rules.of(principal.tenant)?.some((rule) => letsIn(rule) && !isForAdministrators(rule)) === true
   }
 
-  /** What a principal may do in a document that does not exist: whoever may create it, owns it. */
+  /** Returns a principal's permission for a document that does not exist yet. Its creator becomes its owner. */
   ofCreator(principal: Principal, document: string): Permission {
     const permission = this.of(principal, document, undefined)
     const grants = includesRole(permission.role, 'writer') ? this.grantsOfCreator(principal) : undefined
     return grants === undefined ? permission : this.of(principal, document, grants)
   }
 
-  /** What a new document grants its author. Nothing where everybody may do everything, or the author acts for the tenant. */
+  /** Returns a new document's owner grant; undefined if the tenant has no rules or the author acts for it. */
   grantsOfCreator(principal: Principal): Grants | undefined {
     const owner = ownNameOf(principal)
     return owner === undefined || this.rules.of(principal.tenant) === undefined ? undefined : { [owner]: 'owner' }
@@ -125,7 +126,7 @@ function decide(
   return { role: strongest, fields: fieldsOf(matching), source }
 }
 
-/** Where rules differ about a field, the weakest role that one of them asks for is enough, as the strongest role of a principal counts. */
+/** Returns the role required per field. If rules disagree, the most permissive one wins, as it does for roles. */
 function fieldsOf(rules: readonly TenantRule[]): ReadonlyMap<string, Role> {
   const needed = new Map<string, Role>()
   for (const { fields = {} } of rules) {

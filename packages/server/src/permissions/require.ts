@@ -1,4 +1,4 @@
-/** Refusals of requests by the built-in rules. */
+/** Errors for requests that built-in authorization denies. */
 import { ServerError } from '../errors.ts'
 
 const ROLE = {

@@ -1,6 +1,6 @@
 /**
- * What the authors of one commit may do. The first change of a new document makes its author the owner, which counts from the next change of the same
- * commit on. The caller holds the lock of the document.
+ * Tracks the permissions of the authors within one commit. The first change to a new document makes its author the
+ * owner, effective from the next change in the same commit. The caller holds the document's lock.
  */
 import type { Principal, Role } from '@joinery/sync'
 import { type Closed, closed } from './closing.ts'
@@ -19,18 +19,18 @@ export interface RightsOptions {
   readonly grants: Grants | undefined
   readonly suspended?: Grants | undefined
   readonly exists: boolean
-  /** Knows who has a copy of a missing document without having owned it. */
+  /** Identifies clients that have a copy of a missing document but did not own it. */
   readonly recovery?: Guests
 }
 
 interface Recovered {
-  /** Whether changes of grants may be among what was lost. */
+  /** Whether the lost data may include changes to grants. */
   readonly mayLackGrants: boolean
   /** Whether the principal's device is among the authors. */
   readonly hasWritten: boolean
 }
 
-/** The role that a snapshot needs. Whoever may create a missing document may also bring it back. */
+/** Returns the role required to submit a snapshot. Anyone who may create a missing document may restore it. */
 export const roleToRecover = (exists: boolean): Role => (exists ? 'owner' : 'writer')
 
 export class Rights {
@@ -58,7 +58,7 @@ export class Rights {
     return !this.#exists && this.#options.recovery?.isGuest(principal) === true
   }
 
-  /** A change of the principal was applied. */
+  /** Records that a change by the principal was applied, which may create the document. */
   applied(principal: Principal): void {
     if (this.#exists) return
     if (!this.#isGuest(principal)) this.#created = this.#options.permissions.grantsOfCreator(principal)
@@ -66,15 +66,15 @@ export class Rights {
   }
 
   /**
-   * The principal has brought back lost content. Closes the document if a role in it may have ended meanwhile, and
-   * returns what remains then. Call it before `applied`.
+   * Records that the principal resent lost content. If a revocation may have been lost as well, closes the document and
+   * returns its remaining grants. Must be called before `applied`.
    */
   recovered(principal: Principal, { mayLackGrants, hasWritten }: Recovered): Closed | undefined {
     const { permissions, document, grants, suspended } = this.#options
     const sender = { ...this.of(principal), principal, hasWritten }
-    // A document that comes back without its owner is closed, so that it is listed.
+    // Close a document restored by a non-owner, so that it appears in the list of closed documents.
     const lacksOwner = !this.#exists && sender.role !== permissions.ofCreator(principal, document).role
-    // Changes of rules leave no trace on devices.
+    // Devices keep no record of rule changes, so any rule for other users may be outdated.
     const doubts = { grants: mayLackGrants || lacksOwner, rules: permissions.hasRulesForOthers(principal, document) }
     if (!doubts.grants && !doubts.rules) return undefined
     const before = this.#closed ?? { access: this.#created ?? grants, suspended }
@@ -82,7 +82,7 @@ export class Rights {
     return this.#closed
   }
 
-  /** Closes the document to everybody, also to whoever brings it back. Call it before `applied`. */
+  /** Closes the document to everybody, including the client restoring it. Must be called before `applied`. */
   closeToAll(): Closed {
     const nothing: Grants = { [RULES]: 'none' }
     this.#closed = { access: nothing, suspended: nothing }

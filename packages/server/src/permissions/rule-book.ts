@@ -6,7 +6,7 @@ import { type RuleKey, type TenantRule, type TenantRules, unknownRules } from '.
 export interface RuleBook extends TenantRules {
   /** Replaces the rule for the same documents and people, or adds one. Throws `LIMIT_EXCEEDED`. */
   set(tenant: string, rule: TenantRule): Promise<void>
-  /** Answers false if there is no such rule. */
+  /** Removes a rule. Returns false if it does not exist. */
   remove(tenant: string, rule: RuleKey): Promise<boolean>
   /** Loads changes made by other servers. Reads only one small value if there are none. */
   refresh(): Promise<void>
@@ -16,14 +16,14 @@ export interface RuleBookOptions extends Pick<SharedValuesOptions, 'store' | 'ra
   readonly onWarning?: (message: string, cause: unknown) => void
 }
 
-/** Read in place of rules whose record is damaged. It is never stored. */
+/** The sentinel value returned for rules whose record is damaged. It is never stored. */
 export const lostRules = 'lost'
 
 const RULES_MAX = 1_000
 
 class StoredRules implements RuleBook {
   readonly #values: SharedValues
-  /** Rules that are as they were stay the same list, and what was decided by them counts. */
+  /** The parsed rules by tenant. Unchanged lists keep their identity, so cached permissions stay valid. */
   readonly #rules = new Map<string, readonly TenantRule[]>()
 
   constructor(options: RuleBookOptions) {

@@ -1,7 +1,7 @@
-/** Rules of a tenant about patterns of documents. */
+/** Tenant rules, which give roles in all documents that match a pattern. */
 import type { Role } from '@joinery/sync'
 
-/** Names the rule among those of its tenant. */
+/** Identifies a rule within its tenant. */
 export interface RuleKey {
   /** A pattern of document ids, in which `*` stands for any text. */
   readonly documents: string
@@ -10,19 +10,19 @@ export interface RuleKey {
 
 export interface TenantRule extends RuleKey {
   readonly role: Role
-  /** The role that a change of a root field needs, for those whom the rule names. */
+  /** The role required to change each root field. Applies to the principals that match `who`. */
   readonly fields?: Readonly<Record<string, Role>> | undefined
 }
 
-/** The rules as the server has them in memory. */
+/** The server's in-memory view of all tenants' rules. */
 export interface TenantRules {
-  /** The same list until it changes. Undefined for a tenant that never had rules, where everybody may do everything. */
+  /** Returns the same array until the rules change, or undefined (unrestricted) if the tenant never had any. */
   of(tenant: string): readonly TenantRule[] | undefined
-  /** Calls back when the rules of a tenant have changed, until the returned function is called. */
+  /** Calls `onChange` when a tenant's rules change. Returns a function that unsubscribes. */
   watch(onChange: (tenant: string) => void): () => void
 }
 
 export const noRules: TenantRules = { of: () => undefined, watch: () => () => {} }
 
-/** In place of rules that cannot be read. They may have restricted any field, so only owners write. */
+/** The sentinel for unreadable rules. They may have restricted any field, so only owners may write. */
 export const unknownRules: readonly TenantRule[] = []

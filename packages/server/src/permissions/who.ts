@@ -4,10 +4,10 @@ import type { Principal } from '@joinery/sync'
 
 export const EVERYBODY = '*'
 
-/** In the grants of a closed document, with the role `none`: rules give no roles in it. No principal has this name. */
+/** A reserved grantee name. A closed document grants it `none` to stop tenant rules from giving roles in it. */
 export const RULES = 'rules'
 
-/** Tokens name people with up to so many. */
+/** The maximum length of an id, which matches the limit for user ids in tokens. */
 const ID_BYTES_MAX = 255
 
 export function isWho(text: string): boolean {
@@ -20,7 +20,7 @@ export function isPerson(text: string): boolean {
   return isWho(text) && text !== EVERYBODY && !text.startsWith('group:')
 }
 
-/** All names of a principal. */
+/** Returns all names by which grants and rules can refer to a principal. */
 export function namesOf({ subject, groups = [], key }: Principal): readonly string[] {
   return [
     ...(subject === undefined ? [] : [subject]),
@@ -30,12 +30,12 @@ export function namesOf({ subject, groups = [], key }: Principal): readonly stri
   ]
 }
 
-/** Whether a principal is more than a member of its tenant. Others act for the tenant itself: plain keys, and clients of servers without keys. */
+/** Whether a principal has its own identity or role. Plain keys and keyless clients act for the whole tenant. */
 export function isDescribed({ subject, groups, role }: Principal): boolean {
   return subject !== undefined || groups !== undefined || role !== undefined
 }
 
-/** The name under which a principal gets grants of its own; undefined if it acts for the tenant. */
+/** Returns the name used for a principal's individual grants, or undefined if it acts for the tenant. */
 export function ownNameOf(principal: Principal): string | undefined {
   const { subject, key } = principal
   return subject ?? (key !== undefined && isDescribed(principal) ? `key:${key}` : undefined)

@@ -1,7 +1,7 @@
-/** A page may list a thousand documents, and a server may have ten thousand subscriptions: the policy is not asked about all at once. */
+/** Limits concurrent policy calls, since one check may cover thousands of documents or subscriptions. */
 const ASKED_AT_ONCE = 64
 
-/** Asks about all items, several at a time, and returns the answers in the same order. */
+/** Calls `ask` for every item with bounded concurrency, and returns the results in order. */
 export async function askAll<T, A>(all: readonly T[], ask: (one: T) => A | Promise<A>): Promise<A[]> {
   const answers: A[] = []
   const next = all.entries()

@@ -1,4 +1,4 @@
-/** The only place that calls the policy, and interprets its answers. */
+/** The only module that calls the application's policy and interprets its results. */
 import { truncate } from '@joinery/core/internal'
 import { SessionRefusal } from '@joinery/sync'
 import { requireAdmitted } from '../access/admission.ts'
@@ -8,7 +8,7 @@ import type { PolicyRequest, PolicyVerdict, PreviewedRequest, PreviewingPolicy, 
 
 export interface GateOptions extends Deadline {
   readonly policy: PreviewingPolicy | undefined
-  /** When to try again after a failure of the policy. */
+  /** How long clients should wait before retrying after the policy has failed. */
   readonly retryAfterMs: number
   readonly onFailure: ((error: unknown) => void) | undefined
 }
@@ -16,10 +16,10 @@ export interface GateOptions extends Deadline {
 /** Why a request is not allowed. */
 export type Denial =
   | { readonly kind: 'denied'; readonly reason: string }
-  /** The policy failed. */
+  /** The policy threw, rejected or timed out. */
   | { readonly kind: 'unknown'; readonly reason: string }
 
-/** Answers what a write would do. */
+/** Computes the effect that a write would have. */
 export type Preview = () => Promise<WritePreview>
 
 const REASON_UNITS_MAX = 500
@@ -38,7 +38,7 @@ export class Gate {
     return this.#options.policy === undefined
   }
 
-  /** Throws `PERMISSION_DENIED`, `POLICY_UNAVAILABLE`, `UNAUTHENTICATED`. */
+  /** Throws `PERMISSION_DENIED`, `POLICY_UNAVAILABLE` or `UNAUTHENTICATED` unless the request is allowed. */
   async require(request: PolicyRequest, preview?: Preview): Promise<void> {
     const denial = await this.ask(request, preview)
     requireAdmitted(request.principal)
@@ -46,14 +46,14 @@ export class Gate {
     throw new ServerError(denial.kind === 'denied' ? 'PERMISSION_DENIED' : 'POLICY_UNAVAILABLE', denial.reason)
   }
 
-  /** Throws `POLICY_UNAVAILABLE`. */
+  /** Returns whether the policy allows a request. Throws `POLICY_UNAVAILABLE` if the policy fails. */
   async allows(request: PolicyRequest): Promise<boolean> {
     const denial = await this.ask(request)
     if (denial?.kind === 'unknown') throw new ServerError('POLICY_UNAVAILABLE', denial.reason)
     return denial === undefined
   }
 
-  /** The refusal for a session; undefined if the request is allowed. Synchronous if the policy is. */
+  /** Returns the refusal to send to a session, or undefined if allowed. Synchronous if the policy is. */
   refusal(request: PolicyRequest, preview?: Preview): SessionRefusal | undefined | Promise<SessionRefusal | undefined> {
     const denial = this.ask(request, preview)
     return denial instanceof Promise ? denial.then((late) => this.#asRefusal(late)) : this.#asRefusal(denial)
@@ -87,7 +87,7 @@ export class Gate {
   }
 }
 
-/** Only `true` allows: a policy in JavaScript that forgets to return a value refuses. */
+/** Only `true` allows a request, so a JavaScript policy that forgets to return a value denies it. */
 function denialOf(verdict: PolicyVerdict): Denial | undefined {
   if (verdict === true) return undefined
   const reason = typeof verdict === 'string' && verdict !== '' ? verdict : 'the policy of this server does not allow it'

@@ -1,12 +1,12 @@
-/** A time limit for callbacks of the application. */
+/** A timeout for application callbacks. */
 
 export interface Deadline {
-  /** Runs a task once, later. Returns a function that cancels it. */
+  /** Schedules a task to run after `ms`. Returns a function that cancels it. */
   readonly after: (ms: number, task: () => void) => () => void
   readonly policyMsMax: number
 }
 
-/** Rejects if there is no answer in time. */
+/** Awaits `answer`, and rejects if it does not settle within `policyMsMax`. */
 export async function inTime<A>(answer: Promise<A>, who: string, { after, policyMsMax }: Deadline): Promise<A> {
   let cancel = (): void => {}
   const late = new Promise<never>((_, reject) => {

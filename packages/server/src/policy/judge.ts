@@ -1,4 +1,4 @@
-/** Asks the policy about the changes of a batch, before they wait to be stored. */
+/** Checks the changes of a batch against the policy before they are queued for storage. */
 import type { DocumentKey, SessionRefusal, Submission } from '@joinery/sync'
 import type { DocumentType } from '../types.ts'
 import { askAll } from './ask-all.ts'
@@ -10,7 +10,7 @@ export type Judgement = readonly (SessionRefusal | undefined)[]
 
 type Answer = ReturnType<Gate['refusal']>
 
-/** Answers at once if the policy does. */
+/** Calls the policy for each change. Returns synchronously if the policy does. */
 export function judge(
   gate: Gate,
   { id }: DocumentKey,

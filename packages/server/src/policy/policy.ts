@@ -1,20 +1,20 @@
 /**
- * Authorization by the application. A policy is asked before anything is read, listed, followed, written or deleted, through any interface. Without a
- * policy, everything within the tenant is allowed.
+ * Authorization by the application. The policy is called before anything is read, listed, followed, written or deleted,
+ * through any interface. Without a policy, everything within the tenant is allowed.
  */
 import type { ChangeHeader, JsonValue, Patch } from '@joinery/core'
 import type { Caller, DocumentType, Operation, PolicyDoor } from '../types.ts'
 
-/** What would be written. */
+/** The content of a write that the policy must decide on. */
 export type PolicyChange =
-  /** `PUT`: whatever the document held is replaced. */
+  /** A `PUT` request, which replaces the document's whole value. */
   | { readonly by: 'value'; readonly type: DocumentType; readonly value: JsonValue }
   /**
-   * `POST …/ops`: all of them are stored, or none. A change of grants is one operation: `{ type: 'access', who, role }`.
-   * So is a file that is added: `{ type: 'file', hash, size }`, which changes no field.
+   * A `POST …/ops` request, whose operations are stored atomically. A grant change appears as the single operation
+   * `{ type: 'access', who, role }`, and a file upload as `{ type: 'file', hash, size }`, which changes no field.
    */
   | { readonly by: 'operations'; readonly type: DocumentType; readonly operations: readonly Operation[] }
-  /** A change of a live session, as its author made it; `@joinery/core` reads its bytes. */
+  /** An encoded change from a live session. Use `@joinery/core` to decode `bytes`. */
   | { readonly by: 'change'; readonly type: DocumentType; readonly header: ChangeHeader; readonly bytes: Uint8Array }
 
 interface OfDocument {
@@ -25,34 +25,34 @@ interface OfDocument {
 }
 
 export type PolicyRequest =
-  /** The value, the log, and all later changes; over a session also the presence of others. */
+  /** Reading the value, the log and all later changes; in a session, also the presence of other users. */
   | (OfDocument & { readonly action: 'read' })
   | (OfDocument & {
       readonly action: 'write'
       readonly change: PolicyChange
-      /** Root fields that would change, by name; `all` where everything is replaced. A document of one type has one, `value`. */
+      /** The root fields that would change, or `all`. A single-type document has one field, named `value`. */
       readonly fields: readonly string[] | 'all'
     })
   /**
-   * Brings back changes that this server has lost because it was restored from a backup, as a snapshot. It contains changes of other authors, too, and
-   * the server has to trust the client about them.
+   * Resending, as a snapshot, changes that the server lost when it was restored from a backup. The snapshot also
+   * contains other authors' changes, which the server cannot verify.
    */
   | (OfDocument & { readonly action: 'recover'; readonly type: DocumentType; readonly bytes: Uint8Array })
   | (OfDocument & { readonly action: 'delete' })
-  /** Ids of documents. Each that would be shown is asked for with `read` as well. */
+  /** Listing document ids. Each document in the result is also checked with `read`. */
   | { readonly action: 'list'; readonly principal: Caller; readonly prefix: string | undefined }
-  /** The log of the tenant. Each document that would be shown is asked for with `read` as well. */
+  /** Reading the tenant's log. Each document in the result is also checked with `read`. */
   | { readonly action: 'log'; readonly principal: Caller }
 
 /** What a write would do to the document as it is now. */
 export interface WritePreview {
   /** The value before the write. */
   readonly before: JsonValue
-  /** What the write would change, as `doc.subscribe` of the client SDK tells it. */
+  /** The patches that the write would produce, as reported by `doc.subscribe` in the client SDK. */
   readonly patches: readonly Patch[]
 }
 
-/** A request as policies get it. */
+/** The request passed to a policy. Write requests also have a `preview` function. */
 export type PreviewedRequest =
   | Exclude<PolicyRequest, { readonly action: 'write' }>
   | (Extract<PolicyRequest, { readonly action: 'write' }> & {
@@ -60,14 +60,15 @@ export type PreviewedRequest =
       readonly preview: () => Promise<WritePreview>
     })
 
-/** `true` allows. A text refuses, and is sent to the caller. Any other value refuses, too. */
+/** `true` allows a request. Any other value denies it; a string is sent to the caller as the reason. */
 export type PolicyVerdict = true | string
 
 /**
- * Decides about a request, at once or later. A policy that throws, rejects or takes longer than `policyMsMax` refuses for now. It is
- * asked about a document once per request or subscription and once per change, and again by `JoineryServer.review`.
+ * Allows or denies a request; may be async. If the policy throws, rejects or exceeds `policyMsMax`, the request fails
+ * with a retryable error. It is called for a document once per request or subscription, once per change, and again by
+ * `JoineryServer.review`.
  */
 export type Policy = (request: PolicyRequest) => PolicyVerdict | Promise<PolicyVerdict>
 
-/** The same for a policy that looks at what a write would change. */
+/** A `Policy` that can call `preview()` to inspect the effect of a write. */
 export type PreviewingPolicy = (request: PreviewedRequest) => PolicyVerdict | Promise<PolicyVerdict>

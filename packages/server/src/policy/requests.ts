@@ -1,4 +1,4 @@
-/** Policy requests for the requests of callers. */
+/** Builds the `PolicyRequest` for each kind of client request. */
 import { type Change, CoreError, changedFields, isSnapshot, openChange } from '@joinery/core'
 import { type Principal, ROOT_FIELD } from '@joinery/sync'
 import type { TenantRule } from '../permissions/tenant-rules.ts'
@@ -19,7 +19,7 @@ export function operating(principal: Caller, document: string, { type, ops }: Op
   return { action: 'write', principal, document, door: 'http', change, fields: fieldsOf(type, ops) }
 }
 
-/** A change of the roles that a document grants. It concerns all fields. */
+/** Builds the policy request for a grant change, which counts as a write to all fields. */
 export function granting(
   principal: Caller,
   document: string,
@@ -29,7 +29,7 @@ export function granting(
   return { action: 'write', principal, document, door: 'http', change, fields: 'all' }
 }
 
-/** A file that is added to a document. It changes no field: only a write that refers to it does. */
+/** Builds the policy request for a file upload, which counts as a write that changes no field. */
 export function attaching(
   principal: Caller,
   document: string,
@@ -39,13 +39,13 @@ export function attaching(
   return { action: 'write', principal, document, door: 'http', change, fields: [] }
 }
 
-/** A change of a tenant's rules, as if a document was written whose id is the pattern. */
+/** Builds the policy request for a rule change, as a write to a document whose id is the rule's pattern. */
 export function ruling(principal: Caller, { documents, who, role }: TenantRule): PolicyRequest {
   const change = { by: 'operations', type: 'doc', operations: [{ type: 'rule', documents, who, role }] } as const
   return { action: 'write', principal, document: documents, door: 'http', change, fields: 'all' }
 }
 
-/** An operation without a valid path is refused later; until then it might affect any field. */
+/** Returns the root fields that operations change. An invalid path, which is rejected later, yields `all`. */
 export function fieldsOf(type: DocumentType, ops: OpsRequest['ops']): readonly string[] | 'all' {
   if (type !== 'doc') return [ROOT_FIELD]
   const fields = new Set<string>()
@@ -57,7 +57,7 @@ export function fieldsOf(type: DocumentType, ops: OpsRequest['ops']): readonly s
   return [...fields]
 }
 
-/** For a change from a session; undefined for unreadable bytes, which admission refuses. */
+/** Builds the policy request for a session's change; undefined if it is malformed, which is rejected later. */
 export function changing(
   principal: Principal,
   document: string,

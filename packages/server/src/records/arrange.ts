@@ -2,9 +2,9 @@ import type { Rga } from '@joinery/core'
 import { unmoved } from '@joinery/core/internal'
 
 /**
- * Gives a list the wanted elements in their order, with as few moves as possible, and deletes the others.
- * @param origins for each wanted element its present index, or undefined for a new one.
- * @param create inserts the new element `wanted` at an index.
+ * Rearranges a list into the target order with as few moves as possible, and deletes all other elements.
+ * @param origins the current index of each target element, or undefined for a new one.
+ * @param create inserts the new target element number `wanted` at `index`.
  */
 export function arrange(
   list: Rga,
@@ -22,7 +22,7 @@ export function arrange(
     const at = list.indexOf(previous) as number
     list.move(at, at < index ? index - 1 : index)
   }
-  // Last, because new records take their types from these.
+  // Delete last, because new records infer their field types from the existing elements.
   const kept = new Set(origins)
   for (const [from, id] of ids.entries()) if (!kept.has(from)) list.deleteById(id)
 }

@@ -1,4 +1,4 @@
-/** Compares containers by what an application reads in them. Copies differ in ids, order of sets, and empty fields. */
+/** Compares containers by visible content, ignoring ids, set order and empty fields, which differ in copies. */
 import { type Container, type JsonValue, LwwRegister, MvRegister, OrMap, OrSet, Rga, Struct, Tree } from '@joinery/core'
 import { below, type Found, fieldsOf, tagOf } from '@joinery/core/internal'
 import { mayBeRichText, richTextOf } from '../rich-text/stored.ts'
@@ -13,7 +13,7 @@ function contentIn(container: Container): JsonValue {
   if (container instanceof Rga) return Array.from(contentOf(container), described)
   if (container instanceof OrSet) return Array.from(container.values(), contentKey).sort()
   if (container instanceof LwwRegister) return container.value === undefined ? [] : [container.value]
-  // A restore writes only the first value.
+  // Compare only the first of several concurrent values, because a restore writes only that one.
   if (container instanceof MvRegister) return (container.toJSON() as JsonValue[]).slice(0, 1)
   if (container instanceof Tree) {
     return Array.from(container, (node) => [node.id, container.parent(node.id)?.id ?? null, fieldsIn(node)])

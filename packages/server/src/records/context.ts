@@ -12,12 +12,12 @@ export interface WriteContext extends OperationContext {
   readonly past: Past | undefined
   /** Whether a number, string or boolean under a new key of a map is a plain value, whatever the other keys hold. */
   readonly addsPlain?: boolean
-  /** If the value is the result of a JSON Patch. Equal content can then belong to other elements. */
+  /** Set if the value results from a JSON Patch, where equal content does not imply the same list element. */
   readonly lineage?: Lineage
 }
 
 export interface Past {
-  /** The same container as the author saw it; undefined if it did not exist. Throws `SINCE_COMPACTED`. */
+  /** Returns a container as of `since`, or undefined if it did not exist. Throws `SINCE_COMPACTED`. */
   readonly find: (container: Container) => Container | undefined
 }
 
@@ -30,7 +30,7 @@ export function refuse(code: OperationErrorCode, message: string): never {
   throw new OperationError(code, message)
 }
 
-/** Refuses a value, and names its place. */
+/** Throws `VALUE_INVALID` with the expected type and the path of the value. */
 export function misfit(at: Container, expected: string, ...steps: readonly string[]): never {
   refuse('VALUE_INVALID', `expected ${expected} at ${JSON.stringify([...at.path(), ...steps])}`)
 }

@@ -1,4 +1,4 @@
-/** A record does not store an empty list, so the JSON that a patch is applied to does not have it. */
+/** Records do not store empty lists, so such lists are missing from the JSON that a patch is applied to. */
 import { type JsonValue, Struct } from '@joinery/core'
 import { isObject, type JsonObject } from '@joinery/core/internal'
 import { isTransfer } from '../rich-text/content.ts'
@@ -8,7 +8,7 @@ import { tokensOf } from './pointers.ts'
 import type { Shape } from './shape.ts'
 import { takes } from './types.ts'
 
-/** Puts steps that add such a list before the step that inserts its first element. Throws `OP_INVALID`. */
+/** Adds patch steps that create each missing list before its first element is inserted. Throws `OP_INVALID`. */
 export function withEmptyLists(root: Trace, steps: readonly JsonValue[], shape: Shape): JsonValue[] {
   return steps.flatMap((step): JsonValue[] => {
     if (!isObject(step)) return [step]
@@ -19,7 +19,7 @@ export function withEmptyLists(root: Trace, steps: readonly JsonValue[], shape: 
   })
 }
 
-/** The parent of the destination before the step: the `path` of a move counts without the moved element. */
+/** Returns the path of the destination's parent before the step. A move's `path` applies after the removal. */
 function parentOf(root: Trace, { op, from, path }: JsonObject): string[] {
   const [tokens, source] = [tokensOf(path).slice(0, -1), tokensOf(from)]
   const [index, depth] = [Number(source.pop()), source.length]
@@ -51,7 +51,7 @@ function additionsFor(root: Trace, tokens: readonly string[], shape: Shape): Jso
     .slice(present)
 }
 
-/** Undefined unless the names lead through records, or fields of unknown type. */
+/** Returns the shape at a field path; undefined unless each parent is a record or of unknown type. */
 function fieldAt(record: Shape, [name = '', ...rest]: readonly string[]): Shape | undefined {
   const field = record.field(name)
   if (rest.length === 0) return field

@@ -1,4 +1,4 @@
-/** Where one request finds examples of a field, beyond the records next to the one that it writes. */
+/** Finds other instances of a field to infer its type from, beyond the siblings of the record being written. */
 import { type Container, counterpart, type Doc, LwwRegister, OrMap, Struct, Tree } from '@joinery/core'
 import { deletedNodesIn, type Found, fieldsOf, placeOf, removedValuesIn } from '@joinery/core/internal'
 import { FieldTypes } from './field-types.ts'
@@ -9,19 +9,19 @@ export class Examples {
   readonly removed: RemovedTypes = new RemovedTypes()
   readonly fieldTypes: FieldTypes = new FieldTypes()
   readonly #present: Doc
-  /** By place. Made when a search first ends at its limit, because that reads the whole document. */
+  /** One example per field path. Built only when a search hits its limit, as it reads the whole document. */
   #fields: Map<string, Container> | undefined
 
   constructor(present: Doc) {
     this.#present = present
   }
 
-  /** For a container of an earlier version, the one of the present document. */
+  /** Maps a container of an earlier version to its counterpart in the current document. */
   later(container: Container): Container | undefined {
     return rootOf(container) === this.#present.find([]) ? undefined : counterpart(container, this.#present)
   }
 
-  /** A field at this place, in any record, that is not a register. */
+  /** Returns a non-register field with this path from any record in the document. */
   anywhere(place: string): Container | undefined {
     if (this.#fields === undefined) {
       this.#fields = new Map()
@@ -30,7 +30,7 @@ export class Examples {
     return this.#fields.get(place)
   }
 
-  /** Makes a field that the request writes an example for its later operations. */
+  /** Registers a written field as a type example for the request's later operations. */
   add(field: Container): void {
     this.fieldTypes.written(field)
     if (!(field instanceof LwwRegister)) this.#fields?.set(placeName(field), field)
@@ -55,7 +55,7 @@ function rootOf(container: Container): Container {
   return parent === undefined ? container : rootOf(parent)
 }
 
-/** The content of a collection, and then the deleted records that the document still has. */
+/** Yields the elements of a collection, followed by any deleted records that are still stored. */
 export function* examplesIn(found: Found): Iterable<Found> {
   let [hasRecords, isEmpty] = [false, true]
   for (const element of contentOf(found)) {
@@ -63,7 +63,7 @@ export function* examplesIn(found: Found): Iterable<Found> {
     isEmpty = false
     yield element
   }
-  // Stands for the values of a map that has only plain ones, so that they do not get the type of those next door.
+  // A placeholder for a map of plain values, so that their type is not inferred from sibling maps.
   if (isEmpty && found instanceof OrMap && found.size > 0) yield {}
   if (found instanceof Tree) yield* deletedNodesIn(found)
   else if (found instanceof OrMap && (hasRecords || found.size === 0)) {

@@ -1,11 +1,11 @@
-/** The types of fields that a request has inferred, so that it does not search a collection again for each record. */
+/** Caches the field types inferred during a request, to avoid searching a collection again for each record. */
 import { type Container, LwwRegister, Struct } from '@joinery/core'
 import { placeOf } from '@joinery/core/internal'
 import { placeName } from './places.ts'
 import { type ContentType, typeOf } from './types.ts'
 
 export class FieldTypes {
-  /** By place and type, the containers from which a search has had that result. */
+  /** Maps field path and inferred type to the containers at which those searches started. */
   readonly #origins = new Map<string, Map<ContentType, Set<Container>>>()
 
   get(place: string, origin: Container, infer: () => ContentType): ContentType {
@@ -16,7 +16,7 @@ export class FieldTypes {
     return type
   }
 
-  /** Forgets the types that a written container, or a field on the way to it, contradicts. */
+  /** Invalidates cached types that conflict with a written container or its ancestors. */
   written(container: Container): void {
     const { parent } = placeOf(container)
     if (parent === undefined) return

@@ -1,25 +1,25 @@
-/** Follows the elements of lists through the steps of a JSON Patch. Its result alone does not say which is which. */
+/** Tracks the identity of list elements through the steps of a JSON Patch, which the result does not reveal. */
 import { type Container, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { childOf, isArray, isObject, type JsonObject, matchElements, placeOf } from '@joinery/core/internal'
 import { childAt, tokensOf } from './pointers.ts'
 import { recordIdOf } from './record-ids.ts'
 
-/** For each wanted element of a list its present index, or undefined for a new one. */
+/** The current index of each element of the target list, or undefined for a new element. */
 export type Origins = readonly (number | undefined)[]
 
-/** The containers that steps have led through, and that are still in their place. Only lists have origins. */
+/** The containers that the patch traversed and left under the same parent. Only lists have `Origins`. */
 export type Lineage = ReadonlyMap<Container | undefined, Origins | undefined>
 
-/** A value as it was before the patch. One that the patch has brought has no container. */
+/** A JSON value and its location before the patch. A value added by the patch has no container. */
 export interface Trace {
   readonly json?: JsonValue | undefined
   readonly container?: Container | undefined
   readonly home?: { readonly parent: Trace; readonly step: string | number } | undefined
-  /** What is in it after the steps so far. Made when the first step leads through it. */
+  /** The children after the steps applied so far. Created when a step first traverses this value. */
   parts?: Trace[] | Map<string, Trace> | undefined
 }
 
-/** @param root the map, after it has followed the steps of a patch that is known to apply. */
+/** Returns the lineage of `root`. Call it after passing all steps of a valid patch to `follow`. */
 export const lineageOf = (root: Trace): Lineage => new Map(entered(root))
 
 export function follow(root: Trace, { op, path, from, value = null }: JsonObject): void {
@@ -35,7 +35,7 @@ function copied({ json, container, parts }: Trace): Trace {
   return { json, container, parts: new Map(Array.from(parts, ([key, part]) => [key, copied(part)])) }
 }
 
-/** An element that gets a whole value stays the same one, unless the value has an id that says otherwise. */
+/** Traces a `replace` step. The element keeps its identity unless an id in the new value says otherwise. */
 function replaced({ json = null, home }: Trace, value: JsonValue): Trace {
   const isOther = isObject(json) && matchElements([json], [value])[0] === undefined
   return isOther || recordIdOf(value) !== undefined ? { json: value } : { json: value, home }
@@ -56,7 +56,7 @@ function put(root: Trace, pointer: JsonValue | undefined, trace: Trace): void {
   else parts?.set(token, trace)
 }
 
-/** The parts of the parent, and the last token. Missing objects on the way are created. */
+/** Resolves a pointer to its parent's children and its last token, creating missing intermediate objects. */
 function resolve(root: Trace, pointer: JsonValue | undefined): [Trace['parts'], string] {
   const tokens = tokensOf(pointer)
   let at = root
@@ -89,7 +89,7 @@ export function partsOf(parent: Trace): Trace['parts'] {
   return parent.parts
 }
 
-/** The `children` of a node stand for its tree. */
+/** Returns the container behind a JSON child. A tree node's `children` property maps to the tree itself. */
 export function shownAt(container: Container, step: string | number, json: JsonValue): Container | undefined {
   if (container instanceof Tree) return childOf(container, `${(json as JsonObject).id}`)
   const { parent } = placeOf(container)

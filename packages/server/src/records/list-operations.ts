@@ -6,7 +6,7 @@ import { refuse, type WriteContext } from './context.ts'
 import { Shape } from './shape.ts'
 import { insertElement } from './write.ts'
 
-/** Undefined for an operation that needs no types. Otherwise the operation as it took effect. */
+/** Applies a list operation and returns its effective form, or undefined if it needs no type inference. */
 export function applyToList(list: Rga, op: Operation, context: WriteContext): Operation | undefined {
   if (op.type === 'create') return create(list, op, context)
   if (op.type === 'move') return move(list, op, context)
@@ -49,15 +49,15 @@ function move(list: Rga, op: Operation, context: WriteContext): Operation {
 }
 
 interface Place {
-  /** In the list as it is now. */
+  /** The index in the current list. */
   readonly index: number
-  /** Adds elements there to the list as the author sees it, for the indices of later operations. */
+  /** Records the inserted ids in the author's view of the list, so that later indices resolve correctly. */
   readonly placed: (ids: readonly string[]) => void
-  /** The operation with an id instead of an index that others would count differently. */
+  /** The operation, with any index into the author's older view replaced by an element id. */
   readonly effective: Operation
 }
 
-/** By `index`, `after` or `before`; without any, the end. */
+/** Resolves an operation's position from `index`, `after` or `before`. Defaults to the end of the list. */
 function placeIn(list: Rga, op: Operation, context: WriteContext): Place {
   const seen = context.seenIds?.(list)
   if (op.index === undefined || seen === undefined) {
@@ -71,7 +71,7 @@ function placeIn(list: Rga, op: Operation, context: WriteContext): Place {
   return { index: indexIn(list, effective), placed: (ids) => then.insert(at, ids), effective }
 }
 
-/** A deleted element still marks its place. */
+/** Returns an operation's index in the current list. A deleted element can still serve as an anchor. */
 function indexIn(list: Rga, op: Operation): number {
   if (op.index !== undefined) return count(op, 'index')
   if (op.after === null) return 0

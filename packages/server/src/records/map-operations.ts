@@ -1,4 +1,4 @@
-/** Operations on the typed values of a map. Those of `@joinery/sync` would write plain JSON in their place. */
+/** Map operations that preserve typed values, which those in `@joinery/sync` would replace with plain JSON. */
 import { Doc, type JsonValue, OrMap, type Stamp, Struct, specOf } from '@joinery/core'
 import {
   below,
@@ -27,11 +27,11 @@ import { specFor, takes } from './types.ts'
 import { memberType, removeKey, writeKey, writeMember } from './write.ts'
 import { writeJson } from './write-json.ts'
 
-/** Returns false for an operation that needs no types. */
+/** Applies a map operation that involves typed values. Returns false if `@joinery/sync` should apply it instead. */
 export function applyToMap(map: OrMap, op: Operation, context: WriteContext): boolean {
   if (op.type !== 'set' && op.type !== 'merge' && op.type !== 'patch') return false
   const shape = Shape.of(map, context)
-  // Released programs read what their patches add with `getLww`. What is moved or copied has had a type before.
+  // Added scalars stay plain, since existing clients read them with `getLww`. Moved or copied values keep their type.
   const patching = { ...context, addsPlain: op.type !== 'patch' || !array(op, 'patch').some(isTransfer) }
   if (op.type === 'patch') return patch(map, op, shape, patching)
   if (op.type === 'merge') {
@@ -42,12 +42,12 @@ export function applyToMap(map: OrMap, op: Operation, context: WriteContext): bo
   return set(map, op, shape, context)
 }
 
-/** A register in front of another value would show only until the next edit of that value. */
+/** Writes a `set` into the key's container, since a register would hide that only until its next edit. */
 function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): boolean {
   onlyMembers(op, 'key', 'value', 'ts_unix_ns')
   const [key, value] = [text(op, 'key'), member(op, 'value')]
   const { timeMicros } = stampOf(op, context)
-  // Edits over HTTP carry the time of their arrival, so the first of a queue would beat all that follow it.
+  // Ignore HTTP edits here: they carry their arrival time, so the first queued `set` would beat all later ones.
   if (timeMicros !== undefined && setsContainer(map, op) && isEditedElsewhereAfter(map, key, timeMicros)) return true
   if (setsRecords(op, shape)) {
     writePatched(map, key, value, shape.inner, context)
@@ -67,7 +67,7 @@ function set(map: OrMap, op: Operation, shape: Shape, context: WriteContext): bo
   return true
 }
 
-/** Released programs read the value of a `set` with `getLww`, and rely on its timestamp against an earlier `set`. */
+/** Also stores the value in a hidden register, because existing clients rely on `getLww` and its timestamp. */
 function writeHiddenRegister(map: OrMap, key: string, value: JsonValue, stamp: Stamp): void {
   const shown = childOf(map, key)
   if (shown === undefined || map.getLww(key) !== undefined) return
@@ -94,7 +94,7 @@ function mergeKey(map: OrMap, key: string, value: JsonValue, shape: Shape, conte
     writePatched(map, key, mergePatch(present instanceof Struct ? undefined : present?.toJSON(), value), shape, context)
 }
 
-/** A map of anything but records takes every value: as JSON, if the type does not. */
+/** Writes a map value with its inferred type. Except in maps of records, falls back to JSON on a mismatch. */
 function writePatched(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   if (shape.elementType === 'record') writeKey(map, key, { type: 'record', value, shape }, context)
   else if (!writeTyped(map, key, value, shape, context)) writeJson(map, [key], value, context)
@@ -111,7 +111,7 @@ function writeTyped(map: OrMap, key: string, value: JsonValue, shape: Shape, con
     return true
   } catch (error) {
     if (!(error instanceof OperationError) || !MISFITS.includes(error.code)) throw error
-    // A counter that cannot go down starts again. Otherwise the caller writes JSON, which refuses what no type takes.
+    // Recreate a counter that cannot decrease. Otherwise the caller writes JSON, which rejects invalid values.
     removeKey(map, key, context)
     return error.code === 'VALUE_UNREACHABLE' && found !== undefined && writeTyped(map, key, value, shape, context)
   }
@@ -135,7 +135,7 @@ function patch(map: OrMap, op: Operation, shape: Shape, context: WriteContext): 
 const isTest = (step: JsonValue): step is Operation & { path: string } =>
   isObject(step) && step.op === 'test' && typeof step.path === 'string'
 
-/** A plain copy has the present indices. Undefined for steps whose indices `@joinery/sync` has to translate. */
+/** Translates the steps' indices to the current state. Returns undefined if `@joinery/sync` must do so. */
 function withPresentIndices(map: OrMap, steps: JsonValue[], shape: Shape, past: Past): JsonValue[] | undefined {
   const pointers = steps.flatMap(pointersOf)
   if (steps.every(isTest)) return steps.map((step) => ({ ...step, path: presentPointer(map, step.path, past) }))
@@ -150,7 +150,7 @@ function withPresentIndices(map: OrMap, steps: JsonValue[], shape: Shape, past: 
 
 const keyOf = (pointer: string): string => tokensOf(pointer)[0] ?? ''
 
-/** Some steps, and all that share a key with them, directly or through other steps. */
+/** Returns `some`, plus all steps that share a map key with them, directly or transitively. */
 function withRelated(some: readonly JsonValue[], all: readonly JsonValue[]): Set<JsonValue> {
   if (some.length > 0 && all.flatMap(pointersOf).includes('')) return new Set(all)
   const byKey = new Map<string, JsonValue[]>()
@@ -167,7 +167,7 @@ function withRelated(some: readonly JsonValue[], all: readonly JsonValue[]): Set
   return related
 }
 
-/** Applies a JSON Patch to plain copies of the values that it names, and writes the difference. */
+/** Applies a JSON Patch to plain copies of the affected values, and writes back the difference. */
 function patchTyped(map: OrMap, op: Operation, shape: Shape, context: WriteContext): void {
   const steps = array(op, 'patch')
   const pointers = steps.flatMap(pointersOf)

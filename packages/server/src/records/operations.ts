@@ -1,7 +1,4 @@
-/**
- * The operations of the HTTP API with records and rich text. Whatever concerns neither is passed on to the operations
- * of `@joinery/sync`.
- */
+/** HTTP API operations on records and rich text. All other operations are delegated to `@joinery/sync`. */
 import { type Container, type Doc, type JsonValue, OrMap, Rga, Struct, specOf, Text, Tree } from '@joinery/core'
 import { childOf, fieldsOf, isArray, type JsonObject, withTextWriter } from '@joinery/core/internal'
 import { applyOperation, type DocumentType, type Operation, rootOf, writeValue } from '@joinery/sync'
@@ -34,7 +31,7 @@ import { writeText } from './write-text.ts'
 /** Runs the writes of a request. Throws `OperationError`. */
 const writing = <R>(run: () => R): R => mapErrors(() => withTextWriter(writeText, run))
 
-/** What is new on a path has the type that it has in other records. */
+/** Chooses the types of containers created along a path, based on the same path in other records. */
 const pathTypes = (context: WriteContext): PathTypes => ({
   named: (name, parent, step) =>
     name === 'ormap' && meansRecord(parent, step, context) ? 'struct' : storedType(contentType(name)),
@@ -46,7 +43,7 @@ const pathTypes = (context: WriteContext): PathTypes => ({
   },
 })
 
-/** GET shows a record as an object, so requests may call it a map. A map in its place would hide it, or be hidden. */
+/** Whether `ormap` in a request refers to a record. GET shows both as objects, and one would hide the other. */
 function meansRecord(parent: Container, step: JsonValue, context: WriteContext): boolean {
   if (typeof step !== 'string' || !(parent instanceof Struct || parent instanceof OrMap)) return false
   const present = childOf(parent, step)
@@ -141,7 +138,7 @@ export function put(doc: Doc, type: DocumentType, value: JsonValue, context: Wri
   })
 }
 
-/** Released programs read null in a register of the root that PUT has left out. */
+/** Clears a root field that PUT omitted. A register is set to null, which existing clients expect. */
 function omit(field: Container, context: WriteContext): void {
   if (typeOf(field) !== 'lww') clear(field, context)
   else if (field.toJSON() !== null) writeValue(field, null, context)
@@ -151,7 +148,7 @@ function putField(doc: Doc, name: string, { type: named, value, types }: JsonObj
   const type = contentType(named)
   const isRecord = type === 'ormap' && meansRecord(doc.find([]) as Struct, name, context)
   const target = doc.field(name, specFor(isRecord ? 'record' : type))
-  // PUT may give a field another type, except that of a record.
+  // PUT may change the type of any field except a record.
   if (target instanceof Struct) requireShown(target, type)
   const fields = types === undefined ? undefined : fieldsIn(types)
   const declared = type === 'richtext' ? type : type === 'record' || isRecord ? fields : fields && [type, fields]

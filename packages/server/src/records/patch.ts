@@ -1,4 +1,4 @@
-/** Writes some fields of a record, or a rich text, and leaves alone what is unchanged. */
+/** Partial updates of records and rich text. Unchanged values are not rewritten. */
 import { type Container, isSameJson, type JsonValue, Struct, Tree } from '@joinery/core'
 import { childOf, isObject, isUnwritten, type JsonObject, keepPresent, placeOf } from '@joinery/core/internal'
 import { isContent } from '../rich-text/content.ts'
@@ -17,7 +17,7 @@ export function patchRecord(record: Struct, values: JsonObject, shape: Shape, co
   }
 }
 
-/** GET shows a node with `id` and `children`, which are not fields. As with `$id`, the path says which node is meant. */
+/** Strips the `id` and `children` that GET adds to tree nodes. They are not fields; the path selects the node. */
 function withoutNodeMembers(record: Struct, values: JsonObject): JsonObject {
   const { parent: tree } = placeOf(record)
   if (!(tree instanceof Tree)) return values
@@ -62,7 +62,7 @@ export function mergePatch(value: JsonValue | undefined, patch: JsonValue): Json
   const members = new Map(Object.entries(isObject(value) ? value : {}))
   for (const [key, inner] of Object.entries(patch)) {
     const present = members.get(key)
-    // Rich text is sent in another form than it is stored in.
+    // Replace rich text instead of merging it, because its request format differs from its stored format.
     const isRich = isContent(inner) && isObject(present) && typeof present.text === 'string'
     if (inner === null) members.delete(key)
     else members.set(key, isRich ? inner : mergePatch(present, inner))

@@ -1,4 +1,4 @@
-/** The places of a document that have one type in a schema, and what they hold. */
+/** A place is a path with keys and indices replaced by `*`. All values at one place share a schema type. */
 import { Container, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { below, containersIn, type Found, placeOf } from '@joinery/core/internal'
 
@@ -6,7 +6,7 @@ export const fieldPlace = (record: string, name: string): string => `${record}${
 
 export const innerPlace = (collection: string): string => `${collection}*`
 
-/** The names of the fields that lead to a place. */
+/** Returns the field names in a place (a wildcard path). */
 export const fieldNamesOf = (place: string): string[] =>
   (place.match(/"(?:[^"\\]|\\.)*"/gs) ?? []).map((name) => JSON.parse(name) as string)
 
@@ -28,7 +28,7 @@ export function* contentOf(found: Found): Iterable<Found> {
       typed.add(placeOf(container).step)
       yield container
     }
-    // Listing the keys takes long in a large map, and plain values alone say nothing.
+    // Skip maps with only plain values: they give no type information, and listing many keys is slow.
     if (typed.size > 0) yield* found.keys().map((key) => (typed.has(key) ? undefined : (found.getLww(key) as Found)))
   }
 }

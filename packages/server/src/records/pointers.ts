@@ -1,4 +1,4 @@
-/** JSON Pointers (RFC 6901), and the steps of paths, in containers of any type. */
+/** Resolves JSON Pointers (RFC 6901) and path steps in containers of any type. */
 import { Container, type JsonValue, Rga, Tree } from '@joinery/core'
 import { childOf, type Found } from '@joinery/core/internal'
 import { type Past, refuse } from './context.ts'
@@ -17,12 +17,12 @@ export function childAt(parent: Found, step: JsonValue): Container | undefined {
   return isInside ? childOf(parent, index) : undefined
 }
 
-/** The same for a token of a pointer, which sees a tree as plain arrays. */
+/** Like `childAt`, for a JSON Pointer token. Does not enter trees, which pointers treat as plain arrays. */
 export function childAtToken(parent: Found, token: string): Container | undefined {
   return parent instanceof Tree ? undefined : childAt(parent, parent instanceof Rga ? Number(token) : token)
 }
 
-/** Translates the indices of lists that the author has seen. Throws `PRECONDITION_FAILED` for a deleted element. */
+/** Maps a pointer's list indices from `since` to now. Throws `PRECONDITION_FAILED` for a deleted element. */
 export function presentPointer(root: Container, pointer: string, past: Past): string {
   const parts = pointer.split('/')
   let at: Container | undefined = root

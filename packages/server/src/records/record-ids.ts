@@ -1,16 +1,16 @@
-/** The ids of the records in lists, as a member `$id` of each. A record may have a field named `id`. */
+/** Exposes the id of each record in a list as `$id`, because a record may have its own field named `id`. */
 import { type Container, type JsonValue, Rga, Struct, Tree } from '@joinery/core'
 import { childOf, isArray, isObject, type JsonObject } from '@joinery/core/internal'
 
 export const ID = '$id'
 
-/** JSON Schema has a member `$id` too, so only the id of an element counts. */
+/** Returns a value's `$id` only if it has the form of an element id, since JSON Schema also uses `$id`. */
 export function recordIdOf(value: JsonValue | undefined): string | undefined {
   const id = isObject(value) ? value[ID] : undefined
   return typeof id === 'string' && /^\d+@.+~[\w-]{16}$/.test(id) ? id : undefined
 }
 
-/** @param json the value of the container. */
+/** Adds `$id` to each list record in `json`, which must be the value of `container`. */
 export function withRecordIds(container: Container | undefined, json: JsonValue): JsonValue {
   if (container instanceof Tree) return (json as JsonObject[]).map((node) => nodeWithIds(container, node))
   if (container instanceof Rga && isArray(json)) {

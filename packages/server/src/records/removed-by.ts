@@ -2,7 +2,7 @@ import { type Container, OrMap, Rga } from '@joinery/core'
 import { below, type Found, isArray } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
 
-/** What the `remove` of a map or the `delete` of a list names. The operation has not been validated yet. */
+/** Returns the values that a map `remove` or a list `delete` targets. The operation may be invalid. */
 export function removedBy(target: Container, { type, key, ids, index, count = 1 }: Operation): Found[] {
   if (target instanceof OrMap) return type === 'remove' && typeof key === 'string' ? [below(target, key)] : []
   if (!(target instanceof Rga) || type !== 'delete') return []

@@ -1,11 +1,11 @@
-/** The types of what a request has removed, so that the order of its removals and additions does not matter. */
+/** Remembers the types of values that a request removed, so that type inference does not depend on write order. */
 import { type Container, Struct } from '@joinery/core'
 import { childOf, type Found, fieldsOf, isObject } from '@joinery/core/internal'
 import { isRichText, mayBeRichText } from '../rich-text/stored.ts'
 import { contentOf, fieldPlace, innerPlace, isContainer, placeName } from './places.ts'
 import { type ContentType, typeOf } from './types.ts'
 
-/** What the type of a place is inferred from. */
+/** The properties of a sample value that type inference uses. */
 export interface Kind {
   /** Undefined for a plain value. */
   readonly type: ContentType | undefined
@@ -28,19 +28,19 @@ export function kindOf(found: Found): Kind {
 }
 
 export class RemovedTypes {
-  /** By place, each kind once. */
+  /** The distinct kinds of removed values, by place (wildcard path). */
   readonly #kinds = new Map<string, Map<string, Kind>>()
 
   at(place: string): Kind[] {
     return [...(this.#kinds.get(place)?.values() ?? [])]
   }
 
-  /** Call it before a field is emptied. */
+  /** Records the types in a field. Must be called before the field is cleared. */
   addField(field: Container): void {
     this.#add(field, placeName(field))
   }
 
-  /** Call it before elements of a list or values of a map are removed. */
+  /** Records the types of list elements or map values. Must be called before they are removed. */
   addElements(collection: Container, elements: readonly Found[]): void {
     const place = innerPlace(placeName(collection))
     for (const element of elements) this.#add(element, place)

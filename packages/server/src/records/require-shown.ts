@@ -1,6 +1,6 @@
 /**
- * A name can have fields of several types, of which GET shows one, and a field cannot be removed again. So an operation
- * with a wrong type would hide data for good, or write what nobody sees.
+ * A record can hold fields of several types under one name. GET shows only one, and fields cannot be removed. So an
+ * operation with the wrong type would permanently hide data, or write invisible data.
  */
 import { type Container, OrMap, Struct, Tree } from '@joinery/core'
 import { childOf, isUnwritten, placeOf, tagOf } from '@joinery/core/internal'
@@ -9,8 +9,8 @@ import { contentOf } from './places.ts'
 import { type ContentType, typeOf } from './types.ts'
 
 /**
- * Refuses to begin such a second field, at the target or on the way to it.
- * @param makesRecords whether the operation is one for records, which no released program uses to change a type.
+ * Throws `OP_INVALID` if the target or an ancestor would duplicate an existing field with a different type.
+ * @param makesRecords whether the operation creates records. No existing client changes a type that way.
  */
 export function requireShown(target: Container, type: ContentType, makesRecords = false): void {
   const { parent, step } = placeOf(target)
@@ -20,13 +20,13 @@ export function requireShown(target: Container, type: ContentType, makesRecords 
   const isNew = parent instanceof OrMap ? target instanceof Struct : parent instanceof Struct && isUnwritten(target)
   const shown = isNew ? childOf(parent, step) : undefined
   if (shown === undefined || shown === target) return
-  // Released programs may give a field another type.
+  // Allow type changes that involve no records, because existing clients rely on them.
   const isChange = placeOf(parent).parent === undefined || tagOf(shown) < tagOf(target)
   if (isChange && !(target instanceof Struct) && !makesRecords && !holdsRecords(shown)) return
   refuse('OP_INVALID', `the field "${step}" has the type "${typeOf(shown)}", not "${type}"`)
 }
 
-/** Nodes do not count: a tree can be made without a schema. */
+/** Whether a field is or contains a record. Tree nodes do not count, as trees can be used without a schema. */
 function holdsRecords(field: Container): boolean {
   if (field instanceof Tree) return false
   for (const found of contentOf(field)) if (found instanceof Struct) return true

@@ -1,9 +1,9 @@
-/** Gives a text its content at another version. Characters never move, so those that both have are in the same order. */
+/** Restores a text to another version. Characters never move, so those in both versions are in the same order. */
 import type { Text } from '@joinery/core'
 import { presentIndices, reinstate } from '@joinery/core/internal'
 import { rewriteRange } from './write-text.ts'
 
-/** What lies between characters that both texts have: `present` at `from` in the target, `wanted` at `to` in the source. */
+/** A range where the texts differ: `present` at `from` in the target, and `wanted` at `to` in the source. */
 interface Gap {
   readonly from: number
   readonly to: number
@@ -11,7 +11,7 @@ interface Gap {
   readonly wanted: string
 }
 
-/** The last one first. */
+/** Returns the ranges in which two texts differ, in descending order of position. */
 function gapsOf(target: Text, source: Text): Gap[] {
   const [now, then] = [target.toString(), source.toString()]
   const indices = presentIndices(target, source)
@@ -19,7 +19,7 @@ function gapsOf(target: Text, source: Text): Gap[] {
   let [end, wantedEnd] = [now.length, then.length]
   for (let to = then.length; to >= 0; to -= 1) {
     const index = to === 0 ? -1 : indices[to - 1]
-    // Copies, unlike their originals, can be out of order.
+    // Restored copies of characters can be out of order, unlike their originals, so skip those.
     if (index === undefined || index >= end || now[index] !== then[to - 1]) continue
     const [present, wanted] = [now.slice(index + 1, end), then.slice(to, wantedEnd)]
     if (present !== wanted) gaps.push({ from: index + 1, to, present, wanted })
@@ -29,21 +29,21 @@ function gapsOf(target: Text, source: Text): Gap[] {
   return gaps
 }
 
-/** Whether most of the wanted words are there with other ids. Replacing them would displace concurrent edits in them. */
+/** Whether most wanted words already exist under other ids. Replacing them would displace concurrent edits. */
 function isRetyped({ present, wanted }: Gap): boolean {
   const wordsOf = (text: string): string[] => text.match(/\S+/g) ?? []
   const [known, words] = [new Set(wordsOf(present)), wordsOf(wanted)]
   return words.filter((word) => known.has(word)).length > Math.max(2, words.length / 2)
 }
 
-/** Brings deleted characters back as undo would. */
+/** Restores deleted characters in the same way as undo. */
 export function reinstateText(target: Text, source: Text): void {
   const isWanted = new Uint8Array(source.length)
   for (const gap of gapsOf(target, source)) if (!isRetyped(gap)) isWanted.fill(1, gap.to, gap.to + gap.wanted.length)
   reinstate(target, source, (index) => isWanted[index] === 1)
 }
 
-/** Between the characters that both texts have, they are compared by content. */
+/** Makes `target` equal to `source`. Characters are matched by id, and the ranges between them are diffed. */
 export function restoreText(target: Text, source: Text, reinstates = false): void {
   if (target.toString() === source.toString()) return
   if (reinstates) reinstateText(target, source)

@@ -1,6 +1,6 @@
 /**
- * Makes a document what it was at an earlier version, container by container, so that everything keeps its type. Only
- * differences are written: records and characters that are still there keep their ids.
+ * Restores a document to an earlier version, container by container, so that all types are preserved. Only differences
+ * are written: records and characters that still exist keep their ids.
  */
 import {
   type Attributes,
@@ -51,15 +51,15 @@ import { specFor, typeOf } from './types.ts'
 import { clear, holds } from './write.ts'
 
 interface RestoreContext extends WriteContext {
-  /** Whether the source is an earlier version, whose deleted content comes back as undo would bring it. */
+  /** Whether the source is an earlier version, so that deleted content is restored in the same way as by undo. */
   readonly reinstates?: boolean
-  /** Whether a container of the source is left out. */
+  /** Returns true for source containers that must not be restored. */
   readonly skips?: (source: Container) => boolean
-  /** Which elements of two lists are the same, where their ids do not say so. */
+  /** Matches the elements of two lists that cannot be matched by id. */
   readonly pairs?: (target: Rga, source: Rga) => Origins | undefined
 }
 
-/** Call it inside `doc.change`. Throws `PRECONDITION_FAILED` for a version with other migrations. */
+/** Restores `earlier`; call inside `doc.change`. Throws `PRECONDITION_FAILED` if the migrations differ. */
 export function restoreDocument(doc: Doc, earlier: Doc, context: RestoreContext): void {
   if (hasMigrationBeyond(earlier, doc)) {
     refuse('PRECONDITION_FAILED', 'this version has a migration that the document has lost: migrate the document first')
@@ -70,13 +70,13 @@ export function restoreDocument(doc: Doc, earlier: Doc, context: RestoreContext)
   mapErrors(() => restoreFields(doc.find([]) as Struct, earlier.find([]) as Struct, { ...context, reinstates: true }))
 }
 
-/** Compares names: after a restore from a backup, a migration may have been made again. */
+/** Whether `doc` has a migration that `other` does not. Compares names, since one may be rerun after a restore. */
 export function hasMigrationBeyond(doc: Doc, other: Doc): boolean {
   const authors = new Set(other.chain().map(({ actor }) => replicaOf(actor)))
   return doc.chain().some(({ actor }) => isMigrationActor(actor) && !authors.has(replicaOf(actor)))
 }
 
-/** Gives a container the content of another one of its type. */
+/** Makes the content of `target` equal to that of `source`, which must have the same type. */
 export function restore(target: Container, source: Container, context: RestoreContext): void {
   if (context.skips?.(source)) return
   if (target instanceof Struct) restoreStruct(target, source as Struct, context)
@@ -100,7 +100,7 @@ function restoreStruct(target: Struct, source: Struct, context: RestoreContext):
     restoreFields(target, source, context)
     return
   }
-  // Reading the blocks costs far more than comparing what is stored.
+  // Fast path: comparing the stored data is much cheaper than reading the blocks.
   if (isSameJson(storedIn(target), storedIn(source))) return
   const [text, former] = [childOf(target, 'text'), childOf(source, 'text')]
   if (context.reinstates && text instanceof Text && former instanceof Text)
@@ -122,7 +122,7 @@ function contentIn(stored: Struct): { blocks: Block[]; attrs: Attributes | undef
   return { attrs, blocks: blocksOf(content, rich.blocks()) }
 }
 
-/** A deleted node still has its content. Creating it again would write every field, over the edits of others. */
+/** Restores a tree. Deleted nodes are undeleted, because recreating them would overwrite concurrent edits. */
 function restoreTree(target: Tree, source: Tree, context: RestoreContext): void {
   const deleted = new Set(Array.from(deletedNodesIn(target), ({ id }) => id))
   for (const { id } of source) if (deleted.has(id)) target.restore(id)
@@ -140,7 +140,7 @@ function restoreFields(target: Struct, source: Struct, context: RestoreContext):
 
 function empty(field: Container, context: RestoreContext): void {
   if (field instanceof Struct && !isRichText(field)) for (const [, inner] of fieldsOf(field)) empty(inner, context)
-  // A reset would purge the nodes.
+  // Use `Tree.clear`, because a reset would purge the nodes permanently.
   else if (field instanceof Tree) field.clear()
   else asFarAsPossible(() => clear(field, context))
 }
@@ -161,7 +161,7 @@ function asFarAsPossible(write: () => void): void {
   try {
     write()
   } catch (error) {
-    // As the guide says, what can only grow keeps its value. One such counter must not prevent every restore.
+    // A grow-only value is left unchanged, as documented. It must not make the whole restore fail.
     if (!(error instanceof OperationError) || error.code !== 'VALUE_UNREACHABLE') throw error
   }
 }
@@ -201,10 +201,10 @@ function restoreList(target: Rga, source: Rga, context: RestoreContext): void {
   })
 }
 
-/** For a new container, which has nothing to keep. */
+/** Returns the context without `skips`, for a new container that must be copied in full. */
 const whole = ({ skips: _, ...context }: RestoreContext): RestoreContext => context
 
-/** Gives a list the elements that it lacks, still empty if they are containers, and returns the origins after that. */
+/** Reinserts a list's missing elements, leaving containers empty, and returns the updated origins. */
 function bringBack(target: Rga, source: Rga, known: Origins): Origins {
   if (isUnwritten(target)) {
     reinstateList(target, source)
@@ -214,7 +214,7 @@ function bringBack(target: Rga, source: Rga, known: Origins): Origins {
   return found.includes(undefined) ? reinstateMissing(target, source, found) : found
 }
 
-/** An insertion in place of an assigned value would stand beside a concurrent assignment. */
+/** Restores overwritten elements by assignment. An insertion would survive next to a concurrent assignment. */
 function reassignReplaced(target: Rga, source: Rga, origins: Origins): Origins {
   const taken = new Set(origins)
   return presentIndices(target, source).map((at, wanted) => {
@@ -237,7 +237,7 @@ function reinstateMissing(target: Rga, source: Rga, origins: Origins): Origins {
   })
 }
 
-/** The present index of each earlier element: the known one, or that of an equal one, such as an earlier restore made. */
+/** Fills in unknown origins by matching equal content, such as copies created by an earlier restore. */
 function originsOf(target: Rga, source: Rga, origins: Origins): Origins {
   if (!origins.includes(undefined)) return origins
   const taken = new Set(origins)
@@ -250,7 +250,7 @@ function originsOf(target: Rga, source: Rga, origins: Origins): Origins {
   return free.size === 0 ? origins : origins.map((from, wanted) => from ?? free.get(keyOf(source, wanted))?.pop())
 }
 
-/** A record that undo has brought back has a new id. The list that has it, which may be either, finds it by the former. */
+/** Matches list elements by id. Looks up both ways, since undo gives a record a new id that aliases the old. */
 export function originsById(target: Rga, source: Rga): (number | undefined)[] {
   const [now, then] = [target.ids(), source.ids()]
   const indices = new Map(now.map((id, index) => [id, index]))

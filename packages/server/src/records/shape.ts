@@ -1,6 +1,6 @@
 /**
- * What the schema probably says about a place in a document. The server has no schema, so it goes by the `types` of the
- * request, and otherwise by the values that the same place has in other records.
+ * Infers the schema type at a position in a document. The server has no schema, so it uses the request's `types`, or
+ * else the values at the same position in other records.
  */
 import { type Container, type JsonValue, OrMap, Struct } from '@joinery/core'
 import { below, childOf, type Found, isArray, isObject, isUnwritten, placeOf } from '@joinery/core/internal'
@@ -12,20 +12,20 @@ import { contentOf, fieldNamesOf, fieldPlace, innerPlace, isContainer, placeName
 import { type Kind, kindOf } from './removed-types.ts'
 import { type ContentType, contentType, JSON_TYPES, migratedType } from './types.ts'
 
-/** Values that decide a type. */
+/** The number of values sampled to infer a type. */
 const SAMPLE_SIZE = 32
-/** Elements of a collection that are searched for a field. For the others there is an index. */
+/** The maximum number of elements searched for a field. Beyond that, the index in `Examples` is used. */
 const SEARCHED_MAX = 1000
 
 interface Search {
   readonly examples: Examples
-  /** Where it begins. The records of a collection share their examples, so for them it is the collection. */
+  /** The container where the search starts. For a record, this is its collection, so siblings share results. */
   readonly origin: Container
-  /** Whether it has left out elements of a collection. */
+  /** Whether the search stopped at `SEARCHED_MAX` and skipped elements. */
   isPartial: boolean
 }
 
-/** @param isWide whether the collections that are in the same list or map count as alike. */
+/** Yields example values. With `isWide`, includes those from sibling collections in the same list or map. */
 type Source = (isWide: boolean) => Iterable<Found>
 
 /** Whether objects and arrays become containers, as in `json()`, or stay plain values, as in `orMap<T>()`. */
@@ -50,7 +50,7 @@ export class Shape {
     this.#declared = declared
   }
 
-  /** The shape of a container's own place. */
+  /** Returns the inferred shape of a container. */
   static of(container: Container, { examples }: Pick<WriteContext, 'examples'>, declared?: JsonValue): Shape {
     return Shape.#of({ examples, origin: collectionOf(container), isPartial: false }, container, declared)
   }
@@ -60,7 +60,7 @@ export class Shape {
       yield search.examples.later(container)
       yield container
       const { parent, step } = placeOf(container)
-      // Only records are alike: a map can have a list of records beside a list of numbers.
+      // Only sibling records are assumed to be alike: a map can hold a list of records and a list of numbers.
       if (parent instanceof Struct) yield* Shape.#of(search, parent).field(`${step}`).#examples(isWide)
       else if (parent !== undefined && (isWide || container instanceof Struct)) {
         yield* Shape.#of(search, parent).inner.#examples(isWide)
@@ -69,14 +69,14 @@ export class Shape {
     return new Shape(search, placeName(container), examples, declared)
   }
 
-  /** The shape of one container below, for where that need not be like its siblings. */
+  /** Returns the shape of one nested container, which may differ from that of its siblings. */
   at(container: Container): Shape {
     const shape = this.#containers.get(container) ?? Shape.of(container, this.#search)
     this.#containers.set(container, shape)
     return shape
   }
 
-  /** The shape of a field of the records here. If none has it, those of the collections beside theirs count. */
+  /** Returns the shape of a record field. If no record here has the field, searches sibling collections. */
   field(name: string): Shape {
     const known = this.#fields.get(name)
     if (known !== undefined) return known
@@ -97,7 +97,7 @@ export class Shape {
     return shape
   }
 
-  /** The shape of what the lists, maps or trees here hold. */
+  /** The shape of the elements of this list, map or tree. */
   get inner(): Shape {
     const [search, collections] = [this.#search, this.#examples]
     const examples = function* (isWide: boolean): Iterable<Found> {
@@ -127,12 +127,12 @@ export class Shape {
     return this.#sampled
   }
 
-  /** Of the containers in the sample. */
+  /** The types of the containers in the sample. */
   get #types(): ContentType[] {
     return this.#sample.flatMap(({ type }) => type ?? [])
   }
 
-  /** Throws `TYPE_UNKNOWN`, `OP_INVALID`. */
+  /** The type that the request declares, if any. Throws `TYPE_UNKNOWN` or `OP_INVALID`. */
   get declaredType(): ContentType | undefined {
     const declared = this.#declared
     if (declared === undefined) return undefined
@@ -144,7 +144,7 @@ export class Shape {
     return refuse('OP_INVALID', 'expected ["rga", T], ["ormap", T] or ["tree", T] as the type of a collection')
   }
 
-  /** The type of a field. A register counts least, because that is what a field of unknown type is written as. */
+  /** The field's type. Any other type wins over `lww`, which is the fallback for fields of unknown type. */
   get fieldType(): ContentType {
     const { examples, origin } = this.#search
     const infer = (): ContentType => this.#types.find((type) => type !== 'lww') ?? this.#migratedType ?? 'lww'
@@ -163,31 +163,31 @@ export class Shape {
     return other === undefined && this.#sample.every(isAlike) ? type : undefined
   }
 
-  /** Whether the elements here are alike, and have a type that JSON does not give them, or hold values that have. */
+  /** Whether the elements share a type that plain JSON would lose, directly or inside nested lists and maps. */
   get isTyped(): boolean {
     const type = this.elementType
     return type === 'ormap' || type === 'rga' ? this.inner.isTyped : type !== undefined
   }
 
-  /** Whether the elements here are records, or lists or maps that lead to records. */
+  /** Whether the elements are records, directly or inside nested lists and maps. */
   get hasRecords(): boolean {
     const type = this.elementType
     return type === 'ormap' || type === 'rga' ? this.inner.hasRecords : type === 'record'
   }
 
-  /** Whether only records can be meant here. */
+  /** Whether the elements are declared as records, or all sampled elements are records. */
   get isAlwaysRecord(): boolean {
     return this.elementType === 'record' && (this.#declared !== undefined || this.#sample.every(({ type }) => type))
   }
 
-  /** Whether this and all below is made of maps, lists, texts and plain values, as `json()` writes them. */
+  /** Whether this value consists only of maps, lists, texts and plain values, as `json()` writes them. */
   get isJson(): boolean {
     if (isObject(this.#declared) || isArray(this.#declared)) return false
     const types = this.#types
     return types.length === 0 || (types.every((type) => JSON_TYPES.includes(type)) && this.inner.isJson)
   }
 
-  /** Of the innermost lists or maps here. Only `json()` has containers beside scalars, or containers of several types. */
+  /** How the innermost lists or maps store values. Only `json()` mixes container types, or these with scalars. */
   get storage(): Storage {
     this.#storage ??= this.#inferStorage()
     return this.#storage
@@ -202,13 +202,13 @@ export class Shape {
     const values = [...take(this.#examples(false), SAMPLE_SIZE)].flatMap((each) => [
       ...take(valuesIn(each), SAMPLE_SIZE),
     ])
-    // A request without types may have written some values in the other way, so the majority decides.
+    // Untyped requests may have stored some values the other way, so the majority decides.
     const plain = values.filter((value) => !isContainer(value) && (isArray(value) || isObject(value))).length
     if (plain > 0) return values.filter(isContainer).length > plain ? 'json' : 'plain'
     return inner.#types.length > 0 ? 'json' : 'unknown'
   }
 
-  /** Whether a struct here that gets this value is a rich text. */
+  /** Whether writing this value to a struct of this shape should be treated as rich text. */
   isRichTextFor(value: JsonValue): boolean {
     if (this.#declared !== undefined) return this.#declared === 'richtext'
     const structs = this.#sample.filter(({ type }) => type === 'record')
@@ -239,7 +239,7 @@ function* fieldsNamed(name: string, records: Iterable<Found>): Iterable<Containe
   }
 }
 
-/** Skips what is undefined. */
+/** Yields the first `count` values that are not undefined. */
 function* take(all: Iterable<Found>, count: number): Iterable<Found> {
   let left = count
   for (const found of all) {

@@ -1,4 +1,4 @@
-/** Examples cannot say which parts of JSON are texts, lists and maps. For a moved or copied value, its source does. */
+/** Preserves the text, list and map types of JSON values that a patch moves or copies, which cannot be inferred. */
 import { type Container, type JsonValue, type OrMap, Rga, Struct, Text } from '@joinery/core'
 import { below, isArray, type JsonObject, keepPresent, placeOf } from '@joinery/core/internal'
 import { isRichText } from '../rich-text/stored.ts'
@@ -11,7 +11,7 @@ import { type ContentType, JSON_TYPES, specFor, takes, typeOf } from './types.ts
 
 type Step = string | number
 
-/** Where a list or map is within the field of a record or document. */
+/** The field that contains a list or map, and the nesting depth within it. */
 interface Position {
   readonly field: Container
   readonly name: Step | undefined
@@ -23,14 +23,14 @@ interface Source {
   readonly parent: Position
 }
 
-/** A part of the result of a patch that was moved or copied, or that has such parts. */
+/** A value in a patch's result that was moved or copied, or that contains such values. */
 export interface Transfer {
   readonly step: Step
   readonly source: Source | undefined
   readonly inner: readonly Transfer[]
 }
 
-/** Call it before the result is written, which empties what was moved. */
+/** Finds the moved and copied values. Call it before writing the result, which clears the sources of moves. */
 export function transfersIn(trace: Trace, isInside = false): Transfer[] {
   if (isInside && isRichText(trace.container)) return []
   const parts = isInside && trace.container !== undefined ? partsOf(trace) : trace.parts
@@ -55,8 +55,8 @@ function positionOf(container: Container, depth = 0): Position {
 }
 
 /**
- * Gives the parts that were written as plain values the types of their sources.
- * @param json what was written to the target.
+ * Converts moved or copied values that were written as plain values to the types of their sources.
+ * @param json the value that was written to `target`.
  */
 export function keepTypes(
   target: Container,
@@ -75,7 +75,7 @@ export function keepTypes(
   }
 }
 
-/** Another field, or another level of the same one, may be for plain values only. */
+/** Whether the target can hold the source's type. Another field or depth may allow only plain values. */
 function admits(target: Container, { type, parent }: Source, context: WriteContext): boolean {
   const { field, name, depth } = positionOf(target)
   return (

@@ -1,4 +1,4 @@
-/** Finds the parts of a patch that concern values which would lose their type if they were written as JSON. */
+/** Finds the parts of a patch that affect typed values, whose types would be lost if written as JSON. */
 import { Container, type JsonValue, LwwRegister, OrMap, Rga } from '@joinery/core'
 import { below, childOf, containersIn, type Found, isObject } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
@@ -18,21 +18,21 @@ export function holdsTyped(found: Found): boolean {
   return false
 }
 
-/** Whether an operation is a `set` of a key that has more than a register. */
+/** Whether an operation is a `set` of a key that holds a container, not just a register. */
 export function setsContainer(map: Found, { type, key }: Operation): boolean {
   if (!(map instanceof OrMap) || type !== 'set' || typeof key !== 'string') return false
   return isContainer(below(map, key)) || map.conflicts(key).length > 0
 }
 
 /**
- * Whether the `set` of a key writes records. Released programs read other values under new keys with `getLww`.
- * @param shape of the map.
+ * Whether a `set` writes records. Other values under new keys stay plain, because existing clients use `getLww`.
+ * @param shape the shape of the map.
  */
 export function setsRecords({ value = null }: Operation, { inner }: Shape): boolean {
   return typeof value === 'object' && inner.hasRecords && takes(inner.elementType ?? 'lww', value)
 }
 
-/** @param shape of the map. */
+/** Whether merging `value` into a key affects typed values. `shape` is the shape of the map. */
 export function isTypedMember(map: OrMap, key: string, value: JsonValue, shape: Shape): boolean {
   if (shape.inner.isTyped) return true
   const found = childOf(map, key)
@@ -41,7 +41,7 @@ export function isTypedMember(map: OrMap, key: string, value: JsonValue, shape: 
   return Object.entries(value).some(([name, inner]) => isTypedMember(found, name, inner, own))
 }
 
-/** @param shape of the map. */
+/** Whether a JSON Patch step affects typed values. `shape` is the shape of the map. */
 export function isTypedStep(map: OrMap, step: JsonValue, shape: Shape): boolean {
   if (!isObject(step)) return false
   const writes = step.op !== 'test' && step.op !== 'remove'

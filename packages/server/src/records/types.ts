@@ -1,4 +1,4 @@
-/** The types that requests name, and the values that each takes. */
+/** The type names used in requests, and the JSON values that each type accepts. */
 import { type Container, type JsonValue, type Spec, specOf, type TypeName, tags } from '@joinery/core'
 import { isArray, isObject, migratedTag, tagOf } from '@joinery/core/internal'
 import { operationType } from '@joinery/sync'
@@ -13,11 +13,11 @@ const NAMES = new Map(Object.entries(tags).map(([name, tag]) => [tag, name === '
 
 export const typeOf = (container: Container): ContentType => NAMES.get(tagOf(container)) as ContentType
 
-/** The type that a migration has given to a field, which hides a value of its former type. */
+/** Returns the type that a migration assigned to a field. It hides any value of the former type. */
 export const migratedType = (anywhere: Container, names: readonly string[]): ContentType | undefined =>
   NAMES.get(migratedTag(anywhere, names) ?? 0) as ContentType | undefined
 
-/** Throws `TYPE_UNKNOWN`. */
+/** Parses a type name from a request. Throws `TYPE_UNKNOWN`. */
 export function contentType(name: JsonValue | undefined): ContentType {
   return name === 'record' || name === 'richtext' ? name : operationType(name)
 }
@@ -55,7 +55,7 @@ const KINDS: Readonly<Record<ContentType, Kind>> = {
 
 export const takes = (type: ContentType, value: JsonValue): boolean => KINDS[type][1](value)
 
-/** Whether GET can show this very value for the type. */
+/** Whether a container of this type can represent the value so that GET returns it unchanged. */
 export function shows(type: ContentType, value: JsonValue): boolean {
   if (type === 'mvreg') return isArray(value) && value.length === 1
   if (type === 'tree') return isArray(value) && value.every(isObject)
@@ -64,5 +64,5 @@ export function shows(type: ContentType, value: JsonValue): boolean {
   return takes(type, value)
 }
 
-/** For error messages. */
+/** Describes the values that a type accepts, for error messages. */
 export const valuesOf = (type: ContentType): string => `${KINDS[type][0]} (type "${type}")`

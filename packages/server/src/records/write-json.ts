@@ -1,4 +1,4 @@
-/** Writes a value as `json()` does, but recognises the elements of lists by the steps of a patch, if there are any. */
+/** Writes a value as `json()` does, but matches list elements by the patch's lineage, if there is one. */
 import { type Container, Json, type JsonValue, OrMap, type Path, Rga } from '@joinery/core'
 import { isArray, isObject } from '@joinery/core/internal'
 import { arrange } from './arrange.ts'

@@ -1,4 +1,4 @@
-/** Writes a whole plain text as the edits that lead to it, so that what stays the same keeps the edits of others. */
+/** Replaces a plain text by applying a diff, so that concurrent edits in unchanged parts are preserved. */
 import { type Block, type Text, textDifference } from '@joinery/core'
 import { isWellFormed } from '@joinery/core/internal'
 import { align } from '../rich-text/align.ts'
@@ -6,25 +6,25 @@ import { commonPairs, gapsOf, type Pair } from '../rich-text/common-pairs.ts'
 import { FlatText, NONE } from '../rich-text/flat-text.ts'
 import { refuse } from './context.ts'
 
-/** Units that both texts have: at `from` in the first, and at `to` in the second. */
+/** A range common to both texts, starting at `from` in the first and at `to` in the second. */
 interface Match {
   readonly from: number
   readonly to: number
   length: number
 }
 
-/** Bounds the number of edits. Beyond it, the shortest matches are written again. */
+/** Limits the number of edits. Beyond this, the shortest matches are dropped and their text is rewritten. */
 const MATCHES_MAX = 5000
-/** The units of differing lines, in both texts together, that are compared by words. It bounds time and memory. */
+/** The maximum total length of changed lines, in both texts, to diff word by word. Bounds time and memory. */
 const ALIGNED_MAX = 200_000
 
-/** Throws `VALUE_INVALID` for a lone surrogate. */
+/** Replaces the content of a text. Throws `VALUE_INVALID` for a lone surrogate. */
 export function writeText(target: Text, text: string): void {
   if (!isWellFormed(text)) refuse('VALUE_INVALID', 'not well-formed text')
   rewriteRange(target, 0, target.toString(), text)
 }
 
-/** @param present the part of the text from `start` on that is replaced. */
+/** Replaces `present`, the current content at `start`, with `text`, editing only the differences. */
 export function rewriteRange(target: Text, start: number, present: string, text: string): void {
   if (present === text) return
   let [from, to] = [0, 0]
@@ -36,7 +36,7 @@ export function rewriteRange(target: Text, start: number, present: string, text:
   }
 }
 
-/** The ranges that two texts have in common, ascending. Some are empty, and the last one ends with both texts. */
+/** Yields the common ranges of two texts in order. Some are empty; the last reaches the end of both texts. */
 export function* commonRanges(present: string, text: string): Generator<Match> {
   const matches = present === '' || text === '' ? [] : longest(matchesOf(present, text))
   let [from, to] = [0, 0]
@@ -49,7 +49,7 @@ export function* commonRanges(present: string, text: string): Generator<Match> {
   }
 }
 
-/** Ascending in both texts. Lines that differ are compared word by word, as far as `ALIGNED_MAX` allows. */
+/** Returns the matches in ascending order. Changed lines are diffed word by word, up to `ALIGNED_MAX`. */
 function matchesOf(present: string, text: string): Match[] {
   const [a, b] = [linesOf(present), linesOf(text)]
   const matches: Match[] = []
@@ -68,7 +68,7 @@ function matchesOf(present: string, text: string): Match[] {
   return matches
 }
 
-/** Joins a match to the last one if it continues that, and drops it if it is out of order. */
+/** Appends a match, merging it with the previous one if adjacent, or dropping it if it is out of order. */
 function addMatch(matches: Match[], match: Match): void {
   const last = matches.at(-1)
   if (last === undefined) matches.push(match)
@@ -76,18 +76,18 @@ function addMatch(matches: Match[], match: Match): void {
   else if (match.from >= last.from + last.length) matches.push(match)
 }
 
-/** Characters cannot move, so a line that has moved has none in common. */
+/** Yields the index pairs of matching characters. Skips moved lines, because characters cannot be moved. */
 function* commonUnits(present: string, text: string): Generator<Pair> {
   const after = flatten(text)
   const { origins, moved } = align(flatten(present), after, () => false)
-  // The marker of a line stands for the line feed before it, which the first line lacks.
+  // Skip unit 0: each line's marker represents the preceding line feed, and the first line has none.
   for (let unit = 1; unit < after.length; unit += 1) {
     const origin = origins[unit] as number
     if (origin !== NONE && origin !== 0 && !moved.has(after.lineAt(unit))) yield [origin - 1, unit - 1]
   }
 }
 
-/** Empty lines belong to the line before them. As lines of their own, they would match by chance. */
+/** Splits text into lines. Empty lines stay attached to the previous line, to avoid spurious matches. */
 const linesOf = (text: string): string[] => text.split(/(?<=\n)(?!\n)/)
 
 function flatten(text: string): FlatText {

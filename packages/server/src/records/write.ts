@@ -58,7 +58,7 @@ export function write(target: Container, value: JsonValue, shape: Shape, context
   else if (!isSameJson(target.toJSON(), value)) writeValue(target, value[0] as JsonValue, context)
 }
 
-/** Whether GET shows this value for a field. */
+/** Whether a field already has this value, as returned by GET. */
 export function holds(field: Container, value: JsonValue): boolean {
   if (field instanceof LwwRegister) return field.value !== undefined && isSameJson(field.value, value)
   return !isUnwritten(field) && isSameJson(field.toJSON(), value)
@@ -68,7 +68,7 @@ function isUnchanged(target: Container, value: JsonValue, { lineage }: WriteCont
   return !lineage?.has(target) && isSameJson(target.toJSON(), value)
 }
 
-/** Adding an element again would override its concurrent removal. */
+/** Writes only the differences to a set, because re-adding an element would override its concurrent removal. */
 function writeSet(set: OrSet, elements: readonly JsonValue[]): void {
   const wanted = new Set(elements.map((element) => JSON.stringify(normalizeJson(element))))
   for (const element of [...set.values()]) if (!wanted.has(JSON.stringify(element))) set.remove(element)
@@ -93,15 +93,15 @@ function writeStruct(target: Struct, value: JsonObject, shape: Shape, context: W
   } else if (!isRich || (!isRichText(target) && Object.keys(value).join() === 'text')) {
     writeRecord(target, value, shape, context)
   } else if (!isSameJson(target.toJSON(), value)) {
-    // Stored formats refer to the ids of characters, which written text does not have.
+    // The stored form cannot be written back: its formats refer to character ids that new text would not have.
     misfit(target, `${valuesOf('richtext')}, or a request to /restore,`)
   }
 }
 
 /**
- * Gives a record these fields and no others.
- * @param isLenient whether a value that its field's type does not take is written as a register. The nodes of a tree
- * that is only used over HTTP need not be alike.
+ * Replaces all fields of a record with `values`.
+ * @param isLenient whether a value that does not match its field's type is written as a register. Used for tree nodes,
+ *   which need not share a schema if the tree is only used over HTTP.
  */
 export function writeRecord(
   record: Struct,
@@ -120,19 +120,19 @@ export function writeRecord(
   }
 }
 
-/** Null empties a field that is not a register. */
+/** Writes a field. A null value clears the field, unless it is a register. */
 export function writeField(field: Container, value: JsonValue, shape: Shape, context: WriteContext): void {
   context.examples.add(field)
   if (value !== null || takes(typeOf(field), value)) write(field, value, shape, context)
   else clear(field, context)
 }
 
-/** The members of a value that are fields. */
+/** Returns an object's entries, without the `$id` that holds a record id. */
 export function fieldValues(values: JsonObject): [string, JsonValue][] {
   return Object.entries(values).filter(([name]) => name !== ID || recordIdOf(values) === undefined)
 }
 
-/** @param shape of the record. */
+/** Returns a field's declared, existing or inferred type, in that order. `shape` is the record's shape. */
 export function fieldTypeIn(record: Struct, name: string, shape: Shape): ContentType {
   const present = childOf(record, name)
   return shape.field(name).declaredType ?? (present === undefined ? shape.field(name).fieldType : typeOf(present))
@@ -160,7 +160,7 @@ function writeList(list: Rga, values: readonly JsonValue[], shape: Shape, contex
   })
 }
 
-/** The present index of each value: by the steps of a patch, by its `$id`, or else by its content. */
+/** Returns each value's current index in the list, matched by patch lineage, by `$id`, or else by content. */
 function originsOf(list: Rga, values: readonly JsonValue[], traced: Origins | undefined): Origins {
   const taken = new Set(traced)
   const origins = values.map((value, wanted) => {
@@ -168,7 +168,7 @@ function originsOf(list: Rga, values: readonly JsonValue[], traced: Origins | un
     const index = list.indexOf(recordIdOf(value) ?? '')
     return taken.has(index) ? undefined : taken.add(index) && index
   })
-  // Beside records with ids, those without one are new.
+  // If any record has an `$id`, the records without one are new.
   if (traced !== undefined || values.some(recordIdOf)) return origins
   return matchElements(list.toJSON(), values).map((origin) => (origin?.replaces ? undefined : origin?.from))
 }
@@ -179,7 +179,7 @@ export interface Element {
   readonly shape: Shape
 }
 
-/** A value that the type does not take stays plain, unless the list can only hold records. */
+/** Inserts a typed element. A mismatched value is inserted as plain JSON, or rejected if the type is declared. */
 export function insertElement(list: Rga, index: number, { type, value, shape }: Element, context: WriteContext): void {
   if (takes(type, value)) write(list.create(index, specFor(type)), value, shape, context)
   else if (shape.declaredType !== undefined) misfit(list, `${valuesOf(type)} as each element`)
@@ -188,7 +188,7 @@ export function insertElement(list: Rga, index: number, { type, value, shape }: 
 
 function writeMap(map: OrMap, members: JsonObject, shape: Shape, context: WriteContext): void {
   const removed = map.keys().filter((key) => !Object.hasOwn(members, key))
-  // Released programs read what PUT writes to other maps with `getLww`.
+  // Infer storage only inside records and lists. Existing clients read other maps with `getLww` after PUT.
   const storage = isInElement(map) ? shape.storage : 'unknown'
   for (const [key, value] of Object.entries(members)) {
     const found = below(map, key)
@@ -207,8 +207,8 @@ function isInElement(container: Container): boolean {
 }
 
 /**
- * A value keeps its type, and a new one gets the type that all others have.
- * @param shape of the values of the map.
+ * Writes a map value. An existing value keeps its type, and a new one gets the type shared by its siblings.
+ * @param shape the shape of the map's values.
  */
 export function writeMember(map: OrMap, key: string, value: JsonValue, shape: Shape, context: WriteContext): void {
   const found = below(map, key)
@@ -219,7 +219,7 @@ export function writeMember(map: OrMap, key: string, value: JsonValue, shape: Sh
   else writeByType(map, key, value, shape, context)
 }
 
-/** Whether an object or array would be the only one of its kind among containers, which only `json()` allows. */
+/** Whether an object or array does not match its siblings' container type. Only `json()` allows such a mix. */
 function isUnlike(value: JsonValue, { declaredType, elementType = 'lww' }: Shape): boolean {
   return typeof value === 'object' && declaredType === undefined && !takes(elementType, value)
 }
@@ -229,7 +229,7 @@ function writeByType(map: OrMap, key: string, value: JsonValue, shape: Shape, co
   writeKey(map, key, { type: memberType(found, value, shape), value, shape: shapeOf(found, shape) }, context)
 }
 
-/** In a mixed map, a list or map goes by its own content. */
+/** Returns a map value's shape. In a map of mixed types, a list or map is inferred from its own content. */
 function shapeOf(member: Found, all: Shape): Shape {
   return isCollection(member) && !all.declaredType && !all.isTyped && holdsTyped(member) ? all.at(member) : all
 }
@@ -250,7 +250,7 @@ export function removeKey(map: OrMap, key: string, { examples }: WriteContext): 
   map.remove(key)
 }
 
-/** A value that the type does not take is written as a plain one, unless the request has declared records. */
+/** Writes a typed map value. A mismatch is written as plain JSON, or rejected if records were declared. */
 export function writeKey(map: OrMap, key: string, { type, value, shape }: Element, context: WriteContext): void {
   const present = childOf(map, key)
   if (type === 'lww' || !takes(type, value)) {
@@ -261,10 +261,10 @@ export function writeKey(map: OrMap, key: string, { type, value, shape }: Elemen
     return
   }
   const target = map.open(key, specFor(type))
-  // Each look at a flag or an `mvreg` gives another handle.
+  // Compare types, not identity: each lookup of a flag or an `mvreg` returns a new handle.
   const isPresent = present !== undefined && typeOf(present) === typeOf(target)
   if (isPresent && isUnchanged(target, value, context)) return
-  // A counter that only grows starts again.
+  // A grow-only counter must be recreated to decrease it.
   if (!isPresent || (type === 'gcounter' && (value as number) < (target.toJSON() as number))) {
     map.remove(key)
     keepPresent(target)

@@ -1,20 +1,20 @@
 /**
- * Aligns a stored text with what a format showed of it. Nothing has moved, so a cell is known by its place. Its text would
- * not tell: cells can be equal, and the blocks of one are shown on one line.
+ * Aligns a stored text with its rendering in a format. Nothing has moved, so table cells are matched by position.
+ * Matching by text would fail: cells can be identical, and the blocks of a cell are rendered on one line.
  */
 import { Aligner } from './align.ts'
 import type { FlatText, Line } from './flat-text.ts'
 import { placeOf } from './grids.ts'
 
-/** The lines of each cell. */
+/** A table row, as the list of lines in each cell. */
 type Row = readonly (readonly Line[])[]
 
-/** For each unit of `shown` its index in `base`, or `NONE`. */
+/** Maps each character index of `shown` to its index in `base`, or to `NONE`. */
 export function alignShown(base: FlatText, shown: FlatText): Int32Array {
   const aligner = new Aligner(base, shown, () => true)
   const [stored, rows] = [rowsIn(base), rowsIn(shown)]
   let [from, to] = [0, 0]
-  // A format adds rows to a malformed table.
+  // Skip matching by position if the row counts differ: rendering adds rows to a malformed table.
   for (const [y, row] of stored.length === rows.length ? rows.entries() : []) {
     const old = stored[y] as Row
     aligner.pairInOrder(base.lines.slice(from, startOf(old)), shown.lines.slice(to, startOf(row)))

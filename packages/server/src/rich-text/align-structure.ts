@@ -1,6 +1,6 @@
 /**
- * Aligns two rich texts from the top down: first containers and sections, then the lines within each pair of them. So a
- * line that is empty, or equal to others, is known by its container and never by its position in the whole text.
+ * Aligns two rich texts from the top down: first containers and sections, then the lines within each matched pair. An
+ * empty or duplicate line is thus identified by its container, never by its position in the whole text.
  */
 import { unmoved } from '@joinery/core/internal'
 import { Aligner, type Alignment } from './align.ts'
@@ -10,10 +10,10 @@ import { LINE, outlineOf, type Part, shortNames } from './outline.ts'
 import { byName, Pairs } from './siblings.ts'
 import { pairCells, pairTables } from './tables.ts'
 
-/** Lines of both texts that stand in the same place. */
+/** The unmatched lines at corresponding positions in both texts. */
 type Gap = readonly [from: readonly Line[], to: readonly Line[]]
 
-/** @param keepsSpace as for `align`. */
+/** Like `align`, but matches containers and sections before lines. */
 export function alignStructure(before: FlatText, after: FlatText, keepsSpace: (unit: number) => boolean): Alignment {
   const aligner = new Aligner(before, after, keepsSpace)
   const nameOf = shortNames()
@@ -24,18 +24,18 @@ export function alignStructure(before: FlatText, after: FlatText, keepsSpace: (u
 const isContainer = ({ kind }: Part): boolean => kind !== LINE
 const linesOf = (parts: readonly Part[]): Line[] => parts.flatMap(({ lines }) => lines)
 
-/** The parts of a text, without those within tables: nothing leaves or enters a cell. */
+/** Returns a part and its descendants, except table contents: moves into or out of cells are not matched. */
 const openParts = (part: Part): Part[] => [part, ...(part.kind === TABLE ? [] : part.children.flatMap(openParts))]
 
 class Matcher {
   readonly #before: FlatText
   readonly #after: FlatText
   readonly #aligner: Aligner
-  /** Both ways. */
+  /** The matched parts, mapped in both directions. */
   readonly #partners = new Map<Part, Part>()
   /** Lines of both texts that need no further comparison. */
   readonly #done = new Set<Line>()
-  /** What is left between the paired children of each container, the innermost first. */
+  /** The unmatched lines between the matched children of each container, outermost container first. */
   readonly #gaps: Gap[] = []
 
   constructor(before: FlatText, after: FlatText, aligner: Aligner) {
@@ -47,7 +47,7 @@ class Matcher {
   match(from: Part, to: Part): void {
     const [a, b] = [openParts(from), openParts(to)]
     this.#pair(from, to)
-    // A container that is unique can have gone anywhere, as when an item is indented or a heading is put above it.
+    // Match unique containers anywhere: indenting an item or adding a heading above it changes its parent.
     const [containersA, containersB] = [a.filter(isContainer), b.filter(isContainer)]
     this.#pairUnique(containersA, containersB, ({ key, label }) => label && key)
     this.#pairUnique(containersA, containersB, ({ kind, label }) => (kind === LIST ? undefined : label))
@@ -91,7 +91,7 @@ class Matcher {
     }
   }
 
-  /** Tables in containers that found no partner are compared with each other. */
+  /** Matches the remaining tables regardless of their containers, then aligns the cells of all matched tables. */
   #matchTables(partsA: readonly Part[], partsB: readonly Part[]): void {
     const [a, b] = [partsA.filter(({ kind }) => kind === TABLE), partsB.filter(({ kind }) => kind === TABLE)]
     const [leftA, leftB] = [a, b].map((tables) => tables.filter((table) => !this.#partners.has(table))) as [
@@ -106,7 +106,7 @@ class Matcher {
     for (const line of linesOf([...a, ...b])) this.#done.add(line)
   }
 
-  /** What is left between two lines that were neighbours before, too. It may have changed its containers. */
+  /** Returns the gaps between matched lines that are consecutive in both texts, ignoring containers. */
   #gapsInText(): Gap[] {
     const [{ lines: old }, { lines }] = [this.#before, this.#after]
     const gaps: Gap[] = []
@@ -143,7 +143,7 @@ class Matcher {
   }
 }
 
-/** As few lines as possible. The parts of a line that was split move together. */
+/** Returns the smallest set of lines that must have moved. The parts of a split line move together. */
 function movedLines(before: FlatText, after: FlatText, origins: Int32Array): Set<Line> {
   const groups: { readonly from: number; readonly lines: Line[] }[] = []
   let last = NONE

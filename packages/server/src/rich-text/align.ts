@@ -1,13 +1,13 @@
-/** Finds which units of one rich text became which units of another: first whole blocks, then words, then letters. */
+/** Matches the characters of two rich texts, by comparing whole blocks first, then words, then letters. */
 import { type Block, textDifference } from '@joinery/core'
 import { addressOf, isBlank, isLeaf } from './block-kinds.ts'
 import { commonPairs, gapsOf, type Pair, uniqueKeys } from './common-pairs.ts'
 import { contentOf, type FlatText, type Line, NONE, range } from './flat-text.ts'
 
 export interface Alignment {
-  /** For each unit of the second text its index in the first, or `NONE`. Ascending, except in lines that moved. */
+  /** Maps each index in the second text to one in the first, or `NONE`. Ascending, except in moved lines. */
   readonly origins: Int32Array
-  /** Lines of the second text that the first has elsewhere. */
+  /** The lines of the second text that have moved relative to the first. */
   readonly moved: ReadonlySet<Line>
 }
 
@@ -26,7 +26,7 @@ interface Tokenized {
 /** A word, or any other character. Scripts without spaces are compared by character. */
 const TOKEN = /(?:(?![\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]){1,200}|./gsu
 
-/** @param keepsSpace whether a space of the first text is to be kept even between words that were both replaced. */
+/** Aligns two texts. `keepsSpace` selects spaces of `before` to keep even if both adjacent words changed. */
 export function align(before: FlatText, after: FlatText, keepsSpace: (unit: number) => boolean): Alignment {
   const aligner = new Aligner(before, after, keepsSpace)
   const [keysA, keysB] = [before, after].map((flat) => flat.lines.map((line) => keyOf(flat, line))) as [
@@ -62,22 +62,22 @@ function tokensOf(flat: FlatText, line: Line): Token[] {
 const tokenized = (flat: FlatText, lines: readonly Line[]): Tokenized[] =>
   lines.map((line) => ({ line, tokens: tokensOf(flat, line) }))
 
-/** Equal for lines with the same type and content. */
+/** Returns a key that is equal for lines with the same type and content. */
 export function keyOf(flat: FlatText, { block, start, end }: Line): string {
   const embeds = block.runs.flatMap(({ embed }) => (embed === undefined ? [] : [embed.type, embed.attrs?.src]))
   return JSON.stringify([block.type, embeds, kindOf(block)]) + flat.text.slice(start, end)
 }
 
-/** What tells blocks without text apart. Markdown makes headers of the first cells of any table. */
+/** Distinguishes blocks without text. Headers count as cells, since Markdown gives every table a header row. */
 function kindOf(block: Block): unknown {
   if (isLeaf(block)) return [block.type, addressOf(block)]
   return isBlank(block) && [block.inside.at(-1)?.type.replace(/^table.*/, 'cell')]
 }
 
-/** Text never takes the place of a leaf, nor a leaf that of another block. */
+/** Whether two blocks may be matched. A leaf block, such as an image, matches only a block of its own type. */
 const canBecome = (from: Block, to: Block): boolean => from.type === to.type || !(isLeaf(from) || isLeaf(to))
 
-/** Splitting or joining blocks changes a first or a last word, and most other edits do not. */
+/** Returns a key from a line's first and last word, which splits and joins change but most edits do not. */
 function endsOf({ line, tokens }: Tokenized): string {
   return JSON.stringify([tokens.find(isWord)?.key, tokens.findLast(isWord)?.key, kindOf(line.block)])
 }
@@ -86,7 +86,7 @@ const isWord = ({ text }: Token): boolean => !/^[\s\p{P}]/u.test(text)
 const keyOfToken = ({ key }: Token): string => key
 const inLine = (tokens: readonly Token[], line: Line | undefined): Token[] => tokens.filter((one) => one.line === line)
 
-/** Whether a line begins with the whole of the first of two lines, which happens to end with the same word. */
+/** Whether `whole` appears to have been split, because the first of the two lines is a proper prefix of it. */
 function isSplit(whole: Tokenized | undefined, [part, rest]: readonly Tokenized[]): boolean {
   if (whole === undefined || part === undefined || rest === undefined) return false
   return part.tokens.length < whole.tokens.length && part.tokens.every(({ key }, i) => key === whole.tokens[i]?.key)
@@ -102,10 +102,10 @@ function commonWords(a: readonly Token[], b: readonly Token[]): Pair[] {
   return pairs.map(([i, k]) => [inA[i] as number, inB[k] as number])
 }
 
-/** So many lines are searched for one that suits a block. */
+/** The maximum number of lines searched for a block's counterpart. */
 const CANDIDATES_MAX = 50
 
-/** The first of some lines that can have become a block, if possible one that is just as blank; otherwise `NONE`. */
+/** Returns the first line in a range that may match `block`, preferring equal blankness, or `NONE`. */
 function placeFor(block: Block, lines: readonly Tokenized[], start: number, end: number): number {
   const blockAt = (place: number): Block => (lines[place] as Tokenized).line.block
   const places = range(start, Math.min(end, start + CANDIDATES_MAX)).filter((place) => canBecome(blockAt(place), block))
@@ -133,7 +133,7 @@ export class Aligner {
     this.#pair(from.start, to.start, to.end - to.start)
   }
 
-  /** Pairs lines of which none has moved. */
+  /** Matches lines, assuming that none has moved. */
   pairInOrder(from: readonly Line[], to: readonly Line[]): void {
     const pairs = commonPairs(
       from.map((line) => keyOf(this.#before, line)),
@@ -143,7 +143,7 @@ export class Aligner {
     for (const { a, b } of gapsOf(from, to, pairs)) this.pairEdited(a, b)
   }
 
-  /** Pairs lines that have the same words, and of which some may have been joined. */
+  /** Matches lines that contain the same words, allowing for joined lines. */
   pairJoined(from: readonly Line[], to: readonly Line[]): void {
     if (from.length <= to.length) this.pairInOrder(from, to)
     else this.#pairLines(tokenized(this.#before, from), tokenized(this.#after, to))
@@ -159,7 +159,7 @@ export class Aligner {
     }
   }
 
-  /** Only words say which lines belong together: most lines have the same spaces and punctuation. */
+  /** Matches lines by their words only, because most lines have spaces and punctuation in common. */
   #pairLines(from: readonly Tokenized[], to: readonly Tokenized[]): void {
     const [a, b] = [from.flatMap(({ tokens }) => tokens), to.flatMap(({ tokens }) => tokens)]
     const pairs = commonWords(a, b)
@@ -176,10 +176,10 @@ export class Aligner {
     this.#pairMarkers(from, to)
   }
 
-  /** Returns how many tokens of each side it has used up. */
+  /** Matches two token sequences. Returns the number of tokens consumed from each. */
   #pairTokens(a: readonly Token[], b: readonly Token[]): Pair {
     const all = commonPairs(a.map(keyOfToken), b.map(keyOfToken))
-    // A space between words that were both replaced is equal by chance.
+    // Ignore a space between two replaced words, which matches only by coincidence.
     const isAtEdge = ([i, k]: Pair): boolean => i + k === 0 || (i === a.length - 1 && k === b.length - 1)
     const isKept = ({ key, start }: Token): boolean => key !== ' ' || this.#keepsSpace(start)
     const pairs = all.filter((pair) => isKept(a[pair[0]] as Token) || isAtEdge(pair))
@@ -194,7 +194,7 @@ export class Aligner {
     return used
   }
 
-  /** Keeps the letters of a word that was corrected or continued. */
+  /** Matches the common prefix and suffix of a word that was corrected or extended. */
   #pairLetters([from]: readonly Token[], [to]: readonly Token[]): boolean {
     if (from === undefined || to === undefined || from.text === to.text) return false
     const { start, end } = textDifference(from.text, to.text)
@@ -205,13 +205,13 @@ export class Aligner {
     return true
   }
 
-  /** A block goes with the first of its text that remains. Blocks of which nothing remains are paired in order. */
+  /** Matches each block by its first surviving character. Blocks without surviving text are matched in order. */
   #pairMarkers(from: readonly Tokenized[], to: readonly Tokenized[]): void {
     const places = new Map(from.map(({ line }, place) => [line, place]))
     const sources = to.map(({ line }) => [
       ...new Set(contentOf(line).flatMap((unit) => places.get(this.#sourceOf(unit) as Line) ?? [])),
     ])
-    // For each line, the first source of the nearest line from there on that has one.
+    // The search limit for each line: the first source index of the next line that has surviving text.
     const bounds = sources.map(([first]) => first)
     for (let k = to.length - 1; k >= 0; k -= 1) bounds[k] ??= bounds[k + 1] ?? from.length
     let next = 0

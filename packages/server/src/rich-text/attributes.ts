@@ -2,7 +2,7 @@
 import { type Attributes, isSameJson, type JsonValue, type NodeHead, type RichNode, type RichText } from '@joinery/core'
 import { documentAttributeKey, isObject } from '@joinery/core/internal'
 
-/** Also for marks, whose values are `true` or attributes. Returns `current` itself if the author changed nothing. */
+/** Three-way merges attributes or marks. Returns `current` itself if the author changed nothing. */
 export function mergeAttributes(shown: Attributes, sent: Attributes, current: Attributes): Attributes {
   if (isSameJson(shown, sent)) return current
   const merged = new Map(Object.entries(current))
@@ -15,7 +15,7 @@ export function mergeAttributes(shown: Attributes, sent: Attributes, current: At
   return Object.fromEntries(merged)
 }
 
-/** Returns `current` itself if the author changed nothing. */
+/** Three-way merges a node's type and attributes. Returns `current` itself if the author changed nothing. */
 export function mergeHead<H extends NodeHead>(shown: NodeHead, sent: NodeHead, current: H): H {
   const { attrs: present = {} } = current
   const attrs = mergeAttributes(shown.attrs ?? {}, sent.attrs ?? {}, present)
@@ -23,14 +23,14 @@ export function mergeHead<H extends NodeHead>(shown: NodeHead, sent: NodeHead, c
   return attrs === present ? current : { ...current, attrs }
 }
 
-/** The content of an inline node is one value. */
+/** Three-way merges an inline node. Its content is treated as a single value. */
 export function mergeEmbed(shown: RichNode, sent: RichNode, current: RichNode): RichNode {
   const merged = mergeHead(shown, sent, current)
   const { content = [] } = sent
   return isSameJson((shown.content ?? []) as JsonValue, content as JsonValue) ? merged : { ...merged, content }
 }
 
-/** Writes the attributes of the top node that the author has changed. */
+/** Writes the root node attributes that the author has changed. */
 export function mergeDocumentAttributes({ parts }: RichText, shown: Attributes = {}, sent: Attributes = {}): void {
   for (const name of Object.keys({ ...shown, ...sent })) {
     const value = sent[name]
@@ -39,7 +39,7 @@ export function mergeDocumentAttributes({ parts }: RichText, shown: Attributes =
   }
 }
 
-/** Whether a mark is another one with more attributes, such as a link with a `target`. */
+/** Whether the mark `full` has all attributes of `part` and possibly more, such as a link with a `target`. */
 export function extendsMark(full: JsonValue | undefined, part: JsonValue): boolean {
   return (
     isObject(full) && isObject(part) && Object.entries(part).every(([name, value]) => isSameJson(full[name], value))

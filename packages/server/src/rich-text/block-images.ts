@@ -1,4 +1,4 @@
-/** Markdown and HTML have images only within text. In TipTap they are blocks, unless it is configured otherwise. */
+/** Images are always inline in Markdown and HTML, but are blocks by default in TipTap. */
 import type { Block, NodeHead, RichNode } from '@joinery/core'
 
 type IsBlock = (node: RichNode) => boolean
@@ -7,8 +7,8 @@ const CELL = /^table(?:Cell|Header|_cell|_header)$/
 const ITEM = /^(?:list|task)(?:Item|_item)$/
 
 /**
- * Makes blocks of the images that stand alone. An image that the text has stays what it is; a new one is like the others.
- * @param byDefault whether images are blocks in a text that has none.
+ * Converts standalone images to blocks. A stored image stays a block or inline; a new one follows the stored ones.
+ * @param byDefault whether images are blocks if the stored text has none.
  */
 export function withBlockImages(nodes: readonly RichNode[], stored: readonly Block[], byDefault: boolean): RichNode[] {
   const blocks = sourcesOf(stored)
@@ -30,11 +30,11 @@ function lifted(nodes: readonly RichNode[], parent: string, isBlock: IsBlock): R
     if (CELL.test(parent)) return splitAtImages(content, isBlock)
     return content.length === 1 && content.every(isBlock) ? content : [node]
   })
-  // An item begins with a paragraph.
+  // A list item must begin with a paragraph.
   return ITEM.test(parent) && blocks[0]?.type === 'image' ? [{ type: 'paragraph' }, ...blocks] : blocks
 }
 
-/** A cell shows its blocks on one line, with spaces between them. */
+/** Splits a cell's content at block images. A cell's blocks are rendered on one line, separated by spaces. */
 function splitAtImages(content: readonly RichNode[], isBlock: IsBlock): RichNode[] {
   const isSpaced = (node: RichNode | undefined, at: number): boolean =>
     node === undefined || (node.text?.at(at) === ' ' && node.marks === undefined)

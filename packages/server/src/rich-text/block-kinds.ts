@@ -1,4 +1,4 @@
-/** What a block is, as far as that can be told without the schema of the application. */
+/** Classifies blocks, as far as is possible without the application's schema. */
 import { unescape as decode } from 'node:querystring'
 import type { Block, NodeHead, Run, Wrapper } from '@joinery/core'
 
@@ -8,10 +8,10 @@ export const TEXT_BLOCKS: ReadonlySet<string> = new Set(['paragraph', 'heading',
 
 export const isCode = ({ type }: Block): boolean => CODE_BLOCKS.includes(type)
 
-/** Whether a block may be one that takes no content, such as an image, a rule or a node of the application. */
+/** Whether a block may be a leaf node, such as an image, a horizontal rule or a custom node. */
 export const isLeaf = ({ type, runs }: Block): boolean => runs.length === 0 && !TEXT_BLOCKS.has(type)
 
-/** Whether Markdown and HTML show nothing of the content of a block. */
+/** Whether a block's content renders as blank in Markdown and HTML. */
 export const isBlank = ({ runs }: Block): boolean => runs.every(isBlankRun)
 
 function isBlankRun({ text, embed }: Run): boolean {
@@ -20,7 +20,7 @@ function isBlankRun({ text, embed }: Run): boolean {
     : embed.type !== 'image' && !embed.attrs?.[embed.type === 'html' ? 'value' : 'label']
 }
 
-/** Identifies an image or a file, whether or not a format has percent-encoded its address. */
+/** Returns the decoded URL of an image or file, so that percent-encoding does not affect comparisons. */
 export function addressOf({ attrs }: Pick<NodeHead, 'attrs'>): string | undefined {
   const address = attrs?.src ?? attrs?.url
   return typeof address === 'string' ? decode(address) : undefined
@@ -38,7 +38,7 @@ const WRAPPER_KINDS: readonly (readonly [RegExp, string])[] = [
   [/item$/i, 'item'],
 ]
 
-/** The same for containers that can become each other, such as numbered lists and others. */
+/** Returns a container's kind. Interchangeable types, such as ordered and bullet lists, share a kind. */
 export const kindOfWrapper = ({ type }: Wrapper): string =>
   WRAPPER_KINDS.find(([names]) => names.test(type))?.[1] ?? type
 

@@ -7,7 +7,7 @@ export type Pair = readonly [a: number, b: number]
 const CELLS_MAX = 40_000
 const SPLITS_MAX = 8
 
-/** The indices of keys that both sequences have in the same order, ascending. */
+/** Returns the index pairs of a common subsequence of `a` and `b`, in ascending order. */
 export function commonPairs(a: readonly string[], b: readonly string[], splits: number = SPLITS_MAX): Pair[] {
   const most = Math.min(a.length, b.length)
   let [start, end] = [0, 0]
@@ -22,7 +22,7 @@ export function commonPairs(a: readonly string[], b: readonly string[], splits: 
   ]
 }
 
-/** The stretches of two sequences before, between and after their pairs, each with the pair that follows it. */
+/** Yields the unmatched ranges before, between and after `pairs`, each with the pair that follows it. */
 export function* gapsOf<A, B>(
   a: readonly A[],
   b: readonly B[],

@@ -1,4 +1,4 @@
-/** Rich text as requests have it. */
+/** The representations of rich text in HTTP requests. */
 import type { JsonValue } from '@joinery/core'
 import { isObject } from '@joinery/core/internal'
 import { isStoredForm } from './stored.ts'
@@ -18,5 +18,5 @@ export function hasContent(value: JsonValue | undefined): boolean {
   return isContent(value) || isStoredForm(value) || isTransfer(value) || Object.values(value).some(hasContent)
 }
 
-/** Whether a value is a step of a JSON Patch that takes its value from the document. */
+/** Whether a value is a JSON Patch `move` or `copy` step. */
 export const isTransfer = (step: JsonValue): boolean => isObject(step) && (step.op === 'move' || step.op === 'copy')

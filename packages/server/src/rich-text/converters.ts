@@ -17,7 +17,7 @@ import { blocksOf, richTextOf } from './stored.ts'
 
 const EMPTY: RichDocument = { type: 'doc', content: [{ type: 'paragraph' }] }
 
-/** @param stored undefined for a text that was never written. */
+/** Renders a rich text in a format. `stored` is undefined if the text was never written. */
 export function readRichText(stored: Struct | undefined, format: Format): JsonValue {
   return render(stored === undefined ? EMPTY : richTextOf(stored).toJSON(), format)
 }
@@ -30,7 +30,7 @@ export function writeRichText(stored: Struct, seen: Struct | undefined, content:
   const format = FORMATS.find((name) => Object.hasOwn(content, name)) as Format
   const target = richTextOf(stored)
   settleTables(target)
-  // An empty text has nothing to merge with, and its first block takes what was sent.
+  // An empty text needs no merge: use it as its own base, so that the content goes into its first block.
   const base =
     seen === stored || target.length + (seen ? richTextOf(seen).length : 0) === 0 ? target : seen && richTextOf(seen)
   const blocks = [...target.blocks(), ...(base === target ? [] : (base?.blocks() ?? []))]
@@ -76,10 +76,10 @@ function requestedNames({ names }: JsonObject): Names | undefined {
   return NAMES.find((each) => each === names) ?? refuse('"basic", "tiptap", "milkdown" or "blocknote"', 'names')
 }
 
-/** A misspelt `content` must not pass for an empty node. */
+/** The allowed node properties. Others are rejected, so that a misspelled `content` is not read as empty. */
 const NODE_MEMBERS = ['type', 'attrs', 'content', 'marks', 'text']
 
-/** Formats whose names do not begin with a letter are the structure of the stored text, so no mark may have one. */
+/** Validates a node. Types must begin with a letter, as other names are reserved for the stored structure. */
 function checkNode(node: JsonValue, at: string): void {
   if (!isObject(node) || typeof node.type !== 'string' || !/^\p{L}/u.test(node.type)) {
     refuse('an object with a "type" that begins with a letter', at)

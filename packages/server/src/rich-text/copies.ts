@@ -1,4 +1,4 @@
-/** Stored formats refer to the ids of characters, so a rich text gets to another place as ProseMirror JSON. */
+/** Copies rich text via ProseMirror JSON, because stored formats refer to character ids that a copy lacks. */
 import { type Container, isSameJson, type JsonValue, type RichMark, type RichNode, Struct } from '@joinery/core'
 import { type Found, fieldsOf, isArray, isObject } from '@joinery/core/internal'
 import type { Lineage } from '../records/lineage.ts'
@@ -7,7 +7,7 @@ import { childAt } from '../records/pointers.ts'
 import { isStoredForm, mayBeRichText, overlappingIn, richTextOf } from './stored.ts'
 
 interface Copy {
-  /** What GET shows for the original. */
+  /** The original's stored form, as returned by GET. */
   readonly stored: JsonValue
   readonly prosemirror: JsonValue
 }
@@ -19,7 +19,7 @@ export function copiesIn(found: Found): Copy[] {
   return fieldsOf(found).flatMap(([, field]) => copiesIn(field))
 }
 
-/** Overlapping marks keep their stored names, since nothing else tells the new text that they are such marks. */
+/** Converts to ProseMirror JSON. Overlapping marks keep their `type/id` names, so the copy recognizes them. */
 function documentOf(stored: Struct): JsonValue {
   const rich = richTextOf(stored)
   const overlapping = new Set(overlappingIn(rich.blocks()))
@@ -35,7 +35,7 @@ function documentOf(stored: Struct): JsonValue {
   return visit(rich.toJSON()) as JsonValue
 }
 
-/** Returns a value in which each rich text that is not in its place yet has a form that can be written. */
+/** Replaces each moved or copied rich text in a value with its writable `{ prosemirror }` form. */
 export function withCopies(
   value: JsonValue,
   target: Container | undefined,

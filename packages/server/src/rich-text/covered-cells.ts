@@ -1,4 +1,4 @@
-/** Markdown shows an empty cell in each place that a merged cell covers. These are not stored, so a merge leaves them out. */
+/** Markdown pads merged cells with empty cells. These are not stored, so they are removed before merging. */
 import type { Block, RichNode } from '@joinery/core'
 import { alignStructure } from './align-structure.ts'
 import { FlatText, NONE } from './flat-text.ts'
@@ -12,7 +12,7 @@ export function hasMergedCells({ attrs, content = [] }: RichNode): boolean {
   return Number(attrs?.colspan) > 1 || Number(attrs?.rowspan) > 1 || content.some(hasMergedCells)
 }
 
-/** The same tree with text in every cell, so that only the cells which a format adds are empty in it. */
+/** Returns a copy with text in every cell, so that only padding cells are empty after rendering. */
 export function withFilledCells<N extends RichNode>(node: N): N {
   if (isCell(node.type)) return { ...node, content: [{ type: 'paragraph', content: [{ type: 'text', text: 'x' }] }] }
   return node.content ? { ...node, content: node.content.map(withFilledCells) } : node
@@ -23,13 +23,13 @@ interface Edited {
   readonly sent: readonly Block[]
 }
 
-/** A covered place in which the author has written stays, as a new cell. @param filled `shown` with filled cells. */
+/** Removes padding cells, except those that the author wrote in. `filled` is `shown` with filled cells. */
 export function withoutCoveredCells({ shown, sent }: Edited, filled: readonly Block[]): Edited {
   const isCovered = filled.map(({ runs, inside }) => runs.length === 0 && isCell(inside.at(-1)?.type))
   const [before, after] = [new FlatText(shown), new FlatText(sent)]
   const covered = new Set(before.lines.filter((_, i) => isCovered[i]).map(({ start }) => start))
   const { origins } = alignStructure(before, after, () => false)
-  // A row whose only text was replaced has no origin. If no cell was added or removed, its place tells.
+  // A row whose only text was replaced has no origin. If the cell count is unchanged, match it by position.
   const [old, next] = [cellsIn(shown), cellsIn(sent)]
   const byPlace = new Set(old.length === next.length ? next.filter((_, cell) => isCovered[old[cell] as number]) : [])
   const wasCovered = after.lines.map(({ start }, i) =>

@@ -1,4 +1,4 @@
-/** Where text goes that others type in blocks which an author deletes, so that no table is torn and no cell shifts. */
+/** Relocates text typed concurrently in deleted blocks, so that tables stay intact and cells do not shift. */
 import type { Block, Wrapper } from '@joinery/core'
 import { CELL, isBlank, isLeaf, kindOfWrapper, ROW, sharedDepth, TABLE } from './block-kinds.ts'
 import type { Edits } from './edits.ts'
@@ -11,10 +11,7 @@ type Path = readonly Wrapper[]
 const depthOf = (path: Path, kind: string): number => path.findIndex((wrapper) => kindOfWrapper(wrapper) === kind)
 const refOf = (path: Path, kind: string): unknown => path[depthOf(path, kind)]?.ref
 
-/**
- * Takes what is left of deleted cells out of their table, and puts it behind that.
- * @param isArranged whether a table has been merged by rows and columns, which has done this already.
- */
+/** Moves leftover content of deleted cells to after their table, unless `isArranged` says that is done. */
 export function withoutDeletedCells(
   blocks: readonly MergedBlock[],
   versions: Versions,
@@ -37,13 +34,13 @@ export function withoutDeletedCells(
   return result
 }
 
-/** A block of a deleted cell without its table, unless it is empty. */
+/** Returns a deleted cell's block with its table wrappers removed, or nothing if the block is empty. */
 export function outOfTable(block: MergedBlock): MergedBlock[] {
   if (!isLeaf(block) && isBlank(block) && !block.runs.some(({ embed }) => embed)) return []
   return [{ ...block, inside: block.inside.slice(0, depthOf(block.inside, TABLE)), unchanged: undefined }]
 }
 
-/** The cells that the author saw and kept nothing of. */
+/** Returns the cells that the author saw and deleted entirely. */
 function deletedCells(versions: Versions, { kept }: Edits): Set<unknown> {
   const { base, shown, current } = versions
   const seen = shown.lines.map(({ start }) => versions.shownInBase(start)).filter((unit) => unit !== NONE)
@@ -60,8 +57,8 @@ function deletedCells(versions: Versions, { kept }: Edits): Set<unknown> {
 }
 
 /**
- * The container for text that arrives later in a deleted line. It can only show where the line was, between two blocks.
- * Within a row, a cell of its own would shift the others, so it joins a neighbouring cell.
+ * Returns the container for concurrent text that later arrives in a deleted line. That text appears at the line's
+ * former position. Within a row it joins a neighboring cell, because an extra cell would shift the others.
  */
 export function homeOf(block: Block, before: Block | undefined, after: Block | undefined): string {
   const [own, former, following] = [block.inside, before?.inside ?? [], after?.inside ?? []]
@@ -73,7 +70,7 @@ export function homeOf(block: Block, before: Block | undefined, after: Block | u
   return [...paths, own].map((path) => path.at(-1)?.ref).find((ref) => typeof ref === 'string') ?? ''
 }
 
-/** Whether a block is in a cell, and another is outside it. */
+/** Whether the first block is in a table cell and `other` is not in the same cell. */
 export function leavesCell({ inside }: Block, other: Block): boolean {
   return refOf(inside, CELL) !== undefined && refOf(inside, CELL) !== refOf(other.inside, CELL)
 }

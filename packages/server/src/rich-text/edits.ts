@@ -1,4 +1,4 @@
-/** What an author has inserted and deleted, in terms of the units of the current text. */
+/** Computes an author's insertions, deletions and moves, as positions in the current text. */
 import type { Block } from '@joinery/core'
 import { isBlank, isCode, sharedDepth } from './block-kinds.ts'
 import { contentOf, type Line, NONE, range } from './flat-text.ts'
@@ -6,15 +6,15 @@ import { followers } from './followers.ts'
 import type { Versions } from './versions.ts'
 import type { Wrappers } from './wrappers.ts'
 
-/** A unit of `sent`, or a line of `current` that moves. */
+/** The index of a character in the sent text, or a moved line of the current text. */
 export type Insertion = number | Line
 
 export interface Edits {
   readonly deleted: ReadonlySet<number>
-  /** By the unit that they follow; `NONE` for the start. */
+  /** Insertions, keyed by the index of the preceding character; `NONE` for the start of the text. */
   readonly inserted: ReadonlyMap<number, readonly Insertion[]>
   readonly moved: ReadonlySet<Line>
-  /** The unit of `sent` for each that the author saw and kept, otherwise `NONE`. */
+  /** Maps each index in the current text to its index in the sent text if the author kept it, else `NONE`. */
   readonly kept: Int32Array
 }
 
@@ -36,8 +36,8 @@ export function editsOf(versions: Versions, wrappers: Wrappers): Edits {
 }
 
 /**
- * The units of `base` that some units of `shown` stand for, such as a mention that was shown as its label.
- * @param from the first of those units; the one before it has a counterpart, or is a marker.
+ * Returns the indices in `base` that a range of `shown` represents, such as a mention rendered as its label.
+ * @param from the start of the range. The preceding character must exist in `base` or be a block marker.
  */
 function hiddenBy(versions: Versions, from: number, to: number): number[] {
   const before = versions.shownInBase(from - 1)
@@ -47,7 +47,7 @@ function hiddenBy(versions: Versions, from: number, to: number): number[] {
   return range(before + 1, Math.max(before + 1, after))
 }
 
-/** The stretches of a line of `shown` that `base` does not have. */
+/** Returns the ranges of a rendered line that have no counterpart in the stored text (`base`). */
 function standIns(versions: Versions, line: Line): number[][] {
   const stretches: number[][] = []
   for (const unit of contentOf(line)) {
@@ -73,7 +73,7 @@ function deleteIn(versions: Versions, line: Line, isKept: (unit: number) => bool
   for (const unit of [...gone.map((each) => versions.shownInBase(each)), ...hidden]) {
     deleted.add(versions.baseInCurrent(unit))
   }
-  // What others have typed in a deleted block stays a block of its own.
+  // Keep the marker of a deleted block if others have typed in it, so that their text stays a separate block.
   const now = versions.baseInCurrent(marker)
   if (isWhole && now !== NONE && contentOf(versions.current.lineAt(now)).some((unit) => !deleted.has(unit))) {
     deleted.delete(now)
@@ -82,8 +82,8 @@ function deleteIn(versions: Versions, line: Line, isKept: (unit: number) => bool
 }
 
 /**
- * Units of `current` that the format left out, and that cannot stay: spaces that were shown as one which is deleted, and
- * anything in what has become code, since that takes no nodes and shows every space.
+ * Returns the characters of `current` that the format hid and that must be deleted: collapsed spaces whose visible
+ * space was deleted, and anything hidden in a block that became code, which allows no nodes and shows every space.
  */
 function leftovers(versions: Versions, kept: Int32Array): number[] {
   const { base, shown, sent } = versions
@@ -99,10 +99,10 @@ function leftovers(versions: Versions, kept: Int32Array): number[] {
   })
 }
 
-/** Whether text that is joined to the block before passes a line, such as a video that the author did not see. */
+/** Whether joining two blocks skips over this line, such as a video that the author did not see. */
 export const isPassed = (line: Line, kept: Int32Array): boolean => kept[line.start] === NONE && isBlank(line.block)
 
-/** Text is only joined to a block that has text. */
+/** Keeps a deleted block marker if its remaining text would otherwise be joined to a block without text. */
 function keepMarkers({ current }: Versions, deleted: Set<number>, kept: Int32Array): void {
   let takesText = false
   for (const line of current.lines) {
@@ -127,7 +127,7 @@ function insertions(
   for (let unit = 0; unit < sent.length; unit += 1) {
     if (anchorOf(unit) !== NONE) lastKept.set(current.lineAt(anchorOf(unit)), anchorOf(unit))
   }
-  // Text that replaces other text takes its place, behind what the format left out before that.
+  // Insert replacement text where the replaced text was, after any content that the format hid.
   const placeAfter = (unit: number): number => {
     const next = versions.sentInShown(unit) + 1
     const now = versions.shownInCurrent(next)
@@ -137,11 +137,11 @@ function insertions(
   const insert = (after: number, insertion: Insertion): void => {
     if (!inserted.get(after)?.push(insertion)) inserted.set(after, [insertion])
   }
-  /** Returns the anchor behind the line. */
+  /** Records the insertions in a line, and returns the anchor for the next line. */
   const insertUnits = (line: Line, from: number): number => {
     const units = range(line.start, line.end)
     let anchor = from
-    // Others have deleted the block: what the author has written in it stays.
+    // The block was deleted concurrently, so recreate it for the text that the author added.
     if (!isNew(line.start) && units.some(isNew) && units.every((unit) => anchorOf(unit) === NONE)) {
       insert(anchor, line.start)
     }
@@ -152,13 +152,13 @@ function insertions(
     return anchor
   }
   const isNew = (unit: number): boolean => versions.sentInShown(unit) === NONE
-  // Behind the last line that stays in place, and behind the last one that moves.
+  // The insertion points after the last unmoved line and after the last moved line.
   let [anchor, movedAnchor] = [NONE, NONE]
   for (const line of sent.lines) {
     const anchors = range(line.start, line.end).map(anchorOf)
     const sources = new Set(anchors.filter((unit) => unit !== NONE).map((unit) => current.lineAt(unit)))
     const path = wrappers.stored(line.block.inside)
-    // A new block goes after all that the block before it has by now.
+    // Insert a new block after all current content of the previous block, including concurrent additions.
     const isAtEnd = anchor !== NONE && lastKept.get(current.lineAt(anchor)) === anchor
     if (isAtEnd && (sources.size === 0 || versions.isMoved(line))) {
       const last = current.lineAt(anchor)
@@ -170,9 +170,9 @@ function insertions(
       anchor = insertUnits(line, anchor)
       continue
     }
-    // Where others have joined it to another block, it stays.
+    // Do not move a line that was concurrently joined to another block.
     const isJoined = !isNew(line.start) && anchorOf(line.start) === NONE
-    // An added item goes along if the line stays in its list, and ends the item before it.
+    // A concurrently added item moves along if this line ends the preceding item and stays in the same list.
     const open = sharedDepth(line.block.inside, sent.lines[line.index + 1]?.block.inside ?? [])
     const takes = (added: Block['inside'], depth: number): boolean => open <= depth && sharedDepth(path, added) >= depth
     for (const source of isJoined ? [] : sources) {
@@ -186,7 +186,7 @@ function insertions(
   return { inserted, moved }
 }
 
-/** For each unit of `shown`, the unit of `current` after which an insertion behind it goes. */
+/** Maps each index in `shown` to the index in `current` after which text inserted there belongs. */
 function anchorsOf(versions: Versions): Int32Array {
   const anchors = Int32Array.from({ length: versions.shown.length }, (_, unit) => versions.shownInCurrent(unit))
   for (const stretch of versions.shown.lines.flatMap((line) => standIns(versions, line))) {

@@ -1,13 +1,13 @@
 /**
- * An editor that adds or deletes a column does not tell empty cells apart, so one can change places with its neighbour.
- * What a request writes in such a cell belongs in the place that it had.
+ * Editors do not distinguish empty cells when they add or delete a column, so an empty cell can swap positions with its
+ * neighbor. Text that a request writes in such a cell belongs at the cell's original position.
  */
 import type { FlatText, Line } from './flat-text.ts'
 import { cellsInPlace, gridsIn, placeOf } from './grids.ts'
 
 /**
- * For the line of each empty cell, the line that has its row and column now. Undefined if these are gone, also for the
- * first line of a cell with text.
+ * Maps the line of each empty cell in `base` to the line now at the same row and column. If that row or column was
+ * deleted, maps the cell's first line to undefined, whether or not the cell is empty.
  */
 export function emptyCells(base: FlatText, current: FlatText): Map<Line, Line | undefined> {
   const places = new Map<Line, Line | undefined>()

@@ -1,21 +1,21 @@
-/** The blocks of a rich text as one sequence of units: for each block a marker, then its UTF-16 code units. */
+/** Flattens a rich text into a sequence of units. Each block is a line: a marker, then its UTF-16 code units. */
 import type { Block, Run } from '@joinery/core'
 
-/** The index of a unit that has no counterpart. */
+/** Used instead of an index when a character has no counterpart in another text. */
 export const NONE = -1
 
 export interface Line<B extends Block = Block> {
   readonly block: B
   readonly index: number
-  /** The index of its marker. */
+  /** The index of the line's block marker. */
   readonly start: number
-  /** The index after its last unit. */
+  /** The index just after the line's last character. */
   readonly end: number
 }
 
 export class FlatText<B extends Block = Block> {
   readonly lines: Line<B>[] = []
-  /** A character for each unit. */
+  /** The flattened text, with a line feed for each block marker. */
   readonly text: string
   readonly #lineAt: Line<B>[] = []
   readonly #runAt: (Run | undefined)[] = []
@@ -41,14 +41,14 @@ export class FlatText<B extends Block = Block> {
     return this.#lineAt[unit] as Line<B>
   }
 
-  /** Undefined for a marker, and outside the text. */
+  /** Returns the text run at an index, or undefined for a block marker or an out-of-range index. */
   runAt(unit: number): Run | undefined {
     return this.#runAt[unit]
   }
 }
 
-/** The indices from one to before another. */
+/** Returns the integers from `from` up to, but not including, `to`. */
 export const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i)
 
-/** The units of a line without its marker. */
+/** Returns the indices of a line's characters, excluding its block marker. */
 export const contentOf = ({ start, end }: Line): number[] => range(start + 1, end)

@@ -1,4 +1,4 @@
-/** The lines behind one of `current` that belong with it, though the author did not see them. */
+/** Finds the lines that the author did not see but that should stay attached to the preceding line. */
 import type { Wrapper } from '@joinery/core'
 import { sharedDepth } from './block-kinds.ts'
 import { type Line, NONE, range } from './flat-text.ts'
@@ -7,9 +7,9 @@ import type { Versions } from './versions.ts'
 type Path = readonly Wrapper[]
 
 /**
- * Those in its container, and outside containers those that others have added.
- * @param takes whether a line belongs with it that others have added further out, such as the next item of its list.
- * It gets the wrappers of that line, and how many of them both share.
+ * Returns the unseen lines that follow a line in its container or, at the top level, were added concurrently.
+ * @param takes whether to include a line added in an outer container, such as the next list item. It receives that
+ *   line's wrappers and the number of wrappers that both lines share.
  */
 export function followers(
   versions: Versions,

@@ -1,4 +1,4 @@
-/** Merges the rows and columns of a table, by the `ref`s of its wrappers. */
+/** Three-way merges the rows and columns of a table. Rows and cells are identified by their wrappers' `ref`. */
 import type { Wrapper } from '@joinery/core'
 import { CELL, kindOfWrapper, ROW, TABLE } from './block-kinds.ts'
 import type { FlatText } from './flat-text.ts'
@@ -14,7 +14,7 @@ export type Sides<T> = readonly [base: T, sent: T, current: T]
 export interface Layout {
   readonly rows: readonly unknown[]
   columnsIn(row: unknown): readonly unknown[]
-  /** @param isSent whether to take the author's word where the sides disagree. */
+  /** Returns a cell's column. With `isSent`, the author's version wins if the two sides disagree. */
   columnOf(cell: unknown, isSent: boolean): unknown
 }
 
@@ -26,7 +26,7 @@ export interface Place {
   readonly cell: Wrapper
 }
 
-/** The place of a block in the outermost table around it. */
+/** Returns a block's table, row and cell, for the outermost enclosing table. */
 export function placeOf(path: Path): Place | undefined {
   const depth = path.findIndex((wrapper) => kindOfWrapper(wrapper) === TABLE)
   const [table, row, cell] = depth < 0 ? [] : path.slice(depth)
@@ -53,7 +53,7 @@ const isSame = (a: readonly unknown[], b: readonly unknown[]): boolean =>
 
 export const isSameGrid = (a: Grid, b: Grid): boolean => isSame(rowsOf(a).flat(), rowsOf(b).flat())
 
-/** Where the columns cannot be told, each row is merged by itself. */
+/** Merges three grids into one layout. If any is not rectangular, each row is merged separately. */
 export function layoutOf(grids: Sides<Grid>): Layout {
   const [base, sent, current] = grids
   const rows = mergeOrder([[...base.keys()], [...sent.keys()], [...current.keys()]])
@@ -76,7 +76,7 @@ export function layoutOf(grids: Sides<Grid>): Layout {
   return { rows, columnsIn: () => columns, columnOf }
 }
 
-/** Each cell of `base`, with the cell that has its row and column now, if any. */
+/** Pairs each cell of `base` with the cell now at the same row and column, if any. */
 export function cellsInPlace(base: Grid, current: Grid): (readonly [cell: unknown, successor: unknown])[] {
   if (!isRectangle(base) || !isRectangle(current)) return []
   const [was = []] = rowsOf(base)
@@ -100,8 +100,8 @@ const columnsOfCells = (grid: Grid, columns: readonly unknown[]): (readonly [cel
   rowsOf(grid).flatMap((cells) => cells.map((cell, x) => [cell, columns[x]] as const))
 
 /**
- * Names the columns of a grid by its first row that `base` has, too. Other rows can disagree: an editor that adds or
- * deletes a column does not tell equal cells apart.
+ * Identifies a grid's columns from its first row that also exists in `base`. Other rows may disagree, because editors
+ * do not distinguish identical cells when they add or delete a column.
  */
 function columnsOf(grid: Grid, base: Grid, before: ReadonlyMap<unknown, unknown>): unknown[] {
   const rows = [...grid.keys()]
@@ -109,7 +109,7 @@ function columnsOf(grid: Grid, base: Grid, before: ReadonlyMap<unknown, unknown>
   return names.map((name, x) => (names.indexOf(name) === x ? name : {}))
 }
 
-/** What neither side has deleted, in the author's order if that is a new one. Additions follow their predecessors. */
+/** Three-way merges a sequence. The author's order wins if it changed. Added items follow their predecessors. */
 function mergeOrder([base, sent, current]: Sides<readonly unknown[]>): unknown[] {
   const [was, wanted, now] = [new Set(base), new Set(sent), new Set(current)]
   const isReordered = !isSame(
@@ -120,7 +120,7 @@ function mergeOrder([base, sent, current]: Sides<readonly unknown[]>): unknown[]
   return all.filter((item) => !was.has(item) || (wanted.has(item) && now.has(item)))
 }
 
-/** Adds the items that only `other` has to `lead`, each behind the item before it. */
+/** Returns `lead` plus the items found only in `other`, each placed after its predecessor in `other`. */
 function interleave(lead: readonly unknown[], other: readonly unknown[]): unknown[] {
   const behind = new Map(lead.map((item) => [item, [item]]))
   const first: unknown[] = []

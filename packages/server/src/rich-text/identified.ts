@@ -1,20 +1,20 @@
-/** A rich text at one moment, with the ids by which its units are found at another. */
+/** A snapshot of a rich text with character ids, for finding the same characters in another version. */
 import type { ActorId, PlacedBlock, RichText } from '@joinery/core'
 import { FlatText, type Line, range } from './flat-text.ts'
 
-/** Stands for the marker that text in a deleted block does not have. */
+/** The id prefix of the virtual marker for text typed in a deleted block, which has no stored marker. */
 const LOOSE = 'before '
-/** Stands for the marker of an empty cell that is not stored. */
+/** The id of the virtual marker for an empty cell that is not stored. */
 const UNSTORED = 'unstored'
 
 export class Identified extends FlatText<PlacedBlock> {
-  /** One for each unit. */
+  /** The id of each character and block marker. */
   readonly ids: readonly string[]
   readonly #units: ReadonlyMap<string, number>
 
   /**
    * @param rich undefined for a text that does not exist.
-   * @param prepended how many blocks were put before the first one. That keeps the id of the start, which it had before.
+   * @param prepended the number of blocks inserted before the original first block, which keeps its marker id.
    */
   constructor(rich: RichText | undefined, prepended = 0) {
     super(rich?.blocks() ?? [])
@@ -34,20 +34,20 @@ export class Identified extends FlatText<PlacedBlock> {
     return id.slice(id.indexOf('@') + 1) as ActorId
   }
 
-  /** The line here that has a unit of another moment. */
+  /** Returns the line of this version that contains the character at index `unit` of `other`. */
   lineWith(other: Identified, unit: number): Line<PlacedBlock> | undefined {
     const own = this.#units.get(other.ids[unit] as string)
     return own === undefined ? undefined : this.lineAt(own)
   }
 
-  /** The line here in which a line of another moment ends; undefined if nothing is left of that. */
+  /** Returns the line that contains the last surviving character of a line of `other`, if any. */
   lineEnding(other: Identified, { start, end }: Line): Line<PlacedBlock> | undefined {
     const last = range(start, end).findLast((unit) => this.lineWith(other, unit) !== undefined)
     return last === undefined ? undefined : this.lineWith(other, last)
   }
 }
 
-/** The first block has no marker in the stored text, nor has text that was typed in a deleted block. */
+/** Returns the id of each character and marker. The first block and text in deleted blocks get virtual markers. */
 export function idsOf(rich: RichText, { lines }: FlatText<PlacedBlock>): string[] {
   const ends = new Set(lines.map(({ block }) => block.to))
   return lines.flatMap(({ block: { from, to } }) => {

@@ -1,6 +1,6 @@
 /**
- * Writes an author's version of a rich text as the difference to what the author had read. What others have written
- * since stays, and so does everything that the format left out: comments, suggestions, attributes and unknown nodes.
+ * Applies the difference between the rich text that an author read and the one sent back. Concurrent edits are
+ * preserved, as is everything that the format omitted: comments, suggestions, attributes and unknown nodes.
  */
 import type { Block, RichText } from '@joinery/core'
 import { withoutDeletedCells } from './deleted-cells.ts'
@@ -15,10 +15,10 @@ import { rewrite, withFewMoves } from './write-blocks.ts'
 export interface Revision {
   /** The text that the author read; undefined if there was none yet. */
   readonly base: RichText | undefined
-  /** What the format showed of it. */
+  /** The blocks of `base` after a round trip through the request's format. */
   readonly shown: readonly Block[]
   readonly sent: readonly Block[]
-  /** Corrects the merged blocks for the structure of an editor. */
+  /** Adjusts the merged blocks to satisfy an editor's schema. */
   readonly repair?: (blocks: readonly MergedBlock[]) => readonly MergedBlock[]
 }
 
@@ -32,10 +32,10 @@ export function mergeInto(target: RichText, { base, shown, sent, repair = (block
   rewrite(target, versions.current.lines, blocks, (order) => typeEdits(target, order, versions, edits))
 }
 
-/** Makes the edits within blocks one by one, as `replace` would rewrite all from the first to the last of them. */
+/** Applies the edits within blocks individually, since `replace` would also rewrite the text between them. */
 function typeEdits(target: RichText, lines: readonly Line[], { sent }: Versions, { deleted, inserted }: Edits): void {
   const isGone = (line: Line): boolean => deleted.has(line.start) && contentOf(line).every((unit) => deleted.has(unit))
-  // From the end on, so that the positions before stay valid.
+  // Work backwards, so that earlier positions stay valid.
   const placed = target.blocks().map(({ from }, i) => ({ from, line: lines[i] as Line }))
   for (const { from, line } of placed.sort((a, b) => a.from - b.from).reverse()) {
     if (isGone(line)) continue
@@ -51,7 +51,7 @@ function typeEdits(target: RichText, lines: readonly Line[], { sent }: Versions,
       const insertions = inserted.get(unit) ?? []
       const end = insertions.findIndex((each) => typeof each !== 'number' || sent.runAt(each) === undefined)
       const text = (end < 0 ? insertions : insertions.slice(0, end)).map((each) => sent.text[each as number]).join('')
-      // A line feed would begin a block.
+      // Use U+2028 for line breaks, because a line feed would start a new block.
       if (text !== '') target.insert(position, text.replaceAll('\n', '\u2028'))
     }
   }

@@ -1,4 +1,4 @@
-/** The blocks that the current text has after an author's edits. */
+/** Builds the blocks that result from applying an author's edits to the current text. */
 import { type Block, isSameJson, type Marks, type Run } from '@joinery/core'
 import { extendsMark, mergeAttributes, mergeEmbed, mergeHead } from './attributes.ts'
 import { isLeaf } from './block-kinds.ts'
@@ -9,9 +9,9 @@ import { type TableGrids, withWholeTables } from './whole-tables.ts'
 import type { Wrappers } from './wrappers.ts'
 
 export interface MergedBlock extends Block {
-  /** The line of the current text that it equals, and whose place it has. */
+  /** The corresponding line of the current text, if this block was neither changed nor moved. */
   readonly unchanged: Line | undefined
-  /** The lines of the current text whose marker or text it has. */
+  /** The lines of the current text from which this block's marker or text comes. */
   readonly sources: readonly Line[]
 }
 
@@ -19,7 +19,7 @@ interface Draft extends Omit<Block, 'runs'> {
   readonly runs: Run[]
   readonly sources: Line[]
   unchanged: Line | undefined
-  /** Whether its wrappers are still those of `sent`. */
+  /** Whether the block is new, so that its wrappers still have to be mapped to stored ones. */
   readonly isNew: boolean
 }
 
@@ -35,9 +35,9 @@ class Builder {
   readonly #known: ReadonlySet<string>
   readonly #drafts: Draft[] = []
   readonly #leaders = new Map<Line, number>()
-  /** The block that takes the next text. */
+  /** The block to which text is currently appended. */
   #open: Draft | undefined
-  /** The last block that the author has added without content, such as a rule. */
+  /** The last leaf block, such as a horizontal rule, that the author added. */
   #leaf: Draft | undefined
   #last: { readonly key: readonly unknown[]; readonly marks: Marks } | undefined
 
@@ -127,7 +127,7 @@ class Builder {
     return { type: head.type, attrs: head.attrs ?? {}, inside, runs: [], unchanged, isNew: false }
   }
 
-  /** A unit of `sent` in the block that a line is, or that others have split it from. */
+  /** Returns an index in `sent` within this line's block, or the block it was concurrently split from. */
   #originOf(line: Line): number {
     const { kept } = this.#edits
     const text = this.#versions.isAdded(line) ? contentOf(line).find((unit) => kept[unit] !== NONE) : undefined
@@ -135,8 +135,8 @@ class Builder {
   }
 
   /**
-   * A unit of `sent` in the block whose wrappers a line takes. A line that others have added in the container of the
-   * one before it goes with its text, or, if all of that is new, with a line of the same type before it.
+   * Returns an index in `sent` within the block whose wrappers this line inherits. A line added concurrently to the
+   * previous line's container follows its surviving text or, if it has none, a preceding line of the same type.
    */
   #leaderOf(line: Line): number {
     const versions = this.#versions
@@ -150,13 +150,13 @@ class Builder {
     return leader
   }
 
-  /** The blocks of `shown` and `sent` that have a unit of `sent`. */
+  /** Returns the blocks of `shown` and `sent` that contain the character at this index of `sent`. */
   #linesFor(unit: number): [Block, Block] | [] {
     const { shown, sent } = this.#versions
     return unit === NONE ? [] : [shown.lineAt(this.#versions.sentInShown(unit)).block, sent.lineAt(unit).block]
   }
 
-  /** The second part of a block that was split has the hidden attributes and wrappers of the first. */
+  /** Creates a block for a sent line. If split from another, it inherits the hidden attributes and wrappers. */
   #newBlock(line: Line): Omit<Draft, 'sources'> {
     const versions = this.#versions
     const storedAt = (unit: number): number => versions.shownInCurrent(versions.sentInShown(unit))
@@ -169,7 +169,7 @@ class Builder {
     return { type, attrs, inside, runs: [], unchanged: undefined, isNew: false }
   }
 
-  /** The runs of `shown` and `sent` for a unit of `current`. */
+  /** Returns the runs of `shown` and `sent` that correspond to an index in `current`. */
   #runsFor(unit: number): [Run | undefined, Run | undefined] {
     const { shown, sent } = this.#versions
     const kept = this.#edits.kept[unit] ?? NONE
@@ -199,25 +199,25 @@ class Builder {
     if (!isSame || this.#open?.unchanged !== current.lineAt(unit)) this.#touch()
   }
 
-  /** Text whose marker others have deleted would go into a leaf that is inserted before it, so it gets a block again. */
+  /** Starts a new block after an inserted leaf, which must not receive text whose marker others have deleted. */
   #leaveLeaf(unit: number): void {
     if (this.#leaf === undefined || this.#open !== this.#leaf) return
     this.#begin({ ...this.#storedBlock(this.#versions.current.lineAt(Math.max(0, unit))), unchanged: undefined })
   }
 
-  /** Consecutive units of the same runs share their marks, and so become one run. */
+  /** Memoizes the last marks, so that consecutive characters share one object and merge into one run. */
   #remembered(key: readonly unknown[], compute: () => Marks): Marks {
     if (!this.#last?.key.every((part, i) => part === key[i])) this.#last = { key, marks: compute() }
     return this.#last.marks
   }
 
-  /** The marks of a unit of `current` as the author has them: a format may spell an address differently. */
+  /** Returns a current character's marks in the author's format, which may encode a URL differently. */
   #writtenMarks(unit: number): Marks {
     const run = this.#runsFor(unit)[1] ?? this.#versions.shown.runAt(this.#versions.currentInShown(unit))
     return run?.marks ?? {}
   }
 
-  /** New text has the hidden marks of the text that it replaces, or that it stands within. */
+  /** Returns the marks for inserted text, including the hidden marks of the replaced or surrounding text. */
   #marksAfter(anchor: number, sent: Marks): Marks {
     const [before, after] = [this.#mergedMarks(anchor), this.#mergedMarks(anchor + 1)]
     const replaces = this.#edits.deleted.has(anchor + 1)

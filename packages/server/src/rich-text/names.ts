@@ -1,4 +1,4 @@
-/** Recognises the editor of a text by the names of its nodes and marks. */
+/** Detects which editor wrote a text from the names of its nodes and marks. */
 import type { Block } from '@joinery/core'
 
 export const NAMES = ['basic', 'tiptap', 'milkdown', 'blocknote'] as const
@@ -8,7 +8,7 @@ const TIPTAP = /^(?:bold|italic|(?:bullet|ordered|task)List|codeBlock|hardBreak|
 const BASIC = /^(?:em|code|strike|hard_break|horizontal_rule|task_list)$/
 const MILKDOWN = /^(?:emphasis|inlineCode|strike_through|hardbreak|hr|table_header_row|footnote_definition)$/
 
-/** @param requested ignored for BlockNote, whose structure no other names describe. */
+/** Returns the node naming scheme to use. `requested` is ignored for BlockNote, which has its own structure. */
 export function namesOf(blocks: readonly Block[], requested: Names | undefined): Names {
   const used = blocks.flatMap(({ type, inside, runs }) => [
     type,

@@ -11,9 +11,9 @@ type Path = readonly Wrapper[]
 const isGroup = (wrapper: Wrapper | undefined): boolean => wrapper?.type === 'blockGroup'
 const ownContainer = (path: Path): unknown => path.findLast(({ type }) => type === 'blockContainer')?.ref
 
-/** Gives every block a container, and keeps children directly behind their parent. */
+/** Gives every block a container, and keeps children directly after their parent. */
 export function withValidNesting(blocks: readonly MergedBlock[], stored: readonly Block[]): MergedBlock[] {
-  // The containers of deleted blocks that concurrent edits have given children.
+  // Collect the containers of deleted blocks that gained children through concurrent edits.
   const vacant = new Set(stored.flatMap(({ inside }) => inside.map(({ ref }) => ref)))
   for (const { inside } of [...stored, ...blocks]) vacant.delete(ownContainer(inside))
   const ids = new Set<unknown>()
@@ -31,7 +31,7 @@ export function withValidNesting(blocks: readonly MergedBlock[], stored: readonl
   })
 }
 
-/** Replaces the container of a block if an earlier one has its id. Adds the id to `ids`. */
+/** Gives a block a new container if its id duplicates an earlier one. Otherwise adds the id to `ids`. */
 function withUniqueId(path: Path, before: Path, ids: Set<unknown>): Path {
   const own = path.at(-1)
   if (own?.type !== 'blockContainer' || !own.attrs?.id || own.ref === before.at(-1)?.ref) return path
@@ -40,14 +40,14 @@ function withUniqueId(path: Path, before: Path, ids: Set<unknown>): Path {
   return path
 }
 
-/** A new block that precedes a child becomes its sibling. */
+/** Indents a new block that is inserted before a nested block, making the two siblings. */
 function indented(path: Path, before: Path, after: Path): Path {
   const depth = after.slice(0, sharedDepth(before, after) + 1).findLastIndex(isGroup) + 1
   const own = sharedDepth(path, after)
   return own < depth && isGroup(path[own - 1]) ? [...after.slice(0, depth), ...path.slice(own)] : path
 }
 
-/** A block leaves each parent that it no longer follows. */
+/** Outdents a block from each parent that no longer precedes it. */
 function outdented(path: Path, before: Path, vacant: ReadonlySet<unknown>): Path {
   const depth = path.findIndex(
     ({ type, ref }, i) =>

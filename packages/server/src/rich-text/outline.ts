@@ -1,4 +1,4 @@
-/** The lines of a text as a tree: containers with their blocks, and sections with what stands under their headings. */
+/** Arranges the lines of a text as a tree of containers and of sections, each a heading with its content. */
 import type { Wrapper } from '@joinery/core'
 import { keyOf } from './align.ts'
 import { addressOf, isBlank, kindOfWrapper } from './block-kinds.ts'
@@ -13,7 +13,7 @@ export interface Part extends Sibling {
 
 export const LINE = 'line'
 
-/** Gives equal texts the same short name, so that a key does not grow with the depth of its part. */
+/** Returns a function that interns strings as short ids, so that keys do not grow with nesting depth. */
 export function shortNames(): (text: string) => string {
   const names = new Map<string, string>()
   return (text) => {
@@ -22,7 +22,7 @@ export function shortNames(): (text: string) => string {
   }
 }
 
-/** @param nameOf the same for the texts that are compared. */
+/** Builds the outline of a text. Texts that will be compared must share one `nameOf` function. */
 export function outlineOf(flat: FlatText, nameOf: (text: string) => string): Part {
   const leaf = (line: Line): Part => {
     const key = nameOf(keyOf(flat, line))
@@ -46,7 +46,7 @@ export function outlineOf(flat: FlatText, nameOf: (text: string) => string): Par
   return branch('text', partsOf(flat.lines, 0))
 }
 
-/** Neighbours in one container of some depth, and lines without one by themselves. */
+/** Groups consecutive lines by their container at `depth`. A line without one forms its own group. */
 function groupsOf(lines: readonly Line[], depth: number): Line[][] {
   const groups: Line[][] = []
   let open: Wrapper | undefined
@@ -88,7 +88,7 @@ function inSections(parts: readonly Part[], branch: (kind: string, children: Par
   return top
 }
 
-/** The words and images of some lines. The beginning of a word counts, too, as it outlasts most corrections. */
+/** Returns the words and image URLs in the lines, plus word prefixes, which survive most corrections. */
 export function wordsIn(lines: readonly Line[]): string[] {
   return lines.flatMap(({ block }) => {
     const sources = [block, ...block.runs.flatMap(({ embed }) => embed ?? [])].flatMap((head) => addressOf(head) ?? [])

@@ -1,4 +1,4 @@
-/** Reads a rich text of a document in a format. */
+/** Reads a rich text field as Markdown, HTML or ProseMirror JSON. */
 import { type Container, type Doc, type JsonValue, Rga, Struct } from '@joinery/core'
 import { childOf } from '@joinery/core/internal'
 import { ServerError } from '../errors.ts'
@@ -8,7 +8,7 @@ import { mayBeRichText } from './stored.ts'
 
 type RichTextQuery = NonNullable<GetOptions['richText']>
 
-/** A field that was never written is an empty text. Throws `POSITION_INVALID`, `TYPE_MISMATCH`. */
+/** Renders the text at `path`; an unwritten field is empty. Throws `POSITION_INVALID` or `TYPE_MISMATCH`. */
 export function richTextIn(doc: Doc, { path, format }: RichTextQuery, converters: Converters): JsonValue {
   let at: Container | undefined = doc.find([])
   for (const [i, step] of path.entries()) {

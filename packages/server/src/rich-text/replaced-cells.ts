@@ -1,16 +1,16 @@
-/** A table, row or column with other words counts as a new one, but keeps the types and attributes of its place. */
+/** A fully rewritten table, row or column counts as new, but inherits the types and attributes of the old one. */
 import type { Wrapper } from '@joinery/core'
 import { kindOfWrapper } from './block-kinds.ts'
 import type { FlatText } from './flat-text.ts'
 import { placeOf } from './grids.ts'
 import { byPlace } from './siblings.ts'
 
-/** A table, followed by each row with its cells. */
+/** The wrappers of one table in document order: the table, then each row followed by its cells. */
 type Parts = readonly Wrapper[]
 
 /**
- * Each deleted cell, row or table with the new one in its place, in tables that keep their shape.
- * @param origins the wrapper of `shown` for each of `sent` that has one, by `ref`.
+ * Pairs each deleted cell, row or table with its replacement, in tables whose shape is unchanged.
+ * @param origins maps the `ref` of a wrapper in `sent` to its counterpart in `shown`.
  */
 export function replacedParts(
   shown: FlatText,

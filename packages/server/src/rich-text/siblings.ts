@@ -1,27 +1,27 @@
-/** Finds which children of one container became which of another: the rows of a table, say, or the items of a list. */
+/** Matches the children of two versions of a container, such as table rows or list items. */
 import { unmoved } from '@joinery/core/internal'
 import { commonPairs, gapsOf, type Pair, uniqueKeys } from './common-pairs.ts'
 
 export interface Sibling {
   readonly kind: string
-  /** Its whole content. */
+  /** A key that represents the sibling's entire content. */
   readonly key: string
-  /** What it goes by, such as the heading of a section; undefined if that is blank. */
+  /** An identifying label, such as a section's heading; undefined if blank. */
   readonly label: string | undefined
-  /** What it may still have after an edit, such as its words. */
+  /** Returns features that are likely to survive an edit, such as words. */
   readonly clues: () => readonly string[]
 }
 
-/** Finds pairs in two lists. */
+/** A strategy that matches the items of two lists and returns their index pairs. */
 type Pairing<T> = (a: readonly T[], b: readonly T[]) => Pair[]
 
-/** The pairs that stand in the same order on both sides. */
+/** Returns the largest subset of pairs that have the same order on both sides. */
 export function inOrder(pairs: readonly Pair[]): Pair[] {
   const sorted = pairs.toSorted((one, other) => one[1] - other[1])
   return unmoved(sorted.map(([from]) => ({ from }))).map((at) => sorted[at] as Pair)
 }
 
-/** Pairs what has a name that occurs once on each side, wherever it stands. */
+/** Matches items whose name occurs exactly once on each side, regardless of position. */
 export function byName<T>(nameOf: (item: T) => string | undefined): Pairing<T> {
   return (a, b) => {
     const [inA, inB] = [a, b].map((items) => uniqueKeys(items.map((item) => nameOf(item) ?? '')))
@@ -32,7 +32,7 @@ export function byName<T>(nameOf: (item: T) => string | undefined): Pairing<T> {
   }
 }
 
-/** The pairs of two lists so far. */
+/** Accumulates the matches between two lists. */
 export class Pairs<T extends Sibling> {
   readonly all: Pair[] = []
   readonly #a: readonly T[]
@@ -45,7 +45,7 @@ export class Pairs<T extends Sibling> {
     this.#b = b
   }
 
-  /** Leaves out pairs of which one side is taken. */
+  /** Adds pairs, skipping any whose items are already matched. */
   add(pairs: readonly Pair[]): this {
     for (const [i, k] of pairs) {
       if (this.#takenA.has(i) || this.#takenB.has(k)) continue
@@ -56,7 +56,7 @@ export class Pairs<T extends Sibling> {
     return this
   }
 
-  /** The indices that are left between each two pairs that stay in order. */
+  /** Returns the unmatched indices between consecutive in-order pairs. */
   gaps(): { readonly a: number[]; readonly b: number[] }[] {
     return Array.from(gapsOf([...this.#a.keys()], [...this.#b.keys()], inOrder(this.all)), ({ a, b }) => ({
       a: a.filter((i) => !this.#takenA.has(i)),
@@ -77,9 +77,9 @@ export class Pairs<T extends Sibling> {
   }
 
   /**
-   * Pairs the rest, the strongest evidence first. Only what is unique can have moved: equal siblings, and edited ones
-   * without a label, are known by their place between the others.
-   * @param canDiffer whether a sibling may be paired with one that has other content.
+   * Matches the remaining siblings, strongest evidence first. Only unique siblings are detected as moved. Duplicates
+   * and edited siblings without a label are matched by their position between other matches.
+   * @param canDiffer whether a sibling may be matched with one that has different content.
    */
   complete(canDiffer: (sibling: T) => boolean = () => true): this {
     const cluesOf = (sibling: T): ReadonlySet<string> | undefined =>
@@ -93,12 +93,12 @@ export class Pairs<T extends Sibling> {
   }
 }
 
-/** Pairs lists of the same length place by place. */
+/** Matches two lists index by index, if they have the same length. */
 export function byPlace<T>(a: readonly T[], b: readonly T[], fits: (one: T, other: T) => boolean = () => true): Pair[] {
   return a.length === b.length ? a.flatMap((one, i): Pair[] => (fits(one, b[i] as T) ? [[i, i]] : [])) : []
 }
 
-/** Filling in some of several equal siblings shifts none of them. */
+/** Matches identical siblings, preferably by position, so that editing one duplicate does not shift the rest. */
 function equalOnes(a: readonly Sibling[], b: readonly Sibling[]): Pair[] {
   const [keysA, keysB] = [a.map(({ key }) => key), b.map(({ key }) => key)]
   const [common, placed] = [commonPairs(keysA, keysB), byPlace(keysA, keysB, (one, other) => one === other)]
@@ -113,7 +113,7 @@ function mayBe(one: Clues, other: Clues): boolean {
   return one.size === 0 || other.size === 0 || [...one].some((clue) => other.has(clue))
 }
 
-/** Pairs those that share the most clues which no other has. */
+/** Matches the siblings that share the most unique clues, such as words found in no other sibling. */
 function byOwnClues(a: readonly Clues[], b: readonly Clues[]): Pair[] {
   const owned = (all: readonly Clues[]) => all.flatMap((clues, at) => Array.from(clues ?? [], (clue) => ({ clue, at })))
   const [inA, inB] = [owned(a), owned(b)]

@@ -1,4 +1,4 @@
-/** Rich text in a document without a schema: a record with a text, and with formats and containers if it has any. */
+/** Recognizes rich text without a schema: a record with `text` and optional `formats` and `containers` fields. */
 import {
   type Block,
   type Container,
@@ -17,7 +17,7 @@ import { TEXT_BLOCKS } from './block-kinds.ts'
 
 const PARTS: Readonly<Record<string, number>> = { text: tags.text, formats: tags.ormap, containers: tags.ormap }
 
-/** Also true for an empty record, and for one with only a text named `text`: so is a rich text without formatting. */
+/** Whether a struct could be rich text. An empty or `text`-only record qualifies, as unformatted rich text. */
 export function mayBeRichText(container: Container | undefined): container is Struct {
   if (!(container instanceof Struct)) return false
   if (!fieldsOf(container).every(([name, field]) => PARTS[name] === tagOf(field))) return false
@@ -25,7 +25,7 @@ export function mayBeRichText(container: Container | undefined): container is St
   return formats === undefined || hasFormat(formats)
 }
 
-/** The key at which each map last had a format. Every keystroke asks, and listing the keys takes linear time. */
+/** Caches one format key per map, because the check runs on every keystroke and listing keys is O(n). */
 const formatKeys = new WeakMap<OrMap, string | undefined>()
 
 function hasFormat(map: OrMap): boolean {
@@ -43,20 +43,20 @@ function formatsOf(record: Struct): OrMap | undefined {
   return formats instanceof OrMap && formats.size > 0 ? formats : undefined
 }
 
-/** A format is `[name, value, begin, end]`. That tells rich text from a record whose fields have the same names. */
+/** Detects a format, `[name, value, begin, end]`, to tell rich text from records with the same field names. */
 function isFormat(value: JsonValue | undefined): boolean {
   return isArray(value) && typeof value[0] === 'string' && typeof value[2] === 'string' && /^(?:$|[<>])/.test(value[2])
 }
 
-/** Whether a value is what GET shows for a rich text with formatting. */
+/** Whether a value is the stored form of a formatted rich text, as returned by GET. */
 export function isStoredForm(value: JsonValue): boolean {
   if (!isObject(value) || !Object.keys(value).every((name) => Object.hasOwn(PARTS, name))) return false
   return isObject(value.formats) && Object.values(value.formats).some(isFormat)
 }
 
 /**
- * Its positions are the indices of the stored text.
- * @param written the blocks that it is going to get, whose overlapping marks must not grow with typing.
+ * Returns a rich text view of a struct, in which positions are indices into the stored text.
+ * @param written the blocks about to be written. Their overlapping marks must not expand when users type.
  */
 export function richTextOf(container: Struct, written: readonly Block[] = []): RichText {
   const marks = Object.fromEntries(overlappingIn(written).map((type) => [type, 'overlaps' as const]))
@@ -69,7 +69,7 @@ export function overlappingIn(blocks: readonly Block[]): string[] {
   return names.filter((name) => name.includes('/')).map((name) => name.slice(0, name.indexOf('/')))
 }
 
-/** The types of the marks that a node has with several sets of attributes. */
+/** Returns the mark types that occur more than once on a node, with different attributes. */
 function repeatedIn({ marks = [], content = [] }: RichNode): string[] {
   const last = new Map(marks.map(({ type, attrs }) => [type, attrs ?? {}]))
   const repeated = marks.filter(({ type, attrs = {} }) => !isSameJson(last.get(type), attrs))
@@ -77,12 +77,12 @@ function repeatedIn({ marks = [], content = [] }: RichNode): string[] {
 }
 
 const INLINE = ['hard_break', 'hardBreak', 'image', 'mention', 'emoji']
-/** An image directly in one of these is a block. */
+/** Node types that contain blocks, so an image directly inside one is a block. */
 const WRAPPER = /^(?:blockquote|blockContainer|(?:list|task)_?item|table_?(?:cell|header))$/i
 
 /**
- * The blocks of a tree of nodes. Which nodes stand within text, and which marks overlap, is in the schema of the
- * application; here it follows from the tree, and from the blocks that a stored text has.
+ * Flattens a node tree into blocks. Without the application's schema, inline nodes and overlapping marks are inferred
+ * from the tree and from the stored blocks.
  */
 export function blocksOf(nodes: readonly RichNode[], stored: readonly Block[]): Block[] {
   const runs = stored.flatMap((block) => block.runs)

@@ -1,4 +1,4 @@
-/** Finds which cells of one table became which of another: those whose row and column both did. */
+/** Matches the cells of two versions of a table. Cells match if both their rows and their columns match. */
 import type { Pair } from './common-pairs.ts'
 import { type Part, wordsIn } from './outline.ts'
 import { byName, byPlace, inOrder, Pairs, type Sibling } from './siblings.ts'
@@ -35,7 +35,7 @@ export function pairCells(from: Part, to: Part): (readonly [Part, Part])[] {
 const pairGroups = (a: readonly Group[], b: readonly Group[]): Pairs<Group> =>
   new Pairs(a, b).complete().inGaps((old, groups) => byPlace(old, groups, isContinued))
 
-/** Whether cells have changed only at the end of their text. That leaves no clue in a number or a short word. */
+/** Whether cells changed only at the end of their text. Word matching misses that in numbers and short words. */
 function isContinued({ cells: old }: Group, { cells }: Group): boolean {
   const fits = (one: Part, other: Part): boolean =>
     one.key === other.key || beginsWith(one, other) || beginsWith(other, one)
@@ -46,7 +46,7 @@ const textOf = ({ lines }: Part): string => lines.flatMap(({ block }) => block.r
 const beginsWith = (cell: Part, start: Part): boolean => textOf(start) !== '' && textOf(cell).startsWith(textOf(start))
 
 const cellsOf = (row: Part): Cells => (row.children.length > 0 ? row.children : [row])
-/** Where cells are merged, the place of a cell in its row does not say its column. */
+/** Whether all rows have the same length. With merged cells, a cell's index does not determine its column. */
 const isRegular = (grid: Grid): boolean => grid.every((row) => row.length === grid[0]?.length)
 const columnsOf = (grid: Grid): Grid => (grid[0] ?? []).map((_, x) => grid.map((row) => row[x] as Part))
 const keyOf = (cells: Cells): string => cells.map(({ key }) => key).join()
@@ -81,11 +81,11 @@ function pairRows(a: Grid, b: Grid): Pair[] {
       }),
     ),
   ) as [Group[], Group[]]
-  // The head stays the head, whatever it says.
+  // Match the header rows even if their content differs.
   return pairGroups(old, rows).add([[0, 0]]).all
 }
 
-/** Of the columns that have no value twice, the one in which the most values stay; -1 if there is none. */
+/** Returns the duplicate-free column with the most unchanged values, to identify rows by; -1 if there is none. */
 function namingColumn(a: Grid, b: Grid): number {
   if (!isRegular([...a, ...b])) return -1
   const [old, columns] = [columnsOf(a.slice(1)), columnsOf(b.slice(1))]
@@ -98,7 +98,7 @@ function namingColumn(a: Grid, b: Grid): number {
   return scores.reduce((best, score, x) => (score > (scores[best] ?? 0) ? x : best), -1)
 }
 
-/** Row numbers are no names: they stay in place when the rows are sorted. */
+/** Whether a column's values identify its rows. Row numbers do not, as they stay in place when rows are sorted. */
 function areNames(cells: Cells): boolean {
   const labels = new Set(cells.flatMap(({ label }) => label ?? []))
   return labels.size === cells.length && !cells.every((cell, y) => wordsOf([cell]).join() === `${y + 1}`)

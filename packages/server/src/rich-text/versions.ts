@@ -1,4 +1,4 @@
-/** The four texts of a merge, and which of their units are the same. */
+/** The four versions of a text in a merge, and the mappings between their character indices. */
 
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { arrangedView } from '@joinery/core/internal'
@@ -10,19 +10,19 @@ import { FlatText, type Line, NONE } from './flat-text.ts'
 import { idsOf } from './identified.ts'
 
 export class Versions {
-  /** What the document had when the author read it. */
+  /** The stored text at the time the author read it. */
   readonly base: FlatText<PlacedBlock>
-  /** What the author got of that: the part that the format can express. */
+  /** The text that the author received: the part of `base` that the format can express. */
   readonly shown: FlatText
-  /** What the author sent. */
+  /** The text that the author sent. */
   readonly sent: FlatText
-  /** What the document has now. */
+  /** The stored text now, including concurrent edits. */
   readonly current: FlatText<PlacedBlock>
   readonly #edit: Alignment
   readonly #shownInBase: Int32Array
   readonly #baseInCurrent: Int32Array
   readonly #currentInShown: Int32Array
-  /** The markers of `current` that `base` has, too. */
+  /** The indices of the block markers in `current` that also exist in `base`. */
   readonly #old: ReadonlySet<number>
 
   /** @param base undefined if the text did not exist when the author read the document. */
@@ -49,7 +49,7 @@ export class Versions {
     }
   }
 
-  /** Whether `base` has something that the format left out just before a unit of `shown`. */
+  /** Whether the format omitted content of `base` just before this index of `shown`. */
   isAfterHidden(unit: number): boolean {
     return this.shownInBase(unit) > this.shownInBase(unit - 1) + 1
   }
@@ -59,7 +59,7 @@ export class Versions {
     return this.#edit.moved.has(line)
   }
 
-  /** Whether others have added a line of `current` since. */
+  /** Whether a line of `current` was added after the author read the text. */
   isAdded(line: Line): boolean {
     return !this.#old.has(line.start)
   }
@@ -85,7 +85,7 @@ export class Versions {
   }
 }
 
-/** The blocks as the author read them. An empty cell that is not stored is at -1. */
+/** Returns the blocks as the author read them. Empty cells that are not stored have position -1. */
 function shownBlocks(text: RichText): PlacedBlock[] {
   const view = arrangedView(text)
   return view.slice(0, view.versions.length).map((block) => ({ from: -1, to: -1, ...block }))
@@ -96,7 +96,7 @@ function matchIds(before: readonly string[], after: readonly string[]): Int32Arr
   return Int32Array.from(before, (id) => units.get(id) ?? NONE)
 }
 
-/** Matches the markers of lines that have no text left with those of their successors, and no others with these. */
+/** Rematches the markers of emptied cells to the cells now in their positions, dropping competing matches. */
 function keepPlaces(matched: Int32Array, successors: ReadonlyMap<Line, Line | undefined>): void {
   const taken = new Set(Array.from(successors.values(), (line) => line?.start))
   for (const [unit, match] of matched.entries()) if (taken.has(match)) matched[unit] = NONE

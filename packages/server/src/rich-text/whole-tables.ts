@@ -23,7 +23,7 @@ interface Member extends Place {
 /** The grids to merge, by table. Other tables stay as they are. */
 export type TableGrids = ReadonlyMap<unknown, Sides<Grid>>
 
-/** The grids of the tables that a request keeps and whose cells others have changed. */
+/** Returns the grids of the tables that the request keeps and whose structure was changed concurrently. */
 export function changedGrids(versions: Versions, wrappers: Wrappers): TableGrids {
   const sents = gridsOf(versions.sent.lines.map(({ block }) => wrappers.stored(block.inside)))
   const currents = gridsIn(versions.current)
@@ -45,7 +45,7 @@ export function withWholeTables(blocks: readonly MergedBlock[], tables: TableGri
     const grids = tables.get(table)
     if (grids === undefined) continue
     const [, sent] = grids
-    // The table stands where the author has put it.
+    // Place the table where the author put it.
     const first = own.find(({ row, cell }) => sent.get(row)?.has(cell.ref)) ?? (own[0] as Member)
     for (const { block } of own) replaced.set(block, [])
     const moved = own.map((member) => inTableOf(first, member))
@@ -54,7 +54,7 @@ export function withWholeTables(blocks: readonly MergedBlock[], tables: TableGri
   return blocks.flatMap((block) => replaced.get(block) ?? block)
 }
 
-/** Gives a member the wrappers that another has around the table. */
+/** Returns `member` with the wrappers outside its table replaced by those of the first argument. */
 function inTableOf({ block: { inside: path }, depth }: Member, member: Member): Member {
   const { block } = member
   if (depth === member.depth && path.slice(0, depth).every(({ ref }, i) => ref === block.inside[i]?.ref)) return member
@@ -62,7 +62,7 @@ function inTableOf({ block: { inside: path }, depth }: Member, member: Member): 
   return { ...member, depth, block: { ...block, inside, unchanged: undefined } }
 }
 
-/** Where a new row meets a new column, there is an empty cell. What is left of deleted ones follows the table. */
+/** Orders blocks by row and column, filling gaps with empty cells. Text of deleted cells goes after the table. */
 function arrange(members: readonly Member[], layout: Layout): MergedBlock[] {
   const rows = groupBy(members, ({ row }) => row)
   const placed = new Set<MergedBlock>()
@@ -80,7 +80,7 @@ function arrange(members: readonly Member[], layout: Layout): MergedBlock[] {
   return [...blocks, ...members.flatMap(({ block }) => (placed.has(block) ? [] : outOfTable(block)))]
 }
 
-/** Both sides can have another cell in one place. */
+/** Combines blocks into one cell, because the two sides may have different cells at the same position. */
 function asOneCell(members: readonly Member[]): MergedBlock[] {
   const { cell } = members[0] as Member
   return members.map(({ block, depth, cell: own }) =>

@@ -1,4 +1,4 @@
-/** Merges the lists, quotes and tables around blocks. Those that the author did not get to see stay around them. */
+/** Merges wrappers: the lists, quotes and tables around blocks. Wrappers hidden from the author are preserved. */
 import type { Wrapper } from '@joinery/core'
 import { mergeHead } from './attributes.ts'
 import { type FlatText, type Line, NONE } from './flat-text.ts'
@@ -8,18 +8,18 @@ import type { Versions } from './versions.ts'
 type Path = readonly Wrapper[]
 
 export class Wrappers {
-  /** The wrapper of `shown` for each of `sent`, by `ref`. */
+  /** Maps the `ref` of each wrapper in `sent` to its counterpart in `shown`. */
   readonly #shown: Map<unknown, Wrapper>
   /**
-   * The stored wrapper, with the author's changes, for each of `sent` that has one, and for its own `ref`. A new part
-   * of a table has a copy of the one that it replaces.
+   * Stored wrappers with the author's changes applied, keyed by the `ref` in `sent` and, if changed, the stored `ref`.
+   * A new table, row or cell maps to a copy of the wrapper that it replaces.
    */
   readonly #merged = new Map<unknown, Wrapper>()
   /** The ids of stored wrappers that the author saw. */
   readonly #visible: Set<unknown>
-  /** Each stored wrapper with those around it. */
+  /** Maps the `ref` of each stored wrapper to its path from the root. */
   readonly #paths = new Map<unknown, Path>()
-  /** By the `ref` of a wrapper, the `ref` that it has within each other one. */
+  /** Maps a wrapper's `ref`, then a parent's `ref`, to the `ref` to use under that parent. */
   readonly #places = new Map<unknown, Map<unknown, unknown>>()
 
   constructor(versions: Versions) {
@@ -44,27 +44,27 @@ export class Wrappers {
     }
   }
 
-  /** The wrappers of a stored block that stays in them. Returns `current` itself if none has changed. */
+  /** Applies the author's wrapper changes to an unmoved block's path. Returns `current` if there are none. */
   kept(current: Path): Path {
     return current.some(({ ref }) => this.#merged.has(ref)) ? this.stored(current) : current
   }
 
-  /** The wrappers of a stored block that the author saw. */
+  /** Returns the merged wrappers of a stored block that the author saw. */
   edited(shown: Path, sent: Path, current: Path): Path {
     const isSame =
       sent.length === shown.length && sent.every(({ ref }, i) => this.#shown.get(ref)?.ref === shown[i]?.ref)
     return isSame ? this.kept(current) : this.#withHidden(this.stored(sent), [current])
   }
 
-  /** The wrappers of a new block between two others. */
+  /** Returns the wrappers for a new block, given the paths of its two neighbors. */
   added(sent: Path, before: Path, after: Path): Path {
     const shared = before.filter(({ ref }, depth) => ref === after[depth]?.ref)
     return this.#withHidden(this.stored(sent), [shared])
   }
 
   /**
-   * A wrapper stands in one place. Where a block that others have kept alive still has it in another, that block gets
-   * a copy. Returns the path itself otherwise. Call it for all blocks in order.
+   * Ensures that each wrapper has one parent, by copying it if concurrent edits left it under a second one. Returns
+   * `path` itself if no copy is needed. Must be called for all blocks in order.
    */
   placed(path: Path): Path {
     let parent: unknown
@@ -79,12 +79,12 @@ export class Wrappers {
     return placed.every((wrapper, depth) => wrapper === path[depth]) ? path : placed
   }
 
-  /** The stored wrappers for those of `sent` that have one. */
+  /** Replaces each wrapper in a path with its merged stored counterpart, if it has one. */
   stored(path: Path): Path {
     return path.map((wrapper) => this.#merged.get(wrapper.ref) ?? wrapper)
   }
 
-  /** Adds hidden wrappers as the path has them that has the most in common. */
+  /** Adds the wrappers that were hidden from the author, taken from the best-matching stored path. */
   #withHidden(path: Path, models: readonly Path[]): Path {
     const known = path.flatMap(({ ref }) => (this.#paths.has(ref) ? [this.#paths.get(ref) as Path] : []))
     return [...models, ...known]
@@ -104,7 +104,7 @@ export class Wrappers {
   }
 }
 
-/** The wrapper of an earlier text for each of a later one, by the blocks that both have. */
+/** Maps each wrapper of a later text to its counterpart in an earlier one, using the blocks they share. */
 function matchWrappers(later: FlatText, earlier: FlatText, originOf: (unit: number) => number): Map<unknown, Wrapper> {
   const matched = new Map<unknown, Wrapper>()
   const taken = new Set<unknown>()

@@ -1,6 +1,6 @@
 /**
- * Writes merged blocks by the lines that they come from. Comparing their texts again, as `RichText.replace` does by
- * itself, would confuse equal and empty blocks.
+ * Writes merged blocks using their known source lines. Letting `RichText.replace` diff the texts again would confuse
+ * identical and empty blocks.
  */
 import type { Block, PlacedBlock, RichText } from '@joinery/core'
 import { type BlockGap, type PlannedWrite, unitsOf, unmoved } from '@joinery/core/internal'
@@ -10,12 +10,12 @@ import type { MergedBlock } from './merged-blocks.ts'
 
 type Lines = readonly Line<PlacedBlock>[]
 
-/** Each move is stored as a format, and takes longer the more of them a text has. */
+/** The maximum lines moved per write. Each move is stored as a format, and makes later moves slower. */
 const MOVES_MAX = 1_000
 const PASSES_MAX = 8
 const ATTEMPTS_MAX = 3
 
-/** The lines that blocks come from, in the order of the blocks, and those of them that need not move. */
+/** Returns the blocks' source lines in block order, and the subset that does not need to move. */
 function sourcesOf(blocks: readonly MergedBlock[]): { readonly all: Line[]; readonly staying: Set<Line | undefined> } {
   const all = [...new Set(blocks.flatMap(({ sources }) => sources))]
   return { all, staying: new Set(unmoved(all.map(({ index }) => ({ from: index }))).map((at) => all[at])) }
@@ -29,8 +29,8 @@ export function withFewMoves(blocks: readonly MergedBlock[]): readonly MergedBlo
 }
 
 /**
- * Makes the lines of the target what the blocks say.
- * @param type edits within the lines, once these are in their new order.
+ * Edits `target` so that its content equals `blocks`.
+ * @param type applies the edits within lines, after the lines have been reordered.
  */
 export function rewrite(
   target: RichText,
@@ -41,15 +41,15 @@ export function rewrite(
   if (blocks.length === lines.length && blocks.every(({ unchanged }, i) => unchanged === lines[i])) return
   const order = moveLines(target, lines, blocks)
   type?.(order)
-  // An empty text has no block to keep, and one that others had kept alive goes with the last of its text.
+  // Fall back to `replace` if the text is empty, or a deleted block vanished along with the last of its text.
   if (target.length > 0 && target.versions.length === lines.length) writeBlocks(target, order, blocks)
   else target.replace(0, target.versions.length, blocks)
   settle(target, blocks)
 }
 
 /**
- * Next to a first block that was moved, `replace` can leave a block in another place. Writing the blocks again puts it
- * right. If it does not, the change fails rather than store a text that nobody sent.
+ * Verifies the result and retries the write, because `replace` can misplace a block next to a moved first block. Throws
+ * if the result still differs, rather than storing a text that nobody sent.
  */
 function settle(target: RichText, blocks: readonly Block[]): void {
   const wanted = outlineOf(blocks)
@@ -59,7 +59,7 @@ function settle(target: RichText, blocks: readonly Block[]): void {
   }
 }
 
-/** The types and texts of blocks, and the wrappers that each begins. */
+/** Serializes the type, text and newly opened wrappers of each block, for comparison. */
 function outlineOf(blocks: readonly Block[]): string {
   const outline = blocks.map(({ type, inside, runs }, i) => [
     type,
@@ -69,16 +69,16 @@ function outlineOf(blocks: readonly Block[]): string {
   return JSON.stringify(outline)
 }
 
-/** Moves the lines that stay into the order of the blocks. Returns all lines in their new order. */
+/** Reorders the surviving lines to match the blocks. Returns all lines in their new order. */
 function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): Lines {
   const { all, staying } = sourcesOf(blocks)
   let [order, placed] = [lines, staying]
-  // Any write gives a marker to text that was typed in a deleted block, which then no longer shows beside a moved one.
+  // Any write gives text typed in a deleted block a marker, which can reorder it. So do an empty write first.
   if (lines.some(({ block }, i) => block.from === lines[i - 1]?.block.to)) {
     order = move(target, order, [], placed)
     if (order.some((line, i) => line !== lines[i])) placed = inPlace(order, all)
   }
-  // Lines that were added to a moved one share its place, and nothing goes between them until they move, too.
+  // Repeat, because lines added after a moved line share its position until they are moved themselves.
   for (let attempt = 0; placed.size < all.length && attempt < PASSES_MAX; attempt += 1) {
     order = move(target, order, all, placed)
     placed = inPlace(order, all)
@@ -86,7 +86,7 @@ function moveLines(target: RichText, lines: Lines, blocks: readonly MergedBlock[
   return order
 }
 
-/** The wanted lines that follow all those before them. */
+/** Returns the lines of `wanted` that already come after all of their predecessors. */
 function inPlace(lines: Lines, wanted: readonly Line[]): Set<Line | undefined> {
   const places = new Map<Line, number>(lines.map((line, place) => [line, place]))
   let last = -1
@@ -98,7 +98,7 @@ function inPlace(lines: Lines, wanted: readonly Line[]): Set<Line | undefined> {
   )
 }
 
-/** Puts each line that does not stay behind the one before it in `wanted`. Returns the order that results. */
+/** Moves each line that is not in `staying` after its predecessor in `wanted`. Returns the resulting order. */
 function move(target: RichText, lines: Lines, wanted: readonly Line[], staying: ReadonlySet<Line | undefined>): Lines {
   const places = new Map<Line, number>(lines.map((line, place) => [line, place]))
   const behind = new Map<number, number[]>()
@@ -117,9 +117,9 @@ function move(target: RichText, lines: Lines, wanted: readonly Line[], staying: 
 }
 
 /**
- * Inserts, deletes, splits, joins and formats blocks. What others type at the end of a cell at the same time can land
- * behind the blocks that are inserted there. So these end with a deleted line, which keeps it out of their last cell.
- * @param lines those of the target, in its order.
+ * Inserts, deletes, splits, joins and formats blocks. Text typed concurrently at the end of a cell can end up after
+ * blocks inserted there, so a deleted line is appended to them to keep that text out of their last cell.
+ * @param lines the target's lines, in their current order.
  */
 function writeBlocks(target: RichText, lines: Lines, blocks: readonly MergedBlock[]): void {
   const padded: MergedBlock[] = []
@@ -156,7 +156,7 @@ function gapsOf(target: RichText, lines: Lines, blocks: readonly MergedBlock[]):
     ...stretches,
     { first: lines.length, end: lines.length, from: blocks.length, to: blocks.length },
   ]) {
-    // The first line has no marker before which blocks could go.
+    // Blocks cannot be inserted before the first line, because it has no marker.
     const at = line === 0 && stretch.first > 0 ? 1 : line
     if (block < stretch.from) gaps.push({ first: at, end: at, wanted: wanted.slice(block, stretch.from) })
     for (; line < stretch.first; line += 1) {
@@ -171,7 +171,7 @@ function gapsOf(target: RichText, lines: Lines, blocks: readonly MergedBlock[]):
   return gaps
 }
 
-/** Lines from `first` to before `end` that become the blocks from `from` to before `to`. */
+/** The lines in `[first, end)` become the blocks in `[from, to)`. */
 interface Stretch {
   readonly first: number
   readonly end: number
@@ -179,7 +179,7 @@ interface Stretch {
   readonly to: number
 }
 
-/** One line and one block each, unless they were split or joined. */
+/** Maps ranges of lines to ranges of blocks. The mapping is one-to-one except for splits and joins. */
 function stretchesOf(lines: Lines, blocks: readonly MergedBlock[]): Stretch[] {
   const places = new Map<Line, number>(lines.map((line, place) => [line, place]))
   const stretches: Stretch[] = []
@@ -196,7 +196,7 @@ function stretchesOf(lines: Lines, blocks: readonly MergedBlock[]): Stretch[] {
   return stretches
 }
 
-/** Text that is typed in a deleted line shows behind the line before it in the stored text, and what is added to that. */
+/** Returns the container for text typed concurrently in each deleted line, based on its stored predecessor. */
 function homesOf(lines: Lines, blocks: readonly MergedBlock[]): Map<Line, string> {
   const lastBlocks = new Map(blocks.flatMap(({ sources }, at) => sources.map((line) => [line, at] as const)))
   const homes = new Map<Line, string>()

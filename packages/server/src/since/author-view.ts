@@ -1,6 +1,6 @@
 /**
- * What the author of a request had seen: the document at `since`, and the earlier operations of the request. Removals
- * affect only elements that had arrived by then, and indices refer to the document at that version.
+ * The state that a request's author saw: the document at `since`, plus the request's earlier operations. Removals
+ * affect only elements that existed by then, and indices refer to that state.
  */
 import { type Container, counterpart, type Doc, type Observed, type Rga, type Text } from '@joinery/core'
 import { IdList, type SeenIds } from '@joinery/sync'
@@ -20,9 +20,9 @@ export interface AuthorView {
   readonly observed: Observed | undefined
   readonly seenIds: ((sequence: Rga | Text) => SeenIds) | undefined
   readonly past: Past | undefined
-  /** The parts of the next operation. Call it once for each. */
+  /** Returns the planned parts of the next operation. Call it once per operation. */
   readonly nextParts?: () => readonly Part[] | undefined
-  /** If a part needs one. The other members then describe the copy. */
+  /** A copy of the document at `since`, if an edit needs one. The other properties then refer to the copy. */
   readonly copy?: OfflineCopy
   readonly split?: (op: Operation) => Parts
 }
@@ -35,7 +35,7 @@ interface Request {
 /** The view of an author who has seen the current document. */
 const PRESENT: AuthorView = { observed: undefined, seenIds: undefined, past: undefined }
 
-/** Throws `SINCE_COMPACTED`, `PRECONDITION_FAILED`. */
+/** Builds the author's view at version `since`. Throws `SINCE_COMPACTED` or `PRECONDITION_FAILED`. */
 export async function authorView(
   pasts: PastStates,
   { head, doc, arrivals }: ExistingDocument,
@@ -64,7 +64,7 @@ export async function authorView(
   }
 }
 
-/** After a migration, a copy would write to fields that nobody reads any more. */
+/** Plans the edits. After a migration, no copy of the old version is used, as it would write obsolete fields. */
 function planFor({ type, ops }: Request, present: Doc, past: Doc | undefined): Part[][] {
   const needsCopy = ops.some((op) => setsRecord(op) || overwritesRecord(present, type, op))
   if (needsCopy && hasMigrationBeyond(present, pastDocument(past))) {
@@ -76,11 +76,11 @@ function planFor({ type, ops }: Request, present: Doc, past: Doc | undefined): P
   return past === undefined || hasMigrationBeyond(present, past) ? [] : plan(present, past, type, ops)
 }
 
-/** The ids of each sequence as the author sees it. */
+/** Returns a lookup of the element ids of each list or text, as the author sees it. */
 function idsIn(past: Doc | undefined, copy: OfflineCopy | undefined): (sequence: Rga | Text) => SeenIds {
   const seen = new Map<Rga | Text, { readonly ids: SeenIds; readonly length: number | undefined }>()
   return (sequence) => {
-    // Released programs may count the elements under a key that their request has removed.
+    // Fall back to `past`: existing clients may index into a list under a key that the request has removed.
     const found = (copy && counterpart(sequence, copy.doc)) ?? (past && counterpart(sequence, past))
     const then = isSequence(found) ? found : undefined
     const known = seen.get(sequence)
@@ -100,7 +100,7 @@ function isSequence(container: Container | undefined): container is Rga | Text {
   return container !== undefined && 'idAt' in container
 }
 
-/** Whether an operation needs the earlier document, which has to be loaded. The arrival of tags is known without it. */
+/** Whether the document at `since` must be loaded. Other operations need only the arrival versions of dots. */
 function needsPast({ type, ops }: Request): boolean {
   if (ops.some(setsRecord)) return true
   if (!['rga', 'text', 'ormap', 'tree', 'doc'].includes(type)) return false

@@ -1,4 +1,4 @@
-/** Finds the operations that name a record which others have added, moved or deleted after `since`. */
+/** Detects operations that target a record which was added, moved or deleted after `since`. */
 import { Container, counterpart, type Doc, isSameJson, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { type Found, isArray, isObject } from '@joinery/core/internal'
 import type { DocumentType, Operation } from '@joinery/sync'
@@ -7,7 +7,7 @@ import { holdsTyped, setsContainer } from '../records/typed-values.ts'
 import { withMembers } from './edits.ts'
 import { innermost, setsRecord, stepsOf, targetOf } from './whole-values.ts'
 
-/** Whether an operation names an element or a node that only the earlier document has. */
+/** Whether an operation targets a list element or tree node that was deleted after `since`. */
 export function namesDeleted(present: Doc, past: Doc, type: DocumentType, op: Operation): boolean {
   const { type: kind, id: named = null } = innermost(op)
   let at: Found = past.find([])
@@ -24,7 +24,7 @@ export function namesDeleted(present: Doc, past: Doc, type: DocumentType, op: Op
   return false
 }
 
-/** Whether an operation places a node of a tree at one whose ancestors have changed. */
+/** Whether an operation positions a tree node relative to a node whose ancestors changed after `since`. */
 export function namesMoved(present: Doc, past: Doc, type: DocumentType, op: Operation): boolean {
   const { before, parent } = innermost(op)
   const anchor = before ?? parent
@@ -39,12 +39,12 @@ export function namesMoved(present: Doc, past: Doc, type: DocumentType, op: Oper
 export interface Versions {
   readonly present: Doc
   readonly past: Doc
-  /** The earlier document with the operations of the request so far, if it has a copy. */
+  /** The copy of `past` with the request's operations so far, or `past` itself if there is no copy. */
   readonly seen: Doc
 }
 
 export interface Parts {
-  /** Writes whole values over what was added after `since`. In a copy, it would add the same content a second time. */
+  /** The part that overwrites values added after `since`. Applied to an old copy, it would duplicate them. */
   readonly newer?: Operation
   readonly rest?: Operation
 }
@@ -62,7 +62,7 @@ export function splitNewer(versions: Versions, type: DocumentType, op: Operation
     const part = (some: typeof members): Operation => withMembers(op, { value: Object.fromEntries(some) })
     return split(op, members, ([name, member]) => member !== null && isNewer(name), part)
   }
-  // A step with `from` ties two keys together.
+  // A `move` or `copy` step involves two keys, so the patch cannot be split by key.
   if (!isArray(patch) || !patch.every(isObject) || patch.some(({ from }) => from !== undefined)) return { rest: op }
   const keyOf = (step: Operation): JsonValue => tokensOf(`${step.path}`)[0] ?? null
   const added = patch.filter((step) => step.op === 'add' && tokensOf(`${step.path}`).length === 1)
@@ -90,7 +90,7 @@ function split<T>(
   return rest.length === 0 ? { newer: op } : { newer: part(newer), rest: part(rest) }
 }
 
-/** Whether a path leads to or through a typed value of a collection that only the present document has. */
+/** Whether a path leads to or through a typed collection value that was added after `since`. */
 function leadsToNewer({ present, past, seen }: Versions, steps: readonly JsonValue[]): boolean {
   let [at, known] = [seen.find([]) as Container, 0]
   for (const step of steps) {
@@ -100,11 +100,11 @@ function leadsToNewer({ present, past, seen }: Versions, steps: readonly JsonVal
     known += 1
   }
   const rest = steps.slice(known)
-  // The request itself has removed what only the earlier document has.
+  // A value that existed at `since` is not newer: the request itself has removed it.
   if (rest.length === 0 || childAt(counterpart(at, past), rest[0] ?? null) !== undefined) return false
   let now = counterpart(at, present)
   for (const [index, step] of rest.entries()) {
-    // An index counts the elements that the author has seen.
+    // An index can only refer to an element that the author has seen.
     if (now === undefined || typeof step !== 'string') return false
     const child = childAt(now, step)
     const isValue = child instanceof Struct || (index === rest.length - 1 && holdsTyped(child))

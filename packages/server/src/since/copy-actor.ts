@@ -3,10 +3,9 @@ import type { Actor, Doc } from '@joinery/core'
 import { successorOf } from '../documents/successor.ts'
 
 /**
- * The changes of an actor follow one another, so a copy needs an actor that has written nothing after its version. The
- * first such one is taken: a back end that reads before it writes always gets the same. All derive from the actor of
- * the document, and so change whenever that does because the store may have lost changes. As successors, they
- * are closed to clients.
+ * Returns the first derived actor that has written nothing since `past`, because an actor's changes must be sequential.
+ * A back end that reads before each write always gets the same one. These actors derive from the document's actor, so
+ * they change with it when the store may have lost changes, and clients cannot use them.
  */
 export function copyActor(present: Doc, past: Doc): Actor {
   for (let number = 0; ; number += 1) {

@@ -1,9 +1,9 @@
-/** An edit is the smallest part of a request: a step of a JSON Patch, a member of a merge patch, or another operation. */
+/** An edit is the smallest part of a request: a JSON Patch step, a merge patch member, or any other operation. */
 import { isArray, isObject, type JsonObject } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
 import { innermost } from './whole-values.ts'
 
-/** Each edit has the form of an operation. */
+/** Splits an operation into edits, each of which is itself an operation. */
 export function editsOf(op: Operation): Operation[] {
   const { type, value, patch } = innermost(op)
   if (type === 'patch' && isArray(patch) && patch.length > 1)
@@ -12,7 +12,7 @@ export function editsOf(op: Operation): Operation[] {
   return members.length > 1 ? members.map(([key, member]) => withMembers(op, { value: { [key]: member } })) : [op]
 }
 
-/** The operation that has some of the edits of another. */
+/** Recombines a subset of the edits of `op` into one operation. */
 export function joined(op: Operation, edits: readonly Operation[]): Operation {
   if (edits.length === 1) return edits[0] as Operation
   const inner = edits.map(innermost)
@@ -22,7 +22,7 @@ export function joined(op: Operation, edits: readonly Operation[]): Operation {
   })
 }
 
-/** Undefined unless the edit is a step of a JSON Patch. */
+/** Returns an edit's JSON Patch step, or undefined if the edit is not a patch. */
 export function stepOf(edit: Operation): JsonObject | undefined {
   const { type, patch } = innermost(edit)
   return type === 'patch' && isArray(patch) && isObject(patch[0]) ? patch[0] : undefined

@@ -15,7 +15,7 @@ export type Attempt<R> =
 
 export class OfflineCopy {
   readonly #present: Doc
-  /** What the copy is loaded from: the earlier version, and the changes of the request. */
+  /** The data for reloading the copy: the earlier version, followed by the request's changes. */
   readonly #parts: Uint8Array[]
   #doc: Doc
   #twin: Doc | undefined
@@ -30,16 +30,16 @@ export class OfflineCopy {
     return this.#doc
   }
 
-  /** A second copy, which gets the changes of this one. Its own go nowhere. */
+  /** A scratch copy that receives this copy's changes. Its own changes are never stored. */
   get twin(): Doc {
     this.#twin ??= Doc.load(this.#parts, { actor: successorOf(this.#doc.actor, 'twin') })
     return this.#twin
   }
 
-  /** Makes a change, and merges it into the document. A refused one changes neither. */
+  /** Edits the copy and merges the change into the document. A rejected edit leaves both unchanged. */
   attempt<R>(edit: (doc: Doc) => R, note: ChangeNote): Attempt<R> {
     let outcome = {} as { result: R } | { refusal: OperationError }
-    // Throwing from a change rebuilds the whole document, even if nothing was written.
+    // Catch inside the change, because throwing from it rebuilds the whole document even if nothing was written.
     const change = this.#doc.change(() => {
       try {
         outcome = { result: edit(this.#doc) }

@@ -1,9 +1,9 @@
-/** The `test` steps of a JSON Patch guard against the edits of others, so they compare with the present document. */
+/** JSON Patch `test` steps guard against concurrent edits, so they are checked against the current document. */
 import type { JsonValue } from '@joinery/core'
 import { isArray, isObject } from '@joinery/core/internal'
 import type { Operation } from '@joinery/sync'
 
-/** Splits a patch into such tests and its other steps. A test of what the patch itself has written is among those. */
+/** Separates a patch's `test` steps from the rest. Tests of values that the patch itself wrote stay in `rest`. */
 export function splitTests(op: Operation): { readonly tests?: Operation; readonly rest: Operation } {
   if (op.type === 'update' && isObject(op.op)) {
     const { tests, rest } = splitTests(op.op)
@@ -21,7 +21,7 @@ export function splitTests(op: Operation): { readonly tests?: Operation; readonl
   return tests.length === 0 ? { rest: op } : { tests: { ...op, patch: tests }, rest: { ...op, patch: rest } }
 }
 
-/** A step at an index shifts the whole array. */
+/** Returns the path prefix that a step affects. For an array index, this is the whole array. */
 const scopeOf = (pointer: string): string => `${pointer.replace(/\/(?:\d+|-)$/, '')}/`
 
 const overlap = (one: string, other: string): boolean => one.startsWith(other) || other.startsWith(one)

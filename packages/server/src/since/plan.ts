@@ -14,11 +14,11 @@ import { isOutdated, isTransferred } from './transfers.ts'
 import { isInUndeleted } from './undeleted.ts'
 import { setsRecord, stepsOf, writesDifference } from './whole-values.ts'
 
-/** Edits of one operation that make one change. */
+/** The edits of one operation that are applied together as one change. */
 export interface Part {
   readonly op: Operation
   readonly isOnCopy: boolean
-  /** Whether it is a step that may move or copy what others have edited. */
+  /** Whether this is a `move` or `copy` step whose source may have been edited concurrently. */
   readonly isTransfer: boolean
 }
 
@@ -42,7 +42,7 @@ class Planner {
   readonly #scopes: Scopes
   readonly #shapes: readonly (readonly [Doc, Shape])[]
   readonly #onCopy = new ScopeSet()
-  /** Where steps have taken the edits of others. */
+  /** The scopes of earlier steps that moved or copied concurrently edited values. */
   readonly #transferred = new ScopeSet()
   /** The scopes of the edits so far, by the length of the path to their target. */
   readonly #byDepth = new Map<number, ScopeSet>()
@@ -71,7 +71,7 @@ class Planner {
     return { op, scopes, isOnCopy, isTransfer }
   }
 
-  /** Without a copy, the author's view follows only the operations on one and the same list, text or map. */
+  /** Whether an edit needs the copy to see earlier edits. Without it, only edits of one container are tracked. */
   #buildsOnRequest(op: Operation, scopes: readonly Scope[], depth: number): boolean {
     if (this.#onCopy.overlaps(scopes)) return true
     return [...this.#byDepth].some(
@@ -96,7 +96,7 @@ class Planner {
   }
 }
 
-/** The document merges the changes of the copy, but not the reverse. So the copy also gets what its edits build on. */
+/** Also assigns to the copy any earlier edits that its edits depend on, since changes flow only out of it. */
 function addPrerequisites(edits: readonly Edit[]): void {
   const [written, counted] = [new ScopeSet(), new ScopeSet()]
   for (const edit of edits.toReversed()) {
@@ -108,7 +108,7 @@ function addPrerequisites(edits: readonly Edit[]): void {
   }
 }
 
-/** The edits of the copy can go first: none of them builds on one of the others. */
+/** Groups an operation's edits into parts. Edits on the copy go first, as they never depend on the others. */
 function partsOf(op: Operation, edits: readonly Edit[]): Part[] {
   const groups: Edit[][] = [[]]
   for (const edit of edits) {

@@ -7,7 +7,7 @@ interface Branch {
 
 const branch = (): Branch => ({ isEnd: false, below: new Map() })
 
-/** A trie of scopes, because a patch can have too many steps to compare them in pairs. */
+/** A set of scopes, stored as a trie because a patch can have too many steps for pairwise comparison. */
 export class ScopeSet {
   readonly #root = branch()
 
@@ -23,7 +23,7 @@ export class ScopeSet {
     }
   }
 
-  /** Whether one of these scopes contains one of the set, or is inside one. */
+  /** Whether any of the given scopes contains, or is contained in, a scope in this set. */
   overlaps(scopes: readonly Scope[]): boolean {
     return scopes.some(({ path }) => {
       let at: Branch | undefined = this.#root

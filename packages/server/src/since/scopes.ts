@@ -1,4 +1,4 @@
-/** The parts of a document that an edit concerns. Edits whose scopes do not overlap can be applied in any order. */
+/** A scope is a part of a document that an edit affects. Edits with disjoint scopes can be applied in any order. */
 import { type Container, type Doc, type JsonValue, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { isArray, isObject, type JsonObject, placeOf } from '@joinery/core/internal'
 import type { DocumentType, Operation } from '@joinery/sync'
@@ -7,17 +7,17 @@ import { pointersOf } from '../records/typed-values.ts'
 import { editsOf, stepOf } from './edits.ts'
 import { innermost, stepsOf } from './whole-values.ts'
 
-/** As the last step of a path: the order of a list or tree, without what is in its elements. */
+/** A final path step that denotes the order of a list or tree, excluding the content of its elements. */
 const ORDER = null
 
 export interface Scope {
-  /** With ids instead of indices. */
+  /** The path from the document root, with element ids instead of indices. */
   readonly path: readonly (string | null)[]
-  /** What is there at `since`. */
+  /** The container at this path in the version at `since`. */
   readonly found?: Container | undefined
-  /** The lists whose indices lead there. */
+  /** The order scopes of the lists that the path enters by index. */
   readonly counted: readonly Scope[]
-  /** Whether the edit is somewhere below, at a place that is not known in advance. */
+  /** Whether the edit affects some descendant of this path that cannot be determined in advance. */
   readonly isVague?: boolean
 }
 
@@ -30,7 +30,7 @@ export function scopesIn(doc: Doc, type: DocumentType, op: Operation): Scope[] {
 export class Scopes {
   readonly #root: Scope
   readonly #type: DocumentType
-  /** Lists whose indices are no longer those at `since`. */
+  /** Lists whose indices have been changed by earlier edits of the request. */
   readonly #reordered = new Set<Container | undefined>()
 
   constructor(past: Doc, type: DocumentType) {
@@ -38,12 +38,12 @@ export class Scopes {
     this.#type = type
   }
 
-  /** Call it in the order of the edits. */
+  /** Returns the scopes of an edit. Must be called in edit order. */
   of(edit: Operation): Scope[] {
     const target = stepsOf(this.#type, edit).reduce<Scope>((at, step) => this.#below(at, step), this.#root)
     const [op, step] = [innermost(edit), stepOf(edit)]
     if (target.isVague) return [target]
-    // The source of a step comes first.
+    // Reverse the pointers, so that the scope of `from` precedes that of `path`.
     if (step !== undefined)
       return pointersOf(step)
         .reverse()
@@ -101,7 +101,7 @@ export class Scopes {
 
 const orderOf = ({ path, counted }: Scope): Scope => ({ path: [...path, ORDER], counted })
 
-/** The keys or fields that an operation names. */
+/** Returns the map keys or record fields that an operation targets. */
 function namesIn({ type, key, value, values }: Operation): string[] {
   if (typeof key === 'string') return [key]
   const members = type === 'merge' ? value : type === 'set' ? values : undefined

@@ -1,6 +1,6 @@
 /**
- * The copy gives the elements of a moved list new ids, in the order that the author saw. The edits of others have to
- * go to these very elements, because the later steps of the request name them.
+ * Moving a list in the offline copy gives its elements new ids, in the order that the author saw. Concurrent edits must
+ * be applied to those same elements, because later steps of the request refer to them.
  */
 import { type Container, counterpart, type Doc, isSameJson, OrMap, Rga, Struct, Tree } from '@joinery/core'
 import { below, childOf, fieldsOf, jsonOf, tagOf } from '@joinery/core/internal'
@@ -8,7 +8,7 @@ import type { Origins } from '../records/lineage.ts'
 import { childAt } from '../records/pointers.ts'
 import { originsById } from '../records/restore.ts'
 
-/** For each list in `saved`, which has the content of `now`, the indices at which the author saw its elements. */
+/** Yields each list in `saved` (a copy of `now`) with the indices at which the author saw its elements. */
 export function* seenIndices(saved?: Container, now?: Container, seen?: Container): Iterable<[Container, Origins]> {
   if (saved === undefined) return
   if (now instanceof Rga && seen instanceof Rga) {
@@ -43,7 +43,7 @@ export function pairsOf(
   }
 }
 
-/** A restore changes neither a plain element nor the type of a container. */
+/** Whether `restore` can convert one element to the other. It cannot change plain values or container types. */
 function canBecome(target: Rga, from: number, saved: Rga, wanted: number): boolean {
   const [element, source] = [childOf(target, from), childOf(saved, wanted)]
   if (source === undefined) return isSameJson(jsonOf(below(target, from)), jsonOf(below(saved, wanted)) ?? null)

@@ -1,4 +1,4 @@
-/** A `move` or `copy` of a JSON Patch in the copy takes the value at `since`. The edits of others have to follow it. */
+/** Carries concurrent edits along when a JSON Patch moves or copies a value as it was at `since`. */
 import { type Container, counterpart, Doc, isSameJson, OrMap, Rga, Struct } from '@joinery/core'
 import { childOf, placeOf } from '@joinery/core/internal'
 import { newActor } from '@joinery/core/system'
@@ -15,7 +15,7 @@ import type { OfflineCopy } from './offline-copy.ts'
 import { pairsOf, seenIndices } from './transferred-lists.ts'
 import { targetOf } from './whole-values.ts'
 
-/** Whether an edit writes a value anew at another place. Within its list, an element keeps its identity. */
+/** Whether an edit recreates a value elsewhere. A move within one list does not, as the element keeps its id. */
 export function isTransferred(doc: Doc, type: DocumentType, edit: Operation): boolean {
   const step = stepOf(edit)
   if (step === undefined || !isTransfer(step)) return false
@@ -29,7 +29,7 @@ export function isOutdated(source: Container, present: Doc): boolean {
   return now !== undefined && !isSameJson(now.toJSON(), source.toJSON())
 }
 
-/** Call it before the copy applies the step. Returns what the present document has to write afterwards. */
+/** Call before applying the step to the copy. The returned function then carries over the concurrent edits. */
 export function followTransfer(
   present: Doc,
   copy: OfflineCopy,
@@ -56,7 +56,7 @@ export function followTransfer(
   }
 }
 
-/** A list drops the content of an element that is deleted. */
+/** Copies a container into a scratch document, because deleting a list element discards its content. */
 function detached(source: Container, context: WriteContext): Container {
   const scratch = new Doc({ actor: newActor('transfer'), incarnation: 'transfer' })
   const saved = scratch.field('saved', specFor(typeOf(source)))
@@ -69,7 +69,7 @@ function destinationIn(map: Container | undefined, tokens: readonly string[]): C
   return parent instanceof Rga && tokens.at(-1) === '-' ? childOf(parent, parent.length - 1) : containerAt(map, tokens)
 }
 
-/** The copy has removed only what the author saw. */
+/** Removes what is left at the source of a move, since the copy removed only what the author saw. */
 function removeRest(source: Container, context: WriteContext): void {
   const { parent, step } = placeOf(source)
   if (parent instanceof OrMap) parent.remove(`${step}`)

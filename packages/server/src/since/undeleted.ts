@@ -1,7 +1,7 @@
 /**
- * Undo brings a deleted record of a list back as a new element, which the changes of the copy do not reach. So they are
- * merged in a second copy, whose record first gets the present content, and the result is written to the new element.
- * The same goes for the texts and lists below a restored key.
+ * Undo restores a deleted list record as a new element, which changes made in the offline copy do not affect. So those
+ * changes are merged in a second copy (the twin), whose record is first updated to the current content, and the result
+ * is written to the new element. The same applies to texts and lists under a restored map key.
  */
 import { type Container, counterpart, type Doc, isSameJson, Rga, Struct, Text } from '@joinery/core'
 import { below, childOf, type Found, fieldsOf, hasCopy, jsonOf, placeOf, presentIndices } from '@joinery/core/internal'
@@ -19,7 +19,7 @@ function isUndeleted(found: Found, present: Doc): boolean {
   return now instanceof Struct && now.id !== found.id
 }
 
-/** Whether all that remains of a text or list are copies, and none of them is an assigned value. */
+/** Whether all surviving elements of a text or list are restored copies, rather than originals or assignments. */
 function isCopiedWhole(found: Found, present: Doc): boolean {
   const seen = found instanceof Struct && mayBeRichText(found) ? childOf(found, 'text') : found
   if (!(seen instanceof Text || seen instanceof Rga) || seen.length === 0) return false
@@ -31,10 +31,10 @@ function isCopiedWhole(found: Found, present: Doc): boolean {
   return presentIndices(now, seen).every((at, index) => at === undefined || isRestored(at, index))
 }
 
-/** By request, the containers of its twin that were found to be copied whole. */
+/** For each request, the containers in its scratch copy (`twin`) for which `isCopiedWhole` was true. */
 const copiedWhole = new WeakMap<OfflineCopy, Set<Container | undefined>>()
 
-/** The answer is remembered, because what the request itself inserts is not a copy. */
+/** Like `isCopiedWhole`, but caches positive results, which the request's own insertions would change. */
 function wasCopiedWhole(found: Found, present: Doc, copy: OfflineCopy): boolean {
   if (!isContainer(found)) return false
   const known = copiedWhole.get(copy)
@@ -53,7 +53,7 @@ function outermost(seen: Doc, path: Scope['path'], matches: (found: Found) => bo
   return undefined
 }
 
-/** Whether an edit is in a record, text or list that undo has brought back. */
+/** Whether an edit targets a record, text or list that was deleted and then restored by undo. */
 export function isInUndeleted(present: Doc, seen: Doc, { path }: Scope): boolean {
   const record = outermost(seen, path.slice(0, -1), (found) => isUndeleted(found, present))
   return (record ?? outermost(seen, path, (found) => isCopiedWhole(found, present))) !== undefined
@@ -68,7 +68,7 @@ const withDescendants = (container: Container): Container[] => [
   ...childrenOf(container).flatMap(withDescendants),
 ]
 
-/** The outermost lists and texts in a value that have such records, or were copied whole. */
+/** Returns the outermost lists and texts in a value that contain restored records or were restored entirely. */
 function listsIn(found: Found, present: Doc, isCopied: (found: Found) => boolean): Container[] {
   if (isCopied(found)) return [found as Container]
   const content = childrenOf(found)
@@ -76,7 +76,7 @@ function listsIn(found: Found, present: Doc, isCopied: (found: Found) => boolean
   return content.flatMap((element) => listsIn(element, present, isCopied))
 }
 
-/** The containers of the copy that have to be merged in this way for an edit. */
+/** Returns the containers in an edit's scope that must be merged through the scratch copy (`twin`). */
 function affected(present: Doc, copy: OfflineCopy, { path }: Scope): Container[] {
   const seen = copy.doc
   const isCopied = (found: Found): boolean => wasCopiedWhole(found, present, copy)
@@ -86,7 +86,7 @@ function affected(present: Doc, copy: OfflineCopy, { path }: Scope): Container[]
     return copied ? [copied] : listsIn(path.reduce<Found>(childAt, seen.find([])), present, isCopied)
   }
   const name = path[depthOf(record)]
-  // The record itself may be moved or deleted.
+  // The edit may move or delete the record itself, so merge the whole list.
   if (name === undefined) return [placeOf(record).parent as Rga]
   return [childOf(record, `${name}`) ?? record]
 }
@@ -96,7 +96,7 @@ function depthOf(container: Container): number {
   return parent === undefined ? 0 : depthOf(parent) + 1
 }
 
-/** Call it before the copy applies an edit. Returns what the present document has to write afterwards. */
+/** Call before applying an edit to the copy. The returned function then repeats it in the restored elements. */
 export function followUndeleted(
   present: Doc,
   copy: OfflineCopy,
@@ -110,7 +110,7 @@ export function followUndeleted(
       return merged && now ? [{ merged, now }] : []
     })
   for (const { merged, now } of pairs()) copy.twin.change(() => restore(merged, now, context))
-  // The twin cannot reproduce everything, such as the conflicts of an `mvreg`, so only what changes is written back.
+  // Write back only what changes, because the scratch copy cannot reproduce everything, such as `mvreg` conflicts.
   const before = new Map(
     pairs().flatMap(({ merged }) => withDescendants(merged).map((each) => [each, each.toJSON()] as const)),
   )

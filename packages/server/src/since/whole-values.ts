@@ -1,6 +1,6 @@
 /**
- * Finds the operations that send a value as a whole and write its difference to what is stored. With `since`, that must
- * be the difference to the author's version. All other operations name what they change.
+ * Detects operations that send a whole value, which is diffed against the stored one. With `since`, the diff must be
+ * against the author's version. All other operations state explicitly what they change.
  */
 import { type Container, type Doc, type JsonValue, OrMap, Rga, Struct, Text } from '@joinery/core'
 import { below, type Found, isArray, isObject, type JsonObject, placeOf } from '@joinery/core/internal'
@@ -9,7 +9,7 @@ import { childAt, tokensOf } from '../records/pointers.ts'
 import type { Shape } from '../records/shape.ts'
 import { isTypedMember, isTypedStep, setsContainer, setsRecords } from '../records/typed-values.ts'
 
-/** The operation that `update` wraps, with the type that it names. */
+/** Unwraps nested `update` operations. The result gets the type (`of`) of its enclosing `update`. */
 export function innermost(op: Operation): Operation {
   if (op.type !== 'update' || !isObject(op.op)) return op
   return innermost({ ...op.op, ...(op.op.type !== 'update' && { of: op.of ?? null }) })
@@ -28,7 +28,7 @@ export function setsRecord(op: Operation): boolean {
 
 export const isPatch = (op: Operation): boolean => ['merge', 'patch'].includes(`${innermost(op).type}`)
 
-/** What an operation edits; undefined if the document does not have it. Creates nothing. */
+/** Returns the container that an operation edits, or undefined if it does not exist. Creates nothing. */
 export function targetOf(doc: Doc, type: DocumentType, op: Operation): Container | undefined {
   return stepsOf(type, op).reduce<Container | undefined>(childAt, doc.find([]))
 }
@@ -41,7 +41,7 @@ export function stepsOf(type: DocumentType, op: Operation): JsonValue[] {
   return steps
 }
 
-/** @param root the shape of the document. */
+/** Whether an operation is written as a diff against the stored value. `root` is the document's shape. */
 export function writesDifference(doc: Doc, type: DocumentType, outer: Operation, root: Shape): boolean {
   if (typeNamedBy(outer) === 'record') return true
   const op = innermost(outer)
@@ -62,7 +62,7 @@ export function writesDifference(doc: Doc, type: DocumentType, outer: Operation,
   )
 }
 
-/** Whether an operation writes over an existing record. */
+/** Whether an operation overwrites an existing record. */
 export function overwritesRecord(doc: Doc, type: DocumentType, outer: Operation): boolean {
   const [target, op] = [targetOf(doc, type, outer), innermost(outer)]
   if (!(target instanceof OrMap)) return target instanceof Struct && (op.type === 'set' || op.type === 'merge')
@@ -80,7 +80,7 @@ function writtenKeys({ type, key, value, patch }: Operation): JsonValue[] {
   })
 }
 
-/** The root of a document is a struct, but not a record. */
+/** Whether a container is inside a record. The document root is a struct but does not count. */
 function isInRecord(container: Container): boolean {
   const { parent } = placeOf(container)
   return (

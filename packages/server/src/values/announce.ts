@@ -1,10 +1,10 @@
 /**
- * Tells other servers on the store at once that a shared value has changed. Stores notify of documents only, so this announces a commit of a document
- * that no tenant can have. Servers that miss it find the change when they look the next time.
+ * Notifies the other servers on a store immediately that a shared value has changed. Stores only report document
+ * commits, so a reserved document key is used. Servers that miss the notification see the change at their next poll.
  */
 import type { DocumentKey, Store } from '@joinery/sync'
 
-/** The id of a tenant is never empty. */
+/** A reserved key: no real document has an empty tenant id. */
 const ANNOUNCED: DocumentKey = { tenant: '', id: 'values' }
 
 export async function announceChange(store: Pick<Store, 'turn'>): Promise<void> {
@@ -12,7 +12,7 @@ export async function announceChange(store: Pick<Store, 'turn'>): Promise<void> 
   endTurn?.()
 }
 
-/** Calls back when another server has announced a change, until the returned function is called. */
+/** Calls `onChange` when another server announces a change. Returns a function that unsubscribes. */
 export function onAnnounced(store: Pick<Store, 'watch'>, onChange: () => void): () => void {
   const unwatch = store.watch?.((event) => {
     if (event.type === 'gap' || (event.key.tenant === ANNOUNCED.tenant && event.key.id === ANNOUNCED.id)) onChange()

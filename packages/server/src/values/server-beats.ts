@@ -1,15 +1,15 @@
 /**
- * What the servers on a store tell each other. Each writes a value of its own again and again, and reads those of the others. A value that no longer changes
- * belongs to a server that has gone. Every reader measures that with its own clock, so clocks need not agree.
+ * Heartbeats between the servers on a store. Each server periodically rewrites its own value and reads the others. A
+ * server whose value stops changing is considered dead. Each reader uses its own clock, so clocks need not agree.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
 
 export interface ServerBeatsOptions<Told> {
   readonly store: Pick<Store, 'identity' | 'values' | 'setValue'>
   readonly nowMs: () => number
-  /** What the values are about, as a part of their names. */
+  /** The topic of the heartbeats, used in the names of the stored values. */
   readonly about: string
-  /** What this server tells, as JSON; undefined for nothing. */
+  /** Returns this server's JSON-serializable payload, or undefined to publish nothing. */
   readonly own: () => Told | undefined
 }
 
@@ -19,16 +19,16 @@ interface Seen<Told> {
   readonly sinceMs: number
 }
 
-/** How often servers write and read. */
+/** The heartbeat interval. */
 export const BEAT_MS = 2_000
-/** A server whose value did not change for so long has gone. */
+/** A server whose value has not changed for this long is considered dead. */
 export const GONE_MS: number = 4 * BEAT_MS
 
 export class ServerBeats<Told> {
   readonly #options: ServerBeatsOptions<Told>
   #others: ReadonlyMap<string, Seen<Told>> = new Map()
   #beats = 0
-  /** Or what an earlier server has left behind in the same owner slot. */
+  /** Whether a value may be stored for this slot. Initially true, as a previous server may have left one. */
   #isWritten = true
   #writing: Promise<void> = Promise.resolve()
   #next: Promise<void> | undefined
@@ -46,11 +46,11 @@ export class ServerBeats<Told> {
     return this.#options.store.identity.seat !== undefined
   }
 
-  /** Resolves when the others can read what this server tells now. Calls that come while something is written share the next write. */
+  /** Resolves when this server's current payload is stored. Calls made during a write share the next write. */
   publish(): Promise<void> {
     this.#next ??= this.#writing
       .catch(() => {
-        // The callers of that write have its error.
+        // The previous write's error has already been delivered to its callers.
       })
       .then(() => {
         this.#next = undefined
@@ -86,7 +86,7 @@ export class ServerBeats<Told> {
     )
   }
 
-  /** What the other servers tell that run, as far as it was read, by their owner slots. */
+  /** The payloads of the other live servers as of the last read, by owner slot. */
   get others(): readonly (readonly [seat: string, told: Told])[] {
     const nowMs = this.#options.nowMs()
     return [...this.#others]
@@ -94,7 +94,7 @@ export class ServerBeats<Told> {
       .map(([seat, { told }]) => [seat, told])
   }
 
-  /** This server tells nothing any more. */
+  /** Removes this server's heartbeat from the store. */
   async end(): Promise<void> {
     await this.publish()
     const { store } = this.#options

@@ -1,4 +1,4 @@
-/** Small values under a prefix of names: kept in the store, held in memory, and the same on all its servers. */
+/** Small values under a name prefix, persisted in the store, cached in memory and shared by all servers. */
 import type { Store } from '@joinery/sync'
 import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { announceChange } from './announce.ts'
@@ -7,11 +7,11 @@ export interface SharedValuesOptions {
   readonly store: Pick<Store, 'value' | 'values' | 'setValue' | 'turn'>
   readonly random: (bytes: number) => Uint8Array
   readonly prefix: string
-  /** Name of a value that changes with every change, so that looking for changes reads only this one. */
+  /** The name of a value that is rewritten on every change, so that polling needs only one read. */
   readonly marker: string
 }
 
-/** Values are read and written one after the other, so that a slow read does not undo a write. */
+/** The mutex key that serializes reads and writes, so that a slow read does not undo a write. */
 const LOCK = 'values'
 
 export class SharedValues {
@@ -26,12 +26,12 @@ export class SharedValues {
     this.#options = options
   }
 
-  /** By their names without the prefix. */
+  /** All values, keyed by name without the prefix. */
   get all(): ReadonlyMap<string, string> {
     return this.#texts
   }
 
-  /** Replaces a value by what is made of it; undefined removes it. Durable when it resolves. */
+  /** Sets a value to `make(before)`, or removes it if that is undefined. Resolves when the change is durable. */
   change(name: string, make: (before: string | undefined) => string | undefined): Promise<void> {
     const { store, random, prefix, marker } = this.#options
     return this.#mutex.run(LOCK, async () => {
@@ -43,10 +43,10 @@ export class SharedValues {
     })
   }
 
-  /** Holds a lock of the store, so that no other server changes the value between the read and the write. */
+  /** Updates a value under a store lock, so that no other server changes it between the read and the write. */
   async #replace(name: string, make: (before: string | undefined) => string | undefined): Promise<string | undefined> {
     const { store } = this.#options
-    // No document has the empty tenant.
+    // The empty tenant id keeps this lock key distinct from all document keys.
     const endTurn = await store.turn?.({ tenant: '', id: name })
     try {
       const text = make(await store.value(name))
@@ -61,7 +61,7 @@ export class SharedValues {
   refresh(): Promise<void> {
     const { store, prefix, marker } = this.#options
     return this.#mutex.run(LOCK, async () => {
-      // Read before the others: a change in between is found the next time.
+      // Read the marker before the values, so that a concurrent change is detected by the next refresh.
       const changed = await store.value(marker)
       if (changed === this.#changed) return
       const values = await store.values(prefix)
@@ -78,7 +78,7 @@ export class SharedValues {
     }
   }
 
-  /** Calls back with the name of each value that has changed, until the returned function is called. */
+  /** Calls `onChange` with the name of each changed value. Returns a function that unsubscribes. */
   watch(onChange: (name: string) => void): () => void {
     this.#watchers.add(onChange)
     return () => this.#watchers.delete(onChange)
