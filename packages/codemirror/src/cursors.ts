@@ -1,4 +1,4 @@
-/** Carets and selections of the others in a text. */
+/** Shows the carets and selections of other users. */
 import { type EditorState, type Extension, type Range, StateEffect, StateField } from '@codemirror/state'
 import { Decoration, type DecorationSet, EditorView, ViewPlugin, WidgetType } from '@codemirror/view'
 import { type CaretPlace, type CaretPresence, type CaretUser, caretSender, caretsOf } from '@joinery/core/carets'
@@ -12,12 +12,12 @@ const shown = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 })
 
-/** Shows where others are in the text, and tells them where this user is. It needs `sharedText` in the same editor. */
+/** Shows other users' carets and publishes this user's caret. Requires `sharedText` in the same editor. */
 export function cursors(presence: CaretPresence, user: CaretUser): Extension {
   const plugin = ViewPlugin.define((view) => {
     const tell = caretSender(presence, user)
     let isOver = false
-    // Not in the middle of an update.
+    // Deferred, because CodeMirror does not allow a dispatch during an update.
     const look = (): void => {
       queueMicrotask(() => {
         if (!isOver) view.dispatch({ effects: show.of(decorations(view.state, presence)) })

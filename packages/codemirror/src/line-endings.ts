@@ -1,4 +1,4 @@
-/** A line ends after its carriage return. These extensions keep typing and deleting from splitting a CRLF. */
+/** Carriage returns count as line content. These extensions keep typing and deleting from splitting a CRLF. */
 import { EditorSelection, EditorState, type Extension, Prec, type Text } from '@codemirror/state'
 import { Decoration, EditorView, MatchDecorator, ViewPlugin, type ViewUpdate } from '@codemirror/view'
 
@@ -6,7 +6,7 @@ const ATOM = Decoration.mark({})
 
 const isInside = (doc: Text, at: number): boolean => at > 0 && doc.sliceString(at - 1, at + 1) === '\r\n'
 
-/** For End and clicks. */
+/** Moves a caret that the End key or a click placed inside a CRLF to before the carriage return. */
 const caretsBefore = EditorState.transactionFilter.of((transaction) => {
   const { selection } = transaction
   if (selection === undefined) return transaction
@@ -16,7 +16,7 @@ const caretsBefore = EditorState.transactionFilter.of((transaction) => {
   return [transaction, { selection: EditorSelection.create(ranges, selection.mainIndex), sequential: true }]
 })
 
-/** For the left and right arrows, Backspace and Delete. */
+/** Makes the left and right arrows, Backspace and Delete treat a CRLF as one character. */
 const atomsAtCarets = EditorView.atomicRanges.of(({ state: { doc, selection } }) => {
   const middles = selection.ranges.flatMap(({ head }) => [head - 1, head + 1]).filter((at) => isInside(doc, at))
   return Decoration.set(
@@ -27,7 +27,7 @@ const atomsAtCarets = EditorView.atomicRanges.of(({ state: { doc, selection } })
 
 const RETURNS = new MatchDecorator({ regexp: /\r/g, decoration: Decoration.replace({}) })
 
-/** CodeMirror interrupts a composition in a text node that has a carriage return, so these stay out of the DOM. */
+/** Keeps carriage returns out of the DOM: CodeMirror interrupts an IME composition in a text node that has one. */
 const hiddenReturns = ViewPlugin.define(
   (view) => ({
     hidden: RETURNS.createDeco(view),

@@ -1,4 +1,4 @@
-/** Keeps the document of an editor and a text the same: each side gets the edits of the other as they were made. */
+/** Keeps an editor and a shared text in sync by applying each side's edits to the other. */
 
 import {
   Annotation,
@@ -14,7 +14,7 @@ import { type Patch, type Path, type Text, textDifference } from '@joinery/core'
 import { dropCurrentText } from './drop.ts'
 import { wholeLineEndings } from './line-endings.ts'
 
-/** What the extension needs of a document. `R` is its root. */
+/** The document interface that the extension requires. `R` is the type of the root. */
 export interface BoundDocument<R> {
   readonly root: R
   readonly ready?: Promise<void>
@@ -28,14 +28,14 @@ export const shownText: Facet<() => Text | undefined, () => Text | undefined> = 
   combine: ([read = () => undefined]) => read,
 })
 
-/** Marks changes that show what others wrote. */
+/** Marks transactions that apply document changes to the editor, so that they are not written back. */
 const shown = Annotation.define<true>()
 
 /** CodeMirror reads the last change of a composition within this time. */
 const COMPOSED_MS = 60
 
 /**
- * Shows a text in an editor, whose edits go into the document. Use it without `history()`: undo of the document takes back only what was done here.
+ * Binds an editor to a shared text. Use the document's undo, which reverts only local edits, instead of `history()`.
  *
  *     new EditorView({ extensions: [sharedText(doc, (root) => root.notes), undoKeys(doc.undo)] })
  */
@@ -52,8 +52,8 @@ export function sharedText<R>(doc: BoundDocument<R>, select: (root: R) => Text):
 }
 
 /**
- * Events can be older than the text: those of changes that arrive together follow the last change, and those of a change
- * that a listener makes wait for their turn. So the editor either follows patches, or is compared with the text.
+ * Updates the editor either from patches or by diffing it against the text. Diffing is needed because events can lag: a
+ * batch emits its events after its last change, and a change made by a listener has its event queued.
  */
 class SharedText<R> implements PluginValue {
   readonly #view: EditorView
@@ -77,7 +77,7 @@ class SharedText<R> implements PluginValue {
     this.#doc = doc
     this.#read = read
     this.#end = doc.subscribe(({ patches }) => this.#show(patches))
-    // Not while the view is being made.
+    // Deferred, because the view is still being constructed.
     Promise.resolve(doc.ready).then(
       () => this.#show([]),
       () => {
@@ -86,13 +86,13 @@ class SharedText<R> implements PluginValue {
     )
   }
 
-  /** @param patches of one change; none if the whole document is new. */
+  /** @param patches the patches of one change; empty if the whole document was replaced. */
   #show(patches: readonly Patch[]): void {
     this.#events += 1
     const text = this.#read()
     if (text === undefined || this.#isWriting || this.#isOver || this.#turn === 'compare') return
     const place = text.path()
-    // Those of a container around the text may have moved or replaced it.
+    // Include patches to ancestors, which may have moved or replaced the text.
     const related = patches.filter(({ path }) => startsWith(place, path))
     const isFollowed = this.#isCurrent && patches.length > 0 && related.every((patch) => this.#follow(patch, place))
     this.#beginTurn(isFollowed ? 'follow' : 'compare')
@@ -100,7 +100,7 @@ class SharedText<R> implements PluginValue {
     else this.#compare()
   }
 
-  /** Returns false for a patch that is no edit of the text that the editor has. */
+  /** Queues a patch for the editor. Returns false if the patch is not a valid edit of the editor's text. */
   #follow(patch: Patch, place: Path): boolean {
     const change = patch.path.length === place.length ? changeOf(patch) : undefined
     if (change === undefined || change.to > this.#length) return false
@@ -109,7 +109,7 @@ class SharedText<R> implements PluginValue {
     return true
   }
 
-  /** All events have been delivered by the next microtask. */
+  /** Sets the update mode until the next microtask, by which time all events have been delivered. */
   #beginTurn(turn: 'follow' | 'compare'): void {
     if (this.#turn === undefined) queueMicrotask(() => this.#endTurn())
     if (this.#turn !== 'compare') this.#turn = turn
@@ -125,7 +125,7 @@ class SharedText<R> implements PluginValue {
     return this.#deferred?.newLength ?? this.#view.state.doc.length
   }
 
-  /** Shows the deferred changes, unless they are in the line of a composition. */
+  /** Applies the deferred changes, unless they touch a line with an active IME composition. */
   #catchUp(): void {
     const [changes, { state, compositionStarted }] = [this.#deferred, this.#view]
     const { from, to } = state.doc.lineAt(state.selection.main.head)
@@ -136,7 +136,7 @@ class SharedText<R> implements PluginValue {
     }
     this.#deferred = undefined
     const annotations = [shown.of(true), Transaction.remote.of(true), Transaction.addToHistory.of(false)]
-    // Filters are for the user's edits.
+    // Skip transaction filters, which are meant for the user's edits.
     this.#view.dispatch({ changes, annotations, filter: false })
   }
 
@@ -155,7 +155,7 @@ class SharedText<R> implements PluginValue {
     this.#catchUp()
   }
 
-  /** The changes that make some lines the text. */
+  /** Returns the changes that turn `lines` into `text`, or undefined if they are equal. */
   #missing(lines: Lines, text: Text): ChangeSet | undefined {
     const [before, after] = [lines.toString(), text.slice()]
     if (before === after) return undefined
@@ -178,7 +178,7 @@ class SharedText<R> implements PluginValue {
     try {
       this.#doc.change(() => {
         edits.iterChanges((fromBefore, toBefore, from, _to, inserted) => {
-          // What the user deletes in an editor that is not current is not the stored text.
+          // Ignore deletions in a stale editor: its content differs from the stored text.
           if (this.#isCurrent) text.delete(from, toBefore - fromBefore)
           text.insert(Math.min(from, text.length), inserted.sliceString(0, inserted.length, '\n'))
         })

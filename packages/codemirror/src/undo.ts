@@ -1,8 +1,8 @@
-/** Undo of a document by keys, and by the browser's menus. It takes back only what was done on this device, and never what others have written. */
+/** Binds undo keys and the browser's undo menu to the document's undo, which reverts only local edits. */
 import { type Extension, Prec, StateField } from '@codemirror/state'
 import { EditorView, type KeyBinding, keymap } from '@codemirror/view'
 
-/** What the keys need of a document: `doc.undo` of the client, or an undo manager. */
+/** The undo interface that the key bindings require: the client's `doc.undo`, or an undo manager. */
 export interface UndoSteps {
   undo(): boolean
   redo(): boolean
@@ -20,7 +20,7 @@ const changeEnd = StateField.define<number>({
   },
 })
 
-/** Runs undo or redo, and puts the caret behind what that changes in the editor. */
+/** Runs undo or redo, and moves the caret to the end of the resulting change. */
 const binding = (step: () => boolean): KeyBinding => ({
   preventDefault: true,
   run(view) {
@@ -42,7 +42,7 @@ export function undoKeys(steps: UndoSteps): Extension {
       { linux: 'Ctrl-Shift-z', ...redo },
     ]),
     EditorView.domEventHandlers({
-      // The browser's own undo counts positions, so it would delete what others have typed.
+      // The browser's native undo is position-based, so it would delete text typed by other users.
       beforeinput({ inputType }, view) {
         const command = { historyUndo: undo, historyRedo: redo }[inputType]
         command?.run?.(view)

@@ -1,4 +1,4 @@
-/** Who wrote a text: each unit has its author in its id. */
+/** Text attribution. The id of each code unit identifies its author. */
 import { type ActorId, replicaOf } from './causality/actor.ts'
 import { dotActor, dotCounter, packDot } from './causality/dot.ts'
 import { isReservedActor } from './causality/reserved-actors.ts'
@@ -10,21 +10,21 @@ import { firstWhere } from './search.ts'
 import type { Sequence } from './sequence/sequence.ts'
 import type { Text } from './types/text.ts'
 
-/** Consecutive units that one actor wrote, in this order. */
+/** A run of code units that one actor wrote consecutively. */
 export interface WrittenStretch {
   readonly from: number
   readonly to: number
   readonly text: string
   readonly actor: ActorId
-  /** The counter of the first unit; the next ones follow. */
+  /** The counter of the first code unit. The remaining units have consecutive counters. */
   readonly first: number
-  /** The device; undefined for what seeds and migrations have written. */
+  /** The author's device; undefined for text written by seeds and migrations. */
   readonly node: string | undefined
 }
 
 /**
- * Says which device wrote each part of a text. Text that undo has brought back is of those who wrote it first. O(runs).
- * `joinery/client/authors` also knows the person and the time. Throws `CORE_POSITION_INVALID`.
+ * Returns the device that wrote each part of a text. Text restored by undo keeps its original author. O(runs).
+ * `joinery/client/authors` also reports the person and the time. Throws `CORE_POSITION_INVALID`.
  */
 export function authors(text: Text | RichText, from = 0, to: number = text.length): readonly WrittenStretch[] {
   const stored = 'parts' in text ? text.parts.text : text
@@ -35,7 +35,7 @@ export function authors(text: Text | RichText, from = 0, to: number = text.lengt
   return joined(spans.flatMap((span) => writtenInBlock(stored, copies, span, from, to)))
 }
 
-/** The part of a block, and of the border before it, that is between two positions. */
+/** Returns the authors of a block and of the boundary before it, clipped to `from..to`. */
 function writtenInBlock(
   stored: Text,
   copies: readonly Copied[],
@@ -51,13 +51,13 @@ function writtenInBlock(
     to: each.to + by,
   }))
   if (from >= span.at || to < span.at) return content
-  // A border that is not stored belongs to a unit beside it.
+  // A block boundary that is not stored is attributed to an adjacent code unit.
   const unit = Math.max(0, span.from - 1)
   const border = writtenIn(stored, copies, unit, unit + 1)[0] as WrittenStretch
   return [{ ...border, from: span.at - 1, to: span.at, text: '\n' }, ...content]
 }
 
-/** Joins neighbours whose ids follow each other. */
+/** Merges adjacent runs with consecutive ids. */
 function joined(stretches: readonly WrittenStretch[]): WrittenStretch[] {
   const all: WrittenStretch[] = []
   for (const next of stretches) {
@@ -90,7 +90,7 @@ interface Copied {
   readonly count: number
 }
 
-/** What undo has copied, in the order of the copies. */
+/** Returns the ranges that undo restored as copies, sorted by the id of the copy. */
 function copiesIn(sequence: Sequence): readonly Copied[] {
   const copies = marksIn(sequence).map(({ actor, counter, count }): Copied => {
     const { parentActor, parentCounter } = sequence.placementOf(actor, counter)
@@ -101,7 +101,7 @@ function copiesIn(sequence: Sequence): readonly Copied[] {
   return copies.sort((a, b) => a.copy - b.copy)
 }
 
-/** The first ids of some units, and for how many of them they follow each other. */
+/** Traces units back through undo copies. Returns the first original id and the length of its consecutive run. */
 function originalOf(copies: readonly Copied[], unit: number, count: number): { unit: number; count: number } {
   const next = firstWhere(copies.length, (i) => (copies[i] as Copied).copy > unit)
   const found = copies[next - 1]

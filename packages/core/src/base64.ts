@@ -1,4 +1,4 @@
-/** Bytes as text, also where the platform has neither `btoa` nor `Buffer`. */
+/** Base64 encoding that needs neither `btoa` nor `Buffer`. */
 import { BASE64, sixBits } from './codec/six-bits.ts'
 import { refuse } from './errors.ts'
 
@@ -7,7 +7,7 @@ export function toBase64(bytes: Uint8Array): string {
   return text.slice(0, Math.ceil((bytes.length * 4) / 3)).padEnd(text.length, '=')
 }
 
-/** Throws `CORE_DECODE_INVALID` for what is not base64. Padding may be missing. */
+/** Throws `CORE_DECODE_INVALID` for invalid base64. Padding is optional. */
 export function fromBase64(text: string): Uint8Array<ArrayBuffer> {
   const digits = text.replace(/={1,2}$/, '')
   const bytes = new Uint8Array((digits.length * 3) >> 2)

@@ -1,9 +1,10 @@
 /**
- * Renames branches in a snapshot: everything that an actor wrote after some dot gets another actor. For hosts that find two histories under one
- * actor, as after a disk was copied, and want to keep both. An entry of its own, so that other applications do not load it.
+ * Renames branches in a snapshot: everything that an actor wrote after a given dot moves to another actor. This lets a
+ * host keep both histories of a forked actor, for example after a disk was copied. It is a separate entry point, so
+ * that other applications do not load it.
  *
- * Renaming the same branch in two snapshots and joining them gives the same result as joining them first. Counters have no dots: their totals
- * keep the actor, and of two histories the larger total counts.
+ * Renaming commutes with merging snapshots. Counters have no dots: their totals keep the original actor, and the larger
+ * total of the two histories wins.
  */
 import type { ActorId } from './causality/actor.ts'
 import { CausalContext } from './causality/causal-context.ts'
@@ -19,19 +20,19 @@ import * as $ from './kernel/members.ts'
 import { Site } from './kernel/site.ts'
 import { copyBody } from './renaming/bodies.ts'
 
-/** What an actor wrote after a dot. */
+/** Everything that an actor wrote after a given dot. */
 export interface Branch {
   readonly actor: ActorId
-  /** The last counter that stays, and the checksum of the change that ends with it; 0 and 0 where nothing stays. */
+  /** The last counter that is not renamed, and the checksum of the change ending there; both 0 to rename all. */
   readonly after: number
   readonly check: number
-  /** The new actor of the rest, which keeps its counters. It must not have written anything yet. */
+  /** The actor that takes over the branch, with the same counters. It must not have written anything yet. */
   readonly heir: ActorId
 }
 
 /**
- * Throws `CORE_DECODE_*`, and `CORE_PRECONDITION_FAILED` for a new actor that has written already.
- * @param incarnation of the resulting document; by default the same.
+ * Throws `CORE_DECODE_*`, and `CORE_PRECONDITION_FAILED` if a new actor already has changes.
+ * @param incarnation the incarnation of the result. Defaults to that of the snapshot.
  */
 export function renameBranches(snapshot: Uint8Array, branches: readonly Branch[], incarnation?: string): Uint8Array {
   // This site does not write, so its actor must differ from all in the snapshot.
@@ -83,7 +84,7 @@ function renamePast(past: PastState, actors: readonly number[], renamed: Readonl
       know(actor, to.after, to.check)
       know(to.index, last, check)
     } else know(actor, last, check)
-    // The renamed part follows the part that stays, so that is no head any more.
+    // The renamed branch comes after the original actor's changes, so it replaces that actor as a head.
     if (past.heads.has(actor)) heads.add(isRenamed ? to.index : actor)
   }
   return { context, checks, heads, timeMicros: past.timeMicros }

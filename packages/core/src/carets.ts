@@ -1,20 +1,20 @@
-/** What the bindings of editors send as presence and read of it: who somebody is, and where in the text. */
+/** The presence state that editor bindings exchange: each user's name, colour and selection. */
 import type { JsonValue } from './codec/json.ts'
 
-/** What others are shown. */
+/** How a user appears to other users. */
 export interface CaretUser {
   readonly name: string
-  /** For the caret, the name and the selection: a colour of CSS. */
+  /** The CSS colour of the caret, name label and selection. */
   readonly color: string
 }
 
-/** The ends of a selection, as cursors of the text: they stay beside their neighbours while that is edited. */
+/** The ends of a selection, as text cursors that stay next to the same characters during edits. */
 export interface CaretPlace {
   readonly anchor: string
   readonly head: string
 }
 
-/** What bindings need of `doc.presence`. */
+/** The part of `doc.presence` that editor bindings use. */
 export interface CaretPresence {
   set(state: JsonValue | undefined): void
   /** This client's state. Its other properties are kept when the caret moves. */
@@ -23,14 +23,14 @@ export interface CaretPresence {
   subscribe(listener: () => void): () => void
 }
 
-/** A selection of somebody else, from one position to another. */
+/** Another user's selection, resolved to editor positions. */
 export interface Caret extends CaretUser {
   readonly session: string
   readonly anchor: number
   readonly head: number
 }
 
-/** Sends where the user is, if that has changed. */
+/** Returns a function that publishes the user's selection if it has changed. */
 export function caretSender(presence: CaretPresence, user: CaretUser): (place: CaretPlace | undefined) => void {
   let sent = ''
   return (place) => {
@@ -42,14 +42,14 @@ export function caretSender(presence: CaretPresence, user: CaretUser): (place: C
   }
 }
 
-/** What the application has put into the state. */
+/** Returns the presence state without the selection, to preserve the application's own properties. */
 function othersOf(state: JsonValue | undefined): object {
   if (typeof state !== 'object' || Array.isArray(state)) return {}
   const { anchor, head, ...others } = { ...state } as Partial<CaretPlace>
   return others
 }
 
-/** @param positionOf finds a cursor in the editor; undefined, or throws, where the text has not arrived. */
+/** @param positionOf resolves a cursor. It may return undefined or throw if the text has not arrived yet. */
 export function caretsOf({ others }: CaretPresence, positionOf: (cursor: string) => number | undefined): Caret[] {
   const carets: Caret[] = []
   for (const [session, { state }] of others) {
@@ -71,7 +71,7 @@ function found(cursor: unknown, positionOf: (cursor: string) => number | undefin
   }
 }
 
-/** Others may send anything, which must not become another property of a style. */
+/** Validates a colour received from another user, to prevent CSS injection. */
 function safeColor(color: unknown): string {
   return typeof color === 'string' && /^[#\w\s.,%()-]{1,60}$/.test(color) ? color : 'gray'
 }

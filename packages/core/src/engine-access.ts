@@ -1,4 +1,4 @@
-/** What other packages need of containers beyond their public members. Only `keepPresent` changes one. */
+/** Gives other packages access to container internals. All but `keepPresent` and `unwrite` are read-only. */
 import { replicaOf } from './causality/actor.ts'
 import { dotActor } from './causality/dot.ts'
 import { isSameJson } from './codec/difference.ts'
@@ -16,7 +16,7 @@ import type { Struct } from './types/struct.ts'
 import type { Text } from './types/text.ts'
 import type { Tree } from './types/tree.ts'
 
-/** The number of a container's type, as in `tags`. */
+/** Returns a container's type tag, as listed in `tags`. */
 export function tagOf(container: Container): number {
   return container[$.tag]
 }
@@ -31,22 +31,22 @@ export function unwrite(register: LwwRegister): void {
   if (register.value !== undefined) register.set(null, { replica: UNWRITTEN })
 }
 
-/** The container that shows under a field name, key, index or node id; undefined if there is none. */
+/** Returns the visible container under a field name, key, index or node id, or undefined if there is none. */
 export function childOf(container: Container, step: string | number): Container | undefined {
   return container[$.find]?.(step)
 }
 
-/** The parent of a container, its step from there, and whether it is below a key that can be removed. */
+/** Returns a container's parent, its key in that parent, and whether it is nested under a removable key. */
 export function placeOf(container: Container): Pick<Place, 'parent' | 'step' | 'removable'> {
   return container[$.place]
 }
 
-/** The fields of a record that hold something, by name. A name occurs once for each type that it was written with. */
+/** Returns a record's non-empty fields. A name appears once for each type that it was written with. */
 export function fieldsOf(record: Struct): [name: string, field: Container][] {
   return record[$.parts]().map(({ name, container }) => [name, container])
 }
 
-/** The number of the type that migrations have last given to a field, by the field names from the root. */
+/** Returns the type tag that the latest migration gave a field. `names` is the field's path from the root. */
 export function migratedTag(anywhere: Container, names: readonly string[]): number | undefined {
   const { actors, context } = anywhere[$.place].site
   const marks = actors.ids.flatMap((id, author) => (context?.prefix(author) && retirementBy(id)) || [])
@@ -64,17 +64,17 @@ export function* containersIn(map: OrMap): Iterable<Container> {
   }
 }
 
-/** What a map still has of the containers under removed keys: their counters and sequences, without content. */
+/** Yields the containers that remain under removed keys. They hold counter and sequence metadata, but no content. */
 export function* removedValuesIn(map: OrMap): Iterable<Container> {
   for (const { key, child } of map.slots.all()) if (child && !map.has(key) && !child.isBottom()) yield child
 }
 
-/** The time of the write that makes a key show; 0 if it is absent. */
+/** Returns the timestamp of a key's winning write, or 0 if the key is absent. */
 export function lastEditTime(map: OrMap, key: string): number {
   return map.presence(key)?.time ?? 0
 }
 
-/** Whether another replica has made the last edit of a key, and after a given time. */
+/** Whether the last edit of a key came from another replica and is later than `timeMicros`. */
 export function isEditedElsewhereAfter(map: OrMap, key: string, timeMicros: number): boolean {
   const last = map.presence(key)
   const nameOf = (actor: number): string => replicaOf(map[$.place].site.actors.id(actor))
@@ -89,12 +89,12 @@ export function* deletedNodesIn(tree: Tree): Iterable<Struct> {
   }
 }
 
-/** Makes the keys above a container present, as an edit in it would. */
+/** Marks the map keys on the path to a container as present, as editing the container would. */
 export function keepPresent(container: Container): void {
   container[$.touch]()
 }
 
-/** The ids of a range of a list or text, by default all of it, as runs of consecutive ids. */
+/** Returns the element ids in a range of a list or text, as runs of consecutive ids. Defaults to all elements. */
 export function idRunsOf(
   sequence: Rga | Text,
   position?: number,

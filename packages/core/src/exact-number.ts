@@ -1,4 +1,4 @@
-/** Whether digits survive as a number: JavaScript rounds integers beyond 2^53. */
+/** Detects integer literals that lose precision when parsed: JavaScript rounds integers beyond 2^53. */
 
 const integer = /^-?\d+(?:\.0+)?$/
 

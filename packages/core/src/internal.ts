@@ -1,4 +1,4 @@
-/** What the other packages need of this one beyond its public API. It is not published. */
+/** Internal exports for the other Joinery packages. This entry point is not published. */
 
 export { RESTORE_AUTHOR } from './causality/reserved-actors.ts'
 export { type Difference, difference } from './codec/difference.ts'

@@ -1,6 +1,6 @@
 /**
- * JSON Schema and the schemas of documents: each made from the other. Tools that know JSON Schema can then check,
- * describe and show documents. Loaded by itself, so that pages that do not need it are without it.
+ * Converts between JSON Schema and document schemas, so that JSON Schema tools can validate, describe and display
+ * documents. A separate entry point, so that it is bundled only when used.
  */
 import { specFrom } from './json-schema/from-schema.ts'
 import type { SchemaFor } from './json-schema/handle-types.ts'
@@ -11,21 +11,21 @@ import type { Spec } from './kernel/spec.ts'
 export type { JsonSchema }
 
 /**
- * Makes a schema from a JSON Schema (draft 7 to 2020-12) for objects. Its handles are typed if the JSON Schema is
- * written in the call, or `as const`. Objects become records that merge by field, arrays of objects lists of records,
- * other arrays lists, and everything else a value of which the latest write wins.
- * Throws `CORE_SCHEMA_INVALID` with the path of what cannot be stored.
+ * Creates a document schema from a JSON Schema (draft 7 to 2020-12) of an object. Handles are typed if the JSON Schema
+ * is inline or `as const`. Objects become records that merge by field, arrays become lists of records or values, and
+ * everything else becomes a last-write-wins register. Throws `CORE_SCHEMA_INVALID` with the path of any unsupported
+ * part.
  */
 export function fromJsonSchema<const J extends JsonSchema>(schema: J): SchemaFor<J>
-/** The same for a JSON Schema with `true` as a schema, or with the tuples of draft 7. */
+/** Overload for a JSON Schema that uses boolean schemas or draft 7 tuples. */
 export function fromJsonSchema<const J extends AnyJsonSchema>(schema: J): SchemaFor<J>
 export function fromJsonSchema(schema: JsonSchema | AnyJsonSchema): Spec {
   return specFrom(schema as JsonSchema)
 }
 
 /**
- * The JSON Schema of what `toJSON()` returns for a schema, or for a type in it. Documents leave out empty fields, so
- * only plain values can be required. Validators take it as it is; strict ones have to be told of `x-joinery`.
+ * Returns the JSON Schema of the `toJSON()` output for a schema or a type in it. Documents omit empty fields, so only
+ * plain values can be required. Strict validators need the `x-joinery` keyword to be registered.
  */
 export function toJsonSchema(spec: Spec): JsonSchema {
   return schemaOf(spec)

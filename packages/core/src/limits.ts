@@ -1,11 +1,11 @@
 /**
- * Every limit of core: name with its unit last, value, reason. They are checked on local edits and on decoding, never on the result of a join: two
- * valid halves may exceed a limit together, and refusing them would make replicas differ.
+ * All limits of the core package. They are checked on local edits and on decoding, but never on the result of a merge:
+ * two valid states may exceed a limit together, and rejecting the merge would make replicas diverge.
  *
- * Separate constants, imported as a namespace, so that a bundle only holds those it needs.
+ * They are separate constants, imported as a namespace, so that bundlers can drop the unused ones.
  */
 
-/** A replica id is a name, and it travels in every change. */
+/** Size of a replica id, which is included in every change. */
 export const replicaIdBytesMax = 128
 /** Counters of one actor in one document. A dot is one double: 20 bits of actor index, 32 bits of counter. */
 export const dotCounterMax = 0xffff_ffff
@@ -13,41 +13,44 @@ export const dotCounterMax = 0xffff_ffff
 export const actorsMax = 0xf_ffff
 /** Nesting of a JSON value: decoding recurses, and the stack is finite. */
 export const jsonDepthMax = 64
-/** Nesting of containers (maps in lists in maps …), for the same reason. */
+/** Nesting depth of containers (maps in lists in maps), because decoding is recursive. */
 export const containerDepthMax = 32
 /** Depth at which a node can be put into a tree. Deeper trees could not be written as JSON. */
 export const treeDepthMax = 500
-/** Depth of the JSON of a tree. If moves make a deeper tree, its JSON lists the deeper nodes side by side on this level. */
+/** Depth of a tree's JSON. If moves create deeper nodes, the JSON lists them as siblings at this depth. */
 export const treeLevelsMax = 1000
-/** One JSON value (an element, a register's value), encoded. Larger things belong in several values or a text. */
+/** Encoded size of one JSON value, such as an element or a register. Split larger data, or use a text. */
 export const valueBytesMax = 1_048_576
-/** One map key or field name, encoded. */
+/** Encoded size of a map key or field name. */
 export const keyBytesMax = 1024
-/** One change, encoded, so that transports need limited memory. */
+/** Encoded size of one change. Bounds the memory that transports need. */
 export const changeBytesMax = 16_777_216
-/** A short bundle, restored. It grows when it is read, so larger ones travel as they are. */
+/** Size of a short bundle after expansion. Larger bundles are sent uncompressed. */
 export const shortBundleBytesMax = 65_536
-/** Author, message or signature of a change: a note is for people, not for documents. */
+/** Size of a change's author, message or signature. These are metadata, not document content. */
 export const noteBytesMax = 4096
-/** Content of a seed, encoded: a server hashes each that it is sent. */
+/** Encoded size of a seed's content. A server must hash every seed that it receives. */
 export const seedBytesMax = 262_144
-/** Name of a document's incarnation. It travels in every change. */
+/** Size of a document's incarnation id, which is included in every change. */
 export const incarnationBytesMax = 64
-/** Changes that wait for others in one document. A sender that is further ahead has to start with what is missing. */
+/** Changes awaiting dependencies in one document. Beyond this, a sender must send the missing changes first. */
 export const bufferedChangesMax = 10_000
-/** The same in bytes. */
+/** Total size of the changes awaiting dependencies in one document. */
 export const bufferedBytesMax = 16_777_216
-/** Log in memory of one document with `history`. A longer one is replaced by a snapshot, where the history then begins. Some replicas do so up to a quarter earlier. */
+/** In-memory log of a document with `history`. At 75 to 100% of this size, a snapshot replaces the history. */
 export const logBytesMax = 67_108_864
-/** Log in memory of one document without `history`, or eight times its snapshot if that is more. Some replicas replace theirs up to a quarter earlier. */
+/**
+ * In-memory log of a document without `history`, or eight times its snapshot size if that is larger. Replicas compact
+ * at 75 to 100% of the limit.
+ */
 export const recentLogBytesMax = 1_048_576
-/** Steps that can be undone. The oldest is forgotten. */
+/** Steps that can be undone. The oldest step is discarded first. */
 export const undoStepsMax = 1000
-/** Pause after which a step from `beginStep` takes only changes of the values that it has edited, in case `endStep` was forgotten. */
+/** Idle time after which an unrelated edit ends a step from `beginStep`, in case `endStep` was never called. */
 export const undoStepIdleMsMax = 5000
 /** Runs of restored elements in stored undo steps. */
 export const undoCopiesMax = 100_000
-/** The latest time of a write, microseconds since 1970 (in the year 2112), as later writes need larger ones. */
+/** The latest timestamp of a write, in microseconds since 1970 (the year 2112). Leaves room for later writes. */
 export const timeMicrosMax = 4_503_599_627_370_496
-/** Difference between clocks up to which a time is accepted. */
+/** Clock skew up to which a timestamp is accepted. */
 export const clockDriftMsMax = 60_000

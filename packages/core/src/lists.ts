@@ -1,14 +1,14 @@
-/** Appends to the list under a key, which is made if there is none. */
+/** Appends to the list under a key, creating the list if needed. */
 export function pushTo<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   const list = lists.get(key)
   if (list === undefined) lists.set(key, [value])
   else list.push(value)
 }
 
-/** An empty list that many values share: most lists and texts have little to remember. `added` replaces it. */
+/** A shared empty array that avoids an allocation per container. Append only with `added`, which replaces it. */
 export const NOTHING_YET: never[] = []
 
-/** Adds to a list, which is made if it is empty. Answers the list with the item. */
+/** Appends an item and returns the list. An empty list, which may be shared, is replaced instead of modified. */
 export function added<T>(list: T[], item: T): T[] {
   if (list.length === 0) return [item]
   list.push(item)

@@ -1,14 +1,12 @@
-/**
- * Types that make the compiler refuse common mistakes. The type of a mistake is a sentence that says what to do, because compilers print it.
- */
+/** Types that reject common mistakes at compile time. The advice is a string type, so it appears in the error. */
 
 /**
- * `Advice` if `T` is a `Wrong`; otherwise `unknown`, which takes everything. Use it as `T & Unless<T, …>`. Generic functions of an application
- * may pass a value whose type is a parameter.
+ * Resolves to `Advice` if `T` extends `Wrong`, and otherwise to `unknown`. Use it as `T & Unless<T, …>`. Values whose
+ * type is an unresolved type parameter are accepted, so that generic application code compiles.
  */
 export type Unless<T, Wrong, Advice extends string> = Verdict<T, Wrong> extends 'wrong' ? Advice : unknown
 
-/** Never 'wrong' for `never` and `any`. Compilers try `any` for type parameters, and would otherwise demand `Advice` of them. */
+/** Always 'right' for `never` and `any`. The compiler substitutes `any` for type parameters, which must pass. */
 type Verdict<T, Wrong> = [T] extends [never]
   ? 'right'
   : [0] extends [1 & T]

@@ -1,6 +1,6 @@
 /**
- * The effects of a change on the plain values of a document's maps, one write at a time, for hosts that pass them on to other programs. An entry
- * of its own, so that other applications do not load it.
+ * Lists a change's individual writes to plain map values, for hosts that forward them to other programs. A separate
+ * entry point, so that other applications do not load it.
  */
 import { type Dot, dotActor, dotCounter, packDot } from './causality/dot.ts'
 import { HybridClock } from './causality/hybrid-clock.ts'
@@ -20,7 +20,7 @@ import * as tags from './types/tag-numbers.ts'
 
 /** The effect of a change on one key of one map. */
 export interface PlainEffect {
-  /** The root field that has the map. */
+  /** The name of the root field that holds the map. */
   readonly field: string
   readonly key: string
   /** Absent where the change only removed the key. Writes of one change share a dot. */
@@ -30,8 +30,8 @@ export interface PlainEffect {
 }
 
 /**
- * Reads the effects of a change in its order, without a document. Throws `CORE_DECODE_*`, also for a change that does anything but write and
- * remove plain values in maps at the root.
+ * Decodes the effects of a change in order, without a document. Throws `CORE_DECODE_*`, including when the change does
+ * anything other than write or remove plain values in root-level maps.
  */
 export function plainEffects({ bytes, payloadAt, header, actors }: Change): PlainEffect[] {
   // This site does not write, so its actor must differ from all in the change.

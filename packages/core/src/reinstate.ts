@@ -1,6 +1,6 @@
 /**
- * Brings content of an earlier version back with the marks that undo leaves (`kernel/restored.ts`, `map/restorations.ts`),
- * so that undoing its deletion adds nothing. A `source` is the same container in a document at that version.
+ * Restores content from an earlier version with undo's markers (`kernel/restored.ts`, `map/restorations.ts`), so that
+ * undoing its deletion does not duplicate it. `source` is always the same container at that earlier version.
  */
 import { dotActor, dotCounter } from './causality/dot.ts'
 import { type Content as Assigned, assignElement, COPIES_MAX } from './kernel/assign.ts'
@@ -15,12 +15,12 @@ import type { OrMap } from './types/or-map.ts'
 import type { Rga } from './types/rga.ts'
 import { Text } from './types/text.ts'
 
-/** Consecutive ids of the target that stand for the elements of the source from `index` on. */
+/** A run of consecutive ids in the target that correspond to the source's elements, starting at `index`. */
 interface StandIns {
   readonly first: number
   readonly index: number
   count: number
-  /** False at the end of a row of copies that must not grow. */
+  /** False if the elements have already been copied `COPIES_MAX` times. */
   readonly mayBeCopied: boolean
 }
 
@@ -56,7 +56,7 @@ export function hasCopy(target: Undoable<unknown>, id: string): boolean {
   return element !== undefined && target[$.restored].get(element) !== undefined
 }
 
-/** For each element of the source, the index at which the target shows it or its copy. */
+/** Returns, for each source element, the index of that element or its copy in the target. */
 export function presentIndices(target: Undoable<unknown>, source: Rga | Text): (number | undefined)[] {
   const indices = new Array<number | undefined>(source.length).fill(undefined)
   for (const { first, index, count } of standInsOf(target, source)) {
@@ -66,8 +66,8 @@ export function presentIndices(target: Undoable<unknown>, source: Rga | Text): (
 }
 
 /**
- * Inserts copies of deleted elements where they were, containers without their content. Skips what the target never had.
- * @returns the indices in the source of the elements that were copied.
+ * Reinserts copies of deleted elements in place, leaving containers empty. Skips elements that the target never had.
+ * @returns the source indices of the copied elements.
  */
 export function reinstate(
   target: Undoable<unknown>,
@@ -89,7 +89,7 @@ export function reinstate(
   return copied
 }
 
-/** Fills a new list with copies that their former ids find, containers without their content. */
+/** Fills a new list with copies that can be looked up by their former ids. Containers are left empty. */
 export function reinstateList(target: Rga, source: Rga): void {
   const { site } = target[$.place]
   const { copies } = site
@@ -97,12 +97,12 @@ export function reinstateList(target: Rga, source: Rga): void {
   site.copies = copies
 }
 
-/** Writes a removed register again at its former time, so that it loses to writes that are yet to arrive. */
+/** Restores a removed register with its original timestamp, so that newer writes still in transit win. */
 export function reinstateRegister(target: LwwRegister, source: LwwRegister): void {
   target[$.paste](source[$.copy]())
 }
 
-/** Assigns an element of the source, a container without its content, to the element at an index. */
+/** Assigns `source[index]` to `target[at]`. A container is copied without its content. */
 export function reassign(target: Rga, at: number, source: Rga, index: number): void {
   assignElement(target, at, shallowContent(source, index, 1)[0] as unknown as Assigned)
 }
@@ -128,7 +128,7 @@ function shallowContent(source: Rga | Text, index: number, count: number): Conte
   })
 }
 
-/** Names the version that the container under a key was restored from. Call it after writing its content. */
+/** Records the version that a key's container was restored from. Call after writing its content. */
 export function markReinstated(target: OrMap, source: OrMap, key: string, tag: number): void {
   const removed = source.slots.get(key, tag)
   if (removed?.child === undefined) return
@@ -136,6 +136,6 @@ export function markReinstated(target: OrMap, source: OrMap, key: string, tag: n
   const { site } = target[$.place]
   const presence = target.slots.get(key, tag)?.state
   presence?.set(site, null, { replica: by }, 'unseen')
-  // For users who have removed another version, an unnamed write says that the value was created anew.
+  // A second, untagged write signals to users who removed a different version that the value was recreated.
   presence?.add(site, null)
 }

@@ -1,4 +1,4 @@
-/** Binary search: the first of `count` indices for which `holds` is true, as for all later ones; `count` where there is none. */
+/** Returns the first index below `count` for which a monotonic predicate holds, or `count`. Binary search. */
 export function firstWhere(count: number, holds: (place: number) => boolean): number {
   let low = 0
   let high = count

@@ -1,4 +1,4 @@
-/** Suggestions in rich text: what somebody would write, as a part of the document that others accept or reject. */
+/** Suggestions (tracked changes) in rich text: proposed edits, stored in the document, that others accept or reject. */
 import type { RichText } from './rich/rich-text.ts'
 import { type Suggester, Suggesting } from './rich/suggest/suggesting.ts'
 import { Suggestions } from './rich/suggest/suggestions.ts'
@@ -7,12 +7,12 @@ export type { Replaced, ReplaceOptions } from './rich/suggest/replace.ts'
 export type { Suggester, Suggesting } from './rich/suggest/suggesting.ts'
 export type { SuggestedPart, Suggestion, Suggestions } from './rich/suggest/suggestions.ts'
 
-/** The suggestions in a text. Accept and reject them within a change of the document. */
+/** Returns the suggestions in a text. Accept or reject them inside `doc.change()`. */
 export function suggestions(text: RichText): Suggestions {
   return new Suggestions(text)
 }
 
-/** Writes suggestions into a text, within a change of the document. */
+/** Returns an object that records edits to a text as suggestions. Use it inside `doc.change()`. */
 export function suggest(text: RichText, author: Suggester): Suggesting {
   return new Suggesting(text, author)
 }

@@ -1,3 +1,3 @@
-/** The public exports that a page needs only once it syncs. `index.ts` explains why they are separate. */
+/** The public exports that are needed only for syncing. `index.ts` explains why they are separate. */
 export { leaveOutChanges } from './document/leave-out.ts'
 export { type ShortBundle, ShortBundleReader, ShortBundleWriter } from './document/short-bundle.ts'

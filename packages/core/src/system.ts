@@ -1,6 +1,6 @@
 /**
- * The one entry of core that touches the platform: wall clock and randomness. Nothing else in core imports it, so that
- * everything else runs under a seed.
+ * The only core entry point that uses the platform's clock and randomness. No other core module imports it, so the rest
+ * of the package is deterministic.
  */
 import { type Actor, actorId, replicaId } from './causality/actor.ts'
 import { HybridClock } from './causality/hybrid-clock.ts'
@@ -8,29 +8,29 @@ import { refuse } from './errors.ts'
 
 declare const crypto: { getRandomValues(bytes: Uint8Array): Uint8Array }
 
-/** A secure generator of so many bytes. Two devices must never draw the same. */
+/** Returns `count` cryptographically secure random bytes. Two devices must never get the same bytes. */
 export type RandomBytes = (count: number) => Uint8Array
 
-/** `then` on this runs at the end of the turn. In Node that costs a tenth of `queueMicrotask`, which records its caller. */
+/** Schedules microtasks. In Node, `then` costs a tenth of `queueMicrotask`, which records its caller. */
 const NOW = /* @__PURE__ */ Promise.resolve()
-/** Number of uses after which the clock is read again within a turn. */
+/** The number of calls after which the clock is read again within one event loop turn. */
 const USES_PER_READING = 32
 
 const platformRandom: RandomBytes = (count) => crypto.getRandomValues(new Uint8Array(count))
 
-/** 12 bytes, by default from the platform's secure generator. */
+/** Returns 12 random bytes, by default from the platform's secure generator. */
 export function randomEpoch(randomBytes: RandomBytes = platformRandom): Uint8Array {
   return randomBytes(12)
 }
 
 /**
- * The wall clock in milliseconds, read once per turn of the event loop and every 32 uses, as one reading costs more than most mutations. Like
- * `now()` in an SQL transaction, it gives all writes of a turn one time.
+ * Returns a cached wall clock in milliseconds, because `Date.now()` costs more than most mutations. The clock is read
+ * again in each event loop turn, and after every 32 calls; writes in between get the same time.
  */
 function turnClock(): () => number {
   let reading = 0
   let uses = 0
-  // So that a long turn queues its end only once.
+  // Ensures that `endTurn` is scheduled only once per turn.
   let ending = false
   const endTurn = () => {
     uses = 0
@@ -54,11 +54,11 @@ export function systemClock(): HybridClock {
 }
 
 /**
- * A new actor for a replica, with a new epoch and the clock of the system. Store it together with the state that it writes. If that state may have
- * been lost or copied, make a new actor.
+ * Creates an actor for a replica, with a new epoch and the system clock. Store it together with the state that it
+ * writes. If that state may have been lost or copied, create a new actor.
  *
  * @param name 1 to 128 bytes of well-formed UTF-8. Throws `CORE_ID_INVALID` otherwise.
- * @param randomBytes needed where the platform has no `crypto.getRandomValues`, such as React Native.
+ * @param randomBytes required on platforms without `crypto.getRandomValues`, such as React Native.
  */
 export function newActor(name: string, randomBytes: RandomBytes = platformRandom): Actor {
   if (randomBytes === platformRandom && typeof crypto === 'undefined') {

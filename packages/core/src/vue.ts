@@ -1,6 +1,6 @@
 /**
- * Tells the types of Vue what it does at run time: `ref()` and `reactive()` leave these objects as they are. Otherwise
- * they would map them to types without their private members. Programs without Vue ignore this declaration.
+ * Makes Vue's types match its runtime behaviour: `ref()` and `reactive()` do not unwrap these objects. Otherwise they
+ * would be mapped to types without their private members. Programs without Vue ignore this declaration.
  */
 import type { SchemaDoc } from './document/doc.ts'
 import type { Graph } from './document/graph.ts'

@@ -50,7 +50,7 @@ export const Collaboration: Extension<CollaborationOptions, CollaborationStorage
   CollaborationOptions,
   CollaborationStorage
 >({
-  // Other extensions expect Yjs behind the name "collaboration".
+  // Not "collaboration": other extensions assume that an extension of that name uses Yjs.
   name: 'joinery',
   priority: 1000,
   addOptions: () => ({
@@ -71,7 +71,7 @@ export const Collaboration: Extension<CollaborationOptions, CollaborationStorage
     return [undoCommands(this.options), ...(this.options.comments ? [CommentMark] : [])]
   },
   onBeforeCreate() {
-    // A wrong name fails here. A function may only work once the document is ready.
+    // Fail early on a wrong field name. Functions are not called yet, because they may need a loaded document.
     if (typeof this.options.field === 'string') textOf(this.options)
     if (typeof this.options.comments === 'string') threadsOf(this.options)
   },

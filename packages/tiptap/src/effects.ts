@@ -1,6 +1,6 @@
 /**
- * Commands that change the Joinery document. The editor shows such a change at once, which would outdate the
- * transaction that a chain is still building. So the change waits until that transaction has been applied.
+ * Defers commands that change the Joinery document until their transaction has been applied. The editor displays such a
+ * change immediately, which would invalidate the transaction that a command chain is still building.
  */
 import type { CommandProps } from '@tiptap/core'
 import type { Transaction } from '@tiptap/pm/state'
@@ -8,7 +8,7 @@ import { type CollaborationOptions, documentOf } from './options.ts'
 
 const effects = new WeakMap<Transaction, readonly (() => void)[]>()
 
-/** Does nothing in `editor.can()`. */
+/** Schedules an effect to run after the transaction is applied. Does nothing in `editor.can()`. */
 export function afterDispatch({ tr, dispatch }: CommandProps, effect: () => void): true {
   if (dispatch) effects.set(tr, [...(effects.get(tr) ?? []), effect])
   return true

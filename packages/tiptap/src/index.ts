@@ -1,4 +1,4 @@
-/** Rich text of Joinery in TipTap. */
+/** Binds Joinery rich text to TipTap. */
 export { type CaretUser, isRemoteTransaction } from '@joinery/prosemirror'
 export {
   isSuggesting,

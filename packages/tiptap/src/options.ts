@@ -5,7 +5,7 @@ import type { SuggestionsOptions } from '@joinery/prosemirror/suggestions'
 import type { Editor } from '@tiptap/core'
 import type { CommentThreads } from './comments/threads.ts'
 
-/** What the extension needs of a document from `client.open()`. */
+/** The part of a `client.open()` document that the extension uses. */
 export interface CollaborationDocument extends BoundDocument<object> {
   readonly undo: UndoSteps & { stopGrouping(): void }
   readonly presence: CaretPresence
@@ -40,7 +40,7 @@ export function textOf(options: CollaborationOptions): RichText {
   throw new TypeError(`expected the option "field" to name a richText() field, got "${options.field}"`)
 }
 
-/** Whether both the editor and the user's role allow changes of the text. */
+/** Whether both the editor and the user's role allow editing the text. */
 export const mayEdit = ({ isEditable }: Editor, options: CollaborationOptions): boolean =>
   isEditable && documentOf(options).access?.mayWrite(textOf(options).parts.text.path()) !== false
 

@@ -1,4 +1,4 @@
-/** The document's undo in place of TipTap's own, which StarterKit includes by default. */
+/** Replaces TipTap's undo, which StarterKit includes by default, with the document's undo. */
 import { Extension, type KeyboardShortcutCommand } from '@tiptap/core'
 import { afterDispatch } from './effects.ts'
 import { type CollaborationOptions, documentOf, mayEdit } from './options.ts'
@@ -6,7 +6,7 @@ import { type CollaborationOptions, documentOf, mayEdit } from './options.ts'
 export function undoCommands(options: CollaborationOptions): Extension {
   return Extension.create({
     name: 'joineryUndo',
-    // Of commands with the same name, TipTap keeps the one with the lowest priority.
+    // If several extensions define a command, TipTap uses the one with the lowest priority.
     priority: 1,
     addCommands() {
       const { undo: steps } = documentOf(options)

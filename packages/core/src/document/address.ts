@@ -1,4 +1,4 @@
-/** Addresses of containers, which can be stored, and which also find the copy that replaces a deleted container. */
+/** Serializable container addresses. An address also resolves to the copy that replaces a deleted container. */
 import type { Container, Effect, Inverse } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Path } from '../kernel/patch.ts'
@@ -17,11 +17,11 @@ export function addressed([container, inverse]: Effect): AddressedEffect {
   return { address: addressOf(container), inverse }
 }
 
-/** What some containers can do with an inverse besides applying it. */
+/** Optional container methods that update or inspect an inverse without applying it. */
 interface Judging {
-  /** The same inverse, with the edits that others have made since to what it restores. */
+  /** Returns the inverse, updated with later remote edits to the content that it restores. */
   [$.renew]?(inverse: Inverse): Inverse
-  /** Names of what the inverse would delete, but keeps because others have edited it. */
+  /** Returns the names of the children that the inverse does not delete because others have edited them. */
   [$.spared]?(inverse: Inverse): readonly string[]
 }
 
@@ -29,7 +29,7 @@ function judging(root: Container, address: Address, schema?: Spec): Judging | un
   return follow(root, address, schema) as (Container & Judging) | undefined
 }
 
-/** @param schema makes the handles on the way, for types that are built of others and take part in undo, as graphs do. */
+/** @param schema used to create handles along the path, which composite types such as graphs need for undo. */
 function follow(root: Container, address: Address, schema?: Spec): Container | undefined {
   let container: Container | undefined = root
   let spec = schema
@@ -42,12 +42,12 @@ function follow(root: Container, address: Address, schema?: Spec): Container | u
   return container
 }
 
-/** The same effect, with the edits that others have made since to what its inverse restores. */
+/** Returns the effect, updated with later remote edits to the content that its inverse restores. */
 export function renewed(root: Container, { address, inverse }: AddressedEffect): AddressedEffect {
   return { address, inverse: judging(root, address)?.[$.renew]?.(inverse) ?? inverse }
 }
 
-/** The addresses of what `revert` keeps because others have edited it. */
+/** Returns the addresses of the elements that `revert` keeps because others have edited them. */
 export function sparedBy(root: Container, { address, inverse }: AddressedEffect, schema?: Spec): readonly Address[] {
   return (judging(root, address, schema)?.[$.spared]?.(inverse) ?? []).map((name) => [...address, name])
 }
@@ -59,7 +59,7 @@ export function revert(root: Container, { address, inverse }: AddressedEffect): 
   container[$.revert]?.(root[$.place].site.anchoring?.rewrite(container, inverse) ?? inverse)
 }
 
-/** Deleted nodes of trees keep their content, and a write in it would bring them back. */
+/** Whether a container is inside a deleted tree node. A write there would restore the node. */
 function isInDeletedNode(container: Container): boolean {
   const { parent } = container[$.place]
   if (parent === undefined) return false
@@ -72,8 +72,8 @@ interface Findable {
 }
 
 /**
- * The same container in another replica of its document, or in the document at another version. List elements are found by their ids. Undefined
- * where it does not exist.
+ * Returns the corresponding container in another replica or version of the document, or undefined if there is none.
+ * List elements are matched by id.
  */
 export function counterpart(container: Container, document: Findable): Container | undefined {
   const root = document.find([])

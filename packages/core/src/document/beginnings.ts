@@ -1,7 +1,7 @@
 /**
- * The beginning of a change is its kind, flags, incarnation and actors. It is most of a small change, and repeats in
- * most changes of an author. So it is decoded, validated and hashed once, and then recognized by its bytes. All
- * documents and connections share the cache, because an entry depends on nothing but those bytes.
+ * A `Beginning` is the header prefix of a change: its kind, flags, incarnation and actors. It makes up most of a small
+ * change and rarely varies for an author, so it is decoded, validated and hashed once, then recognized by its bytes.
+ * All documents and connections share the cache, because an entry depends only on those bytes.
  */
 import type { ActorId, ActorTable } from '../causality/actor.ts'
 import { type HashedStart, hashStart } from '../codec/checksum.ts'
@@ -19,7 +19,7 @@ export interface Beginning {
   readonly flags: number
   readonly incarnation: string
   readonly author: ActorId
-  /** Actors of the change, the author first. */
+  /** The actors that the change refers to, starting with its author. */
   readonly actors: readonly ActorId[]
 }
 
@@ -28,8 +28,8 @@ let latest: Beginning | undefined
 
 /**
  * Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`.
- * @param view of the reader's bytes.
- * @param known actors whose ids were validated before.
+ * @param view a view of the reader's bytes.
+ * @param known actors whose ids are already validated.
  */
 export function readBeginning(reader: Reader, view: DataView, known?: ActorTable): Beginning {
   const from = reader.at
@@ -82,7 +82,7 @@ function lookUp(reader: Reader, view: DataView, known: ActorTable | undefined): 
   return beginning
 }
 
-/** Equal beginnings are different objects if the cache was emptied between them. */
+/** Compares by content, because equal beginnings can be different objects after the cache was cleared. */
 export function isSameBeginning(a: Beginning, b: Beginning): boolean {
   return a === b || (a.start.hash === b.start.hash && a.bytes.every((byte, i) => byte === b.bytes[i]))
 }

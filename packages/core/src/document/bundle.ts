@@ -7,7 +7,7 @@ import * as limits from '../limits.ts'
 import { type Change, type ChangeHeader, openChange } from './change.ts'
 import type { ApplyResult } from './doc-types.ts'
 
-/** The smallest possible change with its length, where names and numbers take one byte. */
+/** The minimum size of a change with its length prefix, assuming one-byte names and numbers. */
 const CHANGE_BYTES_MIN = 32
 
 export function encodeBundle(changes: readonly Uint8Array[]): Uint8Array {
@@ -18,7 +18,7 @@ export function encodeBundle(changes: readonly Uint8Array[]): Uint8Array {
   return writer.finish()
 }
 
-/** The bytes of the changes of a bundle, as views. */
+/** Returns the encoded changes in a bundle, as views of its bytes. */
 export function readBundle(bytes: Uint8Array): Uint8Array[] {
   const bounds = boundsIn(bytes)
   const plain = plainBytes(bytes)
@@ -27,7 +27,7 @@ export function readBundle(bytes: Uint8Array): Uint8Array[] {
   return changes
 }
 
-/** Where the change of a bundle begins that has only one, as most have; 0 for any other. */
+/** Returns the offset of the change in a single-change bundle (the common case), or 0 for other bundles. */
 export function onlyChangeAt(bytes: Uint8Array): number {
   if (bytes[1] !== 1) return 0
   const reader = new Reader(bytes, 2)
@@ -35,7 +35,7 @@ export function onlyChangeAt(bytes: Uint8Array): number {
   return size === reader.remaining ? reader.at : 0
 }
 
-/** Where each change of a bundle begins and ends. A view of each would cost more than reading most changes. */
+/** Returns the start and end offset of each change. Creating views would cost more than reading most changes. */
 export function boundsIn(bytes: Uint8Array): Int32Array {
   const reader = new Reader(bytes)
   if (readKind(reader) !== KIND_BUNDLE) reader.invalid('another kind')
@@ -50,14 +50,14 @@ export function boundsIn(bytes: Uint8Array): Int32Array {
   return bounds
 }
 
-/** The changes of a bundle from an index of `bounds` on. Their bytes are copied, as they may wait for a long time. */
+/** Returns the changes starting at `bounds[from]`. Copies their bytes, as they may stay buffered for long. */
 export function changesIn(bundle: Uint8Array, bounds: Int32Array, from = 0): Change[] {
   const changes: Change[] = []
   for (let i = from; i < bounds.length; i += 2) changes.push(openChange(bundle.slice(bounds[i], bounds[i + 1])))
   return changes
 }
 
-/** The result for a bundle whose first changes were applied one by one. Their headers are only read again if they are used. */
+/** Builds the result for a bundle whose first changes were applied one by one. Their headers are decoded lazily. */
 export function bundleResult(bundle: Uint8Array, bounds: Int32Array, rest: ApplyResult): ApplyResult {
   let headers: readonly ChangeHeader[] | undefined
   return {

@@ -1,6 +1,7 @@
 /**
- * Changes that arrived before the changes they depend on. The buffer is limited: a sender that is too far ahead has to start with what is
- * missing. Each change waits for one dot at a time, so that a release only looks at changes that may be ready.
+ * Buffers changes that arrived before their dependencies. The buffer is bounded: a sender that is too far ahead must
+ * send the missing changes first. Each change waits for one dot at a time, so that a release examines only changes that
+ * may be ready.
  */
 import type { ActorId } from '../causality/actor.ts'
 import { subtractRuns } from '../causality/causal-context.ts'
@@ -11,7 +12,7 @@ import { pushTo } from '../lists.ts'
 import { firstWhere } from '../search.ts'
 import { type Change, lastOf } from './change.ts'
 
-/** Counters `from .. to` of an actor that others have and this replica lacks. */
+/** A range of an actor's counters, `from..to`, that this replica is missing. */
 export interface MissingRange {
   readonly actor: ActorId
   readonly from: number
@@ -24,7 +25,7 @@ interface Filed {
   readonly change: Change
 }
 
-/** Most documents never have changes that wait, so these maps are made when they are needed. */
+/** A shared empty map. Most documents never buffer a change, so the real maps are created lazily. */
 const NOTHING = new Map<never, never>()
 
 export class CausalBuffer {
@@ -43,12 +44,11 @@ export class CausalBuffer {
     return false
   }
 
-  /** All waiting changes. */
   changes(): readonly Change[] {
     return this.#waiting.size === 0 ? NONE : [...this.#waiting.values()]
   }
 
-  /** Replaces the waiting changes, for a roll-back: those that were released since wait again. */
+  /** Replaces the buffered changes during a rollback, so that released changes are buffered again. */
   restore(changes: readonly Change[], needOf: (change: Change) => Dot | undefined): void {
     this.#waiting = NOTHING
     this.#filed = NOTHING
@@ -72,7 +72,7 @@ export class CausalBuffer {
     }
   }
 
-  /** Keeps a change until `need` is known. Answers false when it is waiting already. The caller has called `requireRoom`. */
+  /** Buffers a change until `need` is known. Returns false for a duplicate. Call `requireRoom` first. */
   add(change: Change, need: Dot): boolean {
     const key = keyOf(change)
     if (this.#waiting.has(key)) return false
@@ -88,7 +88,7 @@ export class CausalBuffer {
     return true
   }
 
-  /** Removes and answers the changes that waited for a counter of an actor up to `known`. */
+  /** Removes and returns the changes that were waiting for one of the actor's counters up to `known`. */
   release(actor: ActorId, known: number): Change[] {
     const filed = this.#filed.get(actor)
     if (filed === undefined) return []
@@ -102,8 +102,8 @@ export class CausalBuffer {
   }
 
   /**
-   * What to request: everything that the waiting changes depend on and that is neither known nor waiting.
-   * @param known the largest counter known of an actor.
+   * Returns the ranges to request: dependencies of buffered changes that are neither applied nor buffered.
+   * @param known returns the highest applied counter of an actor.
    */
   missing(known: (actor: ActorId) => number): MissingRange[] {
     const wanted = new Map<ActorId, number>()
@@ -127,7 +127,7 @@ function keyOf({ header }: Change): string {
   return `${header.first}@${header.actor}`
 }
 
-/** Index of the first entry that waits for at most a counter. */
+/** Returns the index of the first entry whose counter is at most `counter`. */
 function placeOf(filed: readonly Filed[], counter: number): number {
   return firstWhere(filed.length, (i) => (filed[i] as Filed).counter <= counter)
 }

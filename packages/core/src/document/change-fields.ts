@@ -1,4 +1,4 @@
-/** Which root fields a change touches. A server reads that before it admits the change, without opening the document. */
+/** Lists the root fields that a change touches, so that a server can check them without opening the document. */
 import { Reader } from '../codec/reader.ts'
 import * as limits from '../limits.ts'
 import type { Change } from './change.ts'
@@ -10,23 +10,23 @@ export interface FieldName {
   readonly tag: number
 }
 
-/** Throws `CORE_DECODE_*`. Costs the number of fields, not their content. */
+/** Throws `CORE_DECODE_*`. O(fields), regardless of their size. */
 export function changedFields(
   change: Pick<Change, 'bytes' | 'payloadAt'> & Partial<Pick<Change, 'header'>>,
 ): readonly FieldName[] {
   const fields = writtenFields(change)
-  // The mark that retires a field has no content, but changes what the field shows.
+  // A change that retires a field has no content, but still affects the field's visible value.
   const retired = change.header && retirementBy(change.header.actor)
   if (retired === undefined) return fields
   return [...fields, { name: retired.path[0] as string, tag: retired.path.length === 1 ? retired.to : 0 }]
 }
 
-/** The same without a field that the change only retires. */
+/** Like `changedFields`, but omits a field that the change only retires. */
 export function writtenFields({ bytes, payloadAt }: Pick<Change, 'bytes' | 'payloadAt'>): readonly FieldName[] {
   return readFieldNames(new Reader(bytes, payloadAt))
 }
 
-/** Reads the names of the fields in the block of a root, to its end. */
+/** Reads the field names from an encoded root, consuming the rest of the reader. */
 export function readFieldNames(reader: Reader): readonly FieldName[] {
   const fields: FieldName[] = []
   for (let left = reader.count(3); left > 0; left -= 1) {

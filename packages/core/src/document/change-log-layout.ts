@@ -1,15 +1,15 @@
 /** The sizes and rows of `change-log.ts`. Bundlers inline constants only from modules without imports. */
 
-/** Slabs grow with the document, up to a size that an application may keep in memory by holding a view. */
+/** Slabs grow with the document. Their size is capped because a view of one change retains its whole slab. */
 export const SLAB_BYTES_MIN = 256
 export const SLAB_BYTES_MAX = 65_536
-/** A longer change that is received gets a buffer of its own, so that a refused one does not enlarge the slab. */
+/** A larger incoming change gets its own buffer, so that it does not enlarge the slab if it is rejected. */
 export const STAGED_BYTES_MAX = 4096
-/** Room for so many entries at first: V8 keeps arrays up to 64 bytes on its heap, where they cost far less. */
+/** The initial capacity in entries. V8 keeps typed arrays of up to 64 bytes on its heap, which is much cheaper. */
 export const ENTRIES_MIN = 3
 export const ENTRIES_NEXT = 16
 
-/** The numbers of an entry: where the bytes of the change are, its actor, and its last counter, which uses all 32 bits. */
+/** The columns of an entry: the location of the change's bytes, its actor, and its last counter (a full uint32). */
 export const SLAB = 0
 export const START = 1
 export const END = 2

@@ -1,6 +1,6 @@
 /**
- * The changes of a document in the order in which they were applied, which is a causal order. Their bytes share buffers, the slabs, because a
- * buffer each would cost more than most changes. The log answers views of them.
+ * A document's changes in the order they were applied, which is a causal order. Changes are stored in shared buffers
+ * (slabs) and returned as views, because the overhead of a separate buffer exceeds the size of most changes.
  */
 
 import { Slab } from '../codec/slab.ts'
@@ -24,9 +24,9 @@ export class ChangeLog {
   #slabs: Uint8Array[] = []
   #count = 0
   #byteLength = 0
-  /** All entries in one array, row by row, as each change appends a row. */
+  /** All entries in one flat array, with one row per change. */
   #entries = new Int32Array(ENTRIES_MIN * ENTRY)
-  /** Per actor the indices of its changes, for the first `#indexed` entries. */
+  /** The indices of each actor's changes. Covers the first `#indexed` entries. */
   #byActor: number[][] = []
   #indexed = 0
 
@@ -34,7 +34,7 @@ export class ChangeLog {
     return this.#count
   }
 
-  /** Memory that the log takes. Where changes are small, their entries are a good part of it. */
+  /** The memory used by the log, including its entries, which are significant when changes are small. */
   get memoryBytes(): number {
     return this.#byteLength + this.#count * ENTRY * Int32Array.BYTES_PER_ELEMENT
   }
@@ -45,8 +45,8 @@ export class ChangeLog {
   }
 
   /**
-   * Copies bytes to where the next change begins, and returns that offset. They are overwritten unless `adopt` takes a
-   * change from them.
+   * Copies bytes to the end of the slab and returns their offset. They are overwritten later unless `adopt` adds them
+   * to the log.
    */
   stage(bytes: Uint8Array): number {
     const at = this.begin()
@@ -96,7 +96,7 @@ export class ChangeLog {
     return (this.#entries[index * ENTRY + LAST] as number) >>> 0
   }
 
-  /** The change of an actor that ends with a counter; undefined when the log does not have it. O(log n). */
+  /** Returns the actor's change that ends at counter `last`, or undefined if it is not in the log. O(log n). */
   find(actor: number, last: number): Uint8Array | undefined {
     for (; this.#indexed < this.#count; this.#indexed += 1) {
       const by = this.#actor(this.#indexed)
@@ -109,7 +109,7 @@ export class ChangeLog {
     return index === undefined || this.#last(index) !== last ? undefined : this.bytes(index)
   }
 
-  /** The changes whose last dot a reader lacks, in causal order. */
+  /** Returns, in causal order, the changes for whose last dot `lacks` returns true. */
   select(lacks: (actor: number, last: number) => boolean): Uint8Array[] {
     const selected: Uint8Array[] = []
     for (let i = 0; i < this.#count; i += 1) {
@@ -118,7 +118,7 @@ export class ChangeLog {
     return selected
   }
 
-  /** Drops all but the first changes. */
+  /** Keeps only the first `count` changes. */
   truncate(count: number): void {
     const entries = this.#entries
     this.#byteLength = 0
@@ -126,7 +126,7 @@ export class ChangeLog {
       this.#byteLength += (entries[at + END] as number) - (entries[at + START] as number)
     this.#count = count
     this.slab.renew(SLAB_BYTES_MIN)
-    // The slabs of dropped changes go, too: a sender of many refused bundles must not fill the memory.
+    // Release the slabs of dropped changes, so that repeated invalid bundles cannot exhaust memory.
     this.#slabs.length = count === 0 ? 0 : (entries[(count - 1) * ENTRY + SLAB] as number) + 1
     this.#byActor = []
     this.#indexed = 0

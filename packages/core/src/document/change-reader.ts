@@ -1,4 +1,4 @@
-/** Reads and applies received changes, with the same objects for all of them. */
+/** Decodes and applies incoming changes, reusing one reader and decoder for all of them. */
 import { packDot } from '../causality/dot.ts'
 import { checksumOf } from '../codec/checksum.ts'
 import { Reader } from '../codec/reader.ts'
@@ -21,15 +21,15 @@ export class ChangeReader {
   readonly #site: ContainerSite
   readonly #past: Past
   readonly #root: Container
-  /** Has the bytes of the open change, and ends with it. */
+  /** Reads the open change, and is limited to its bytes. */
   readonly reader: Reader = new Reader(NO_BYTES)
   readonly #claim = new Interval(0, 0)
   readonly #input: Decoder<ContainerSite>
-  /** The offset, the beginning and the checksum of the open change. */
+  /** The offset, header prefix and checksum of the open change. */
   from = 0
   #beginning!: Beginning
   check = 0
-  /** The beginning of the change that was applied last, while `#input` has its actors. */
+  /** The header prefix of the last applied change. Set only while `#input` still holds its actors. */
   #applied: Beginning | undefined
 
   constructor(site: ContainerSite, past: Past, root: Container) {
@@ -39,7 +39,7 @@ export class ChangeReader {
     this.#input = new Decoder(this.reader, site, { actors: [SELF], claim: this.#claim, ownLast: 0 })
   }
 
-  /** Reads the header of the change in `from..to`. Throws `CORE_DECODE_*`. @param view of the bytes. */
+  /** Reads the header of the change in `from..to`. `view` is a view of `bytes`. Throws `CORE_DECODE_*`. */
   open(bytes: Uint8Array, from: number, to: number, view: DataView): ChangeHeader {
     const reader = this.reader
     reader.restart(bytes, from, to)
@@ -50,7 +50,7 @@ export class ChangeReader {
     return readHeader(reader, record)
   }
 
-  /** Whether the open change belongs to this document, is the next one of its author, and lacks nothing. */
+  /** Whether the open change belongs to this document, is its author's next, and has all its dependencies. */
   isNext(header: ChangeHeader, incarnation: string): boolean {
     const site = this.#site
     const isRepeated = this.#beginning === this.#applied
@@ -59,7 +59,7 @@ export class ChangeReader {
     return (author !== SELF || site.resuming) && this.#past.isNext(author, header)
   }
 
-  /** Validates a change, which may be early, and applies nothing. Throws `CORE_DECODE_*`. */
+  /** Validates a change without applying it. Its dependencies may be missing. Throws `CORE_DECODE_*`. */
   validate(bytes: Uint8Array): void {
     this.#begin(this.open(bytes, 0, bytes.length, borrowView(bytes)), false)
     this.#read()
@@ -116,7 +116,7 @@ export class ChangeReader {
   #read(): Apply {
     const apply = this.#root[$.read](this.#input)
     this.reader.finish()
-    // Actors that nothing refers to would fill the limited table. Parts of unknown types may refer to them.
+    // Reject unused actors, which would fill the bounded table, unless data of unknown types may refer to them.
     const { strangers, opaque } = this.#input
     if (strangers !== undefined && strangers.size > 0 && !opaque) this.reader.invalid('not as announced')
     return apply

@@ -19,9 +19,9 @@ export interface ChangeRecord {
 }
 
 /**
- * Reads a change up to its dependencies. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`.
- * @param view of the reader's bytes.
- * @param known actors whose ids were validated before.
+ * Reads the header fields that precede the dependencies. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`.
+ * @param view a view of the reader's bytes.
+ * @param known actors whose ids are already validated.
  */
 export function readRecord(reader: Reader, view: DataView, known?: ActorTable): ChangeRecord {
   if (reader.remaining > limits.changeBytesMax) reader.invalid('out of range')

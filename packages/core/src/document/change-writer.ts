@@ -17,14 +17,14 @@ import { type ChangeNote, flagsOf, openChange, writeNote } from './change.ts'
 import { writeRecord } from './change-record.ts'
 import type { Replica } from './replica.ts'
 
-/** The note of a change without options. */
+/** The empty metadata of a change made without options. */
 export const NO_NOTE: ChangeNote = {}
 
 export class ChangeWriter {
   readonly #replica: Replica
-  /** One encoder for all changes, as most are smaller than an encoder. */
+  /** Reused for all changes, because an encoder uses more memory than a typical change. */
   readonly #out: Encoder<ContainerSite>
-  /** The beginning of the last change, and the indices of its actors. */
+  /** The header prefix of the previous change, and the indices of its actors. */
   #beginning: Beginning | undefined
   #table: readonly number[] = [SELF]
 
@@ -34,8 +34,8 @@ export class ChangeWriter {
   }
 
   /**
-   * Adds the change to the log and the past, and returns a view of its bytes. Throws `CORE_LIMIT_EXCEEDED` above
-   * `limits.changeBytesMax`, and `CORE_DECODE_*` for a note that other replicas would refuse.
+   * Records the change in the log and the causal history, and returns a view of its bytes. Throws `CORE_LIMIT_EXCEEDED`
+   * above `limits.changeBytesMax`, and `CORE_DECODE_*` for a note that peers would reject.
    */
   write(given: ChangeNote): Uint8Array {
     const { site, past, root, history } = this.#replica
@@ -47,7 +47,7 @@ export class ChangeWriter {
     const from = log.begin()
     const out = this.#out
     out.restart()
-    // The header lists the actors that the payload refers to. It is written first if that is likely the author.
+    // The header lists the payload's actors, so write it first only if the author is likely to be the only one.
     const isAlone = FAST_PATHS && this.#table.length === 1 && past.isLinear(SELF)
     if (isAlone) this.#writeHeader(note)
     const payloadAt = writer.length
@@ -64,7 +64,7 @@ export class ChangeWriter {
     return bytes
   }
 
-  /** Clears what is pending after a change without effect. */
+  /** Discards the pending state of a change that had no effect. */
   drop(): void {
     const { root, history } = this.#replica
     const from = history.log.begin()
@@ -84,7 +84,7 @@ export class ChangeWriter {
     writer.append(payload)
   }
 
-  /** @param deps the reference and the counter of each. */
+  /** @param deps the dependencies, as flat pairs of actor reference and counter. */
   #writeHeader(note: ChangeNote, deps?: readonly number[]): void {
     const { site, past } = this.#replica
     const { writer } = this.#out
@@ -98,7 +98,7 @@ export class ChangeWriter {
     if (flags !== 0) writeNote(writer, note)
   }
 
-  /** The beginning of the last change, if this one has the same. */
+  /** Returns the header prefix of the previous change if this change can reuse it. */
   #repeated(flags: number): Beginning | undefined {
     const { table } = this.#out
     if (!FAST_PATHS || flags !== this.#beginning?.flags || table.length !== this.#table.length) return undefined
@@ -106,7 +106,7 @@ export class ChangeWriter {
     return this.#beginning
   }
 
-  /** Throws `CORE_ID_INVALID` for an invalid actor or without an incarnation: the change could not be loaded. */
+  /** Throws `CORE_ID_INVALID` for an invalid actor or no incarnation, as the change would be unreadable. */
   #begin(flags: number): Beginning {
     const { site, incarnation } = this.#replica
     const { table } = this.#out

@@ -1,6 +1,6 @@
 /**
- * A change: the effects of one `doc.change(...)`, atomic and immutable. Its header can be read without the payload, so that a relay can order,
- * deduplicate and serve changes whose content it does not know.
+ * A change: the effects of one `doc.change(...)`, atomic and immutable. Its header can be read without the payload, so
+ * that a relay can order, deduplicate and serve changes without decoding their content.
  *
  *     kind  flags  incarnation  actors  first  length  chain check  time  deps
  *     [author]  [message]  [schema version]  [signature]  payload
@@ -25,51 +25,51 @@ export interface Head {
   readonly counter: number
 }
 
-/** What an application may add to a change. */
+/** Optional metadata that an application can attach to a change. */
 export interface ChangeNote {
-  /** The author, in the terms of the application. */
+  /** An application-defined author name or id. */
   readonly author?: string
   readonly message?: string
-  /** Version of the application's schema it was made with. */
+  /** The version of the application's schema when the change was made. */
   readonly schemaVersion?: number
-  /** Signature over the change, made by the layer that signs. */
+  /** A signature over the change, added by the signing layer. */
   readonly signature?: Uint8Array
 }
 
 export interface ChangeHeader extends ChangeNote {
-  /** The incarnation of the document that it belongs to. */
+  /** The document incarnation that the change belongs to. */
   readonly incarnation: string
   readonly actor: ActorId
-  /** It owns the dots `first .. first + length - 1` of its actor. */
+  /** The change owns its actor's dots `first .. first + length - 1`. */
   readonly first: number
   readonly length: number
-  /** Check over the bytes of its actor's previous change; 0 for the first. */
+  /** The checksum of the actor's previous change; 0 for its first change. */
   readonly previous: number
-  /** Microseconds since 1970 by its author's hybrid clock. */
+  /** Microseconds since 1970, from the author's hybrid clock. */
   readonly timeMicros: number
-  /** The latest dots that its author had seen, without its own previous change. Sorted. */
+  /** The latest dots that the author had seen, excluding its own previous change. Sorted. */
   readonly deps: readonly Head[]
 }
 
-/** A change that was read up to its payload. */
+/** A change whose header is decoded and whose payload is not. */
 export interface Change {
   readonly bytes: Uint8Array
   readonly header: ChangeHeader
-  /** Actors its payload refers to, in the order of their references. */
+  /** The actors that the payload refers to, indexed by reference number. */
   readonly actors: readonly ActorId[]
   readonly payloadAt: number
-  /** How many of its first bytes are the same in the next change of its author; 0 for a change with a note. */
+  /** The length of the header prefix that the author's next change can share; 0 if the change has a note. */
   readonly beginning: number
 }
 
-/** Refuses an incarnation's name that no change could carry. Throws `CORE_ID_INVALID`. */
+/** Throws `CORE_ID_INVALID` if an incarnation name is malformed or too long. */
 export function checkIncarnation(name: string): void {
   if (!isWellFormed(name) || takesMore(name, limits.incarnationBytesMax)) {
     refuse('CORE_ID_INVALID', 'not an incarnation')
   }
 }
 
-/** Refuses a note that no change could carry. Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
+/** Validates the metadata of a change. Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
 export function checkNote(note: ChangeNote & { readonly timeMicros?: number }): void {
   const { author, message, schemaVersion, signature, timeMicros } = note
   if (timeMicros !== undefined) checkMicros(timeMicros)
@@ -115,8 +115,8 @@ export function readChange(bytes: Uint8Array): CheckedChange {
 }
 
 /**
- * The same without the checksum, which costs more than the header.
- * @param known actors whose ids were checked before.
+ * Like `readChange`, but skips the checksum, which costs more than decoding the header.
+ * @param known actors whose ids are already validated.
  */
 export function openChange(bytes: Uint8Array, known?: ActorTable): Change {
   const reader = new Reader(bytes)
@@ -136,7 +136,7 @@ export function readHeader(reader: Reader, record: ChangeRecord): ChangeHeader {
   return header
 }
 
-/** Reads a note into a header that is still private, as a copy would cost more than reading it. */
+/** Reads a note directly into a header that is not yet shared, which avoids copying the header. */
 function readNote(reader: Reader, flags: number, header: Noted): void {
   if (flags & AUTHOR) header.author = reader.string(limits.noteBytesMax)
   if (flags & MESSAGE) header.message = reader.string(limits.noteBytesMax)
@@ -146,7 +146,7 @@ function readNote(reader: Reader, flags: number, header: Noted): void {
 
 type Noted = { -readonly [K in keyof ChangeHeader]: ChangeHeader[K] }
 
-/** Shared by all changes that follow only the previous one of their author. */
+/** Shared by all changes that depend only on their author's previous change. */
 export const NO_DEPS: readonly Head[] = []
 export const NO_HEADERS: readonly ChangeHeader[] = []
 

@@ -1,6 +1,6 @@
 /**
- * Checks changes before the first of them is applied, as a bundle is applied whole or not at all. Each is compared with the history of its
- * actor: the changes in the document, and then those before it in the same bundle.
+ * Validates all changes before any is applied, because bundles are atomic. Each change is checked against its actor's
+ * history: the changes in the document, followed by the earlier ones in the same bundle.
  */
 import type { ActorId } from '../causality/actor.ts'
 import { checksum32 } from '../codec/checksum.ts'
@@ -10,13 +10,13 @@ import type { CausalBuffer } from './causal-buffer.ts'
 import { type Change, lastOf } from './change.ts'
 import type { Past } from './past.ts'
 
-/** What the changes are checked against. */
+/** The document state that changes are validated against. */
 export interface History {
   readonly incarnation: string | undefined
-  /** The local actor, of which others cannot have unknown changes; absent while its own state is loaded. */
+  /** The local actor, whose unknown changes are rejected. Undefined while its saved state is being loaded. */
   readonly own: ActorId | undefined
   readonly past: Pick<Past, 'known' | 'checkOf'>
-  /** The applied change that ends with a counter, if the log still has it. */
+  /** Returns the applied change that ends at counter `last`, if it is still in the log. */
   logged(actor: ActorId, last: number): Uint8Array | undefined
   readonly buffer: CausalBuffer
   /** Reads a change's payload and throws when it is damaged. */
@@ -53,7 +53,7 @@ export function checkChanges(changes: readonly Change[], history: History): void
   buffer.requireRoom(early.size, earlyBytes)
 }
 
-/** Checks a change against the chain of its actor, which ends with `head`. Answers false for a change that is known. */
+/** Checks a change against its actor's chain, which ends at `head`. Returns false if it is already known. */
 function isNews(change: Change, head: Change | undefined, history: History): boolean {
   const { header } = change
   const { actor, first, previous } = header
@@ -71,7 +71,7 @@ function isNews(change: Change, head: Change | undefined, history: History): boo
   return true
 }
 
-/** The checksum of the change of an actor that ends with a counter; undefined where the log does not have it any more. */
+/** Returns the checksum of the actor's change ending at `last`, or undefined if it is no longer in the log. */
 function checkAt(
   last: number,
   actor: ActorId,

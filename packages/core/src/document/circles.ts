@@ -1,4 +1,4 @@
-/** Which edges of a graph have to give way so that none lead in a circle. */
+/** Finds the edges to exclude so that a graph has no cycles. */
 import { pushTo } from '../lists.ts'
 
 export interface Arrow {
@@ -15,7 +15,7 @@ export interface Neighbours {
   readonly before: Next
 }
 
-/** The edges that would close a circle with those before them. O(their number²). */
+/** Returns the ids of the edges that would form a cycle with earlier edges. O(edges²). */
 export function arrowsInTheWay(arrows: readonly Arrow[]): Set<string> {
   const inTheWay = new Set<string>()
   const after = new Map<string, string[]>()
@@ -32,7 +32,7 @@ export function arrowsInTheWay(arrows: readonly Arrow[]): Set<string> {
 }
 
 /**
- * Whether a way leads from one node to another. Searches from both ends in turn, and stops when either side is
+ * Whether there is a path from one node to another. Searches from both ends alternately and stops when either side is
  * exhausted, so adding an edge at a new node costs O(1) however large the graph is.
  */
 export function isReached(from: string, to: string, { after, before }: Neighbours): boolean {
@@ -56,14 +56,14 @@ function* explore(seen: Set<string>, next: Next): Generator<string, undefined> {
   }
 }
 
-/** The nodes on circles, and on ways between circles. O(nodes + edges). */
+/** Returns the nodes on cycles or on paths between cycles. O(nodes + edges). */
 export function nodesNearCircles(nodes: Iterable<string>, { after, before }: Neighbours): Set<string> {
   const left = new Set(nodes)
   for (const next of [after, before]) dropSources(left, next)
   return left
 }
 
-/** Takes away nodes that no edge reaches, until there are none. */
+/** Repeatedly removes nodes that have no incoming edges. */
 function dropSources(nodes: Set<string>, next: Next): void {
   const arriving = new Map<string, number>()
   for (const node of nodes) for (const other of next(node)) arriving.set(other, (arriving.get(other) ?? 0) + 1)

@@ -1,6 +1,6 @@
 /**
- * Authors that are named by the hash of their only change. Whoever makes the same change has the same author, and nobody can write anything else
- * under it. The time of the change is the earliest there is: concurrent edits win over it.
+ * Content-addressed actors, whose id is the hash of their only change. Replicas that create the same change get the
+ * same actor, and nothing else can be written under it. The change has the earliest time, so concurrent edits win.
  */
 import { type Actor, type ActorId, actorId, type ReplicaId, replicaOf } from '../causality/actor.ts'
 import { HybridClock } from '../causality/hybrid-clock.ts'
@@ -11,24 +11,24 @@ import { rewriteChange } from './restamp.ts'
 
 export const CONTENT_MICROS = 1
 
-/** The incarnation of what is hashed. */
+/** The placeholder incarnation used when hashing a change. */
 export const NOWHERE = 'seed'
 
 const EPOCH_BYTES = 12
 
-/** Writes such a change. Its real name is known only then. */
+/** Returns a placeholder actor to write a change with. The real id is derived from the finished change. */
 export function unnamedActor(replica: ReplicaId): Actor {
   return { id: unnamed(replica), clock: new HybridClock(() => 0) }
 }
 
-/** The name of the author of a change, by its content. */
+/** Derives the id of a change's author from the hash of its content. */
 export function contentActor(change: Change): ActorId {
   const replica = replicaOf(change.header.actor)
   const bytes = changeBy(unnamed(replica), change, NOWHERE)
   return actorId(replica, sha256(bytes).subarray(0, EPOCH_BYTES))
 }
 
-/** The same change by another author, for a document of this incarnation. */
+/** Re-encodes a change with a different author and incarnation. */
 export function changeBy(actor: ActorId, { header, actors, ...change }: Change, incarnation: string): Uint8Array {
   return rewriteChange(
     { ...change, actors: [actor, ...actors.slice(1)], header: { ...header, actor } },
@@ -36,7 +36,7 @@ export function changeBy(actor: ActorId, { header, actors, ...change }: Change, 
   )
 }
 
-/** Whether it is the only change of an author that is named by it. */
+/** Whether a change is the only change of a content-addressed actor, and matches that actor's hash. */
 export function isNamedByContent(change: Change): boolean {
   const { header } = change
   const isOnly = header.first === 1 && header.previous === 0

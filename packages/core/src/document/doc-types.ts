@@ -7,80 +7,80 @@ import type { ChangeHeader, ChangeNote } from './change.ts'
 import type { FieldSpecs, Schema } from './schema.ts'
 
 export interface DocOptions<S extends FieldSpecs> {
-  /** Root fields; left out for documents that only tools open. */
+  /** The root fields. Generic tools can open a document without a schema. */
   readonly schema?: Schema<S>
   readonly actor: Actor
   /**
-   * Makes the types that arrive from elsewhere. By default those that the schema names, and in a `Doc` all. A document that receives other
-   * types keeps their changes, but refuses to make snapshots, and to load snapshots with them.
+   * The container types that can be decoded. Defaults to the schema's types, or to all types in a `Doc`. A document
+   * keeps changes that contain other types, but cannot create or load snapshots that contain them.
    */
   readonly types?: TypeTable
   /**
-   * Whether the bytes that `change` answers and subscribers get are copies. Set it to transfer buffers, to write into them, or to keep few of
-   * many changes. By default they are views of the document's log, which cost less and must not be changed.
+   * Whether `change` and events return copies of the bytes. Enable this to transfer or modify the buffers, or to keep
+   * only a few of many changes. By default the bytes are views of the log, which are cheaper but read-only.
    */
   readonly copies?: boolean
   /**
-   * Whether the past is kept for `at` and `diff`, up to `limits.logBytesMax`. Without it a log that has grown beyond
-   * `limits.recentLogBytesMax`, and beyond eight times the document, is replaced by a snapshot, which replicas that are further behind then
-   * get.
+   * Whether to keep history for `at` and `diff`, up to `limits.logBytesMax`. Otherwise the log is replaced by a
+   * snapshot once it exceeds both `limits.recentLogBytesMax` and eight times the document size. Replicas that are
+   * further behind then receive a snapshot.
    */
   readonly history?: boolean
 }
 
 export interface NewDocOptions<S extends FieldSpecs> extends DocOptions<S> {
   /**
-   * Names the incarnation of the document: 96 random bits or more, as text. A document that is deleted and made anew under the same id gets
-   * another one. Empty for a document that takes the incarnation of what is applied first, and cannot be changed before.
+   * The incarnation id: at least 96 random bits, as text. A document that is deleted and recreated gets a new one. If
+   * empty, the document adopts the incarnation of the first data applied, and cannot be changed until then.
    */
   readonly incarnation: string
 }
 
-/** What an author had seen of a document. */
+/** The version of a document that an author had observed. */
 export interface Observed {
   sees(dot: Dot): boolean
-  /** The container at that version, as `counterpart` finds it. For counters, which have no dots that `sees` could tell apart. */
+  /** Returns the container's `counterpart` at the observed version. Needed for counters, which have no dots. */
   find?(container: Container): Container | undefined
 }
 
 export interface ChangeOptions extends ChangeNote {
-  /** Make a change, taking one dot, even if `mutate` changes nothing. */
+  /** Creates a change, using one dot, even if `mutate` changes nothing. */
   readonly evenIfEmpty?: boolean
-  /** `false` for a change that undo passes over. */
+  /** Set to `false` to exclude the change from undo. */
   readonly undo?: boolean
-  /** Time of the change in microseconds, if not now by the actor's clock. */
+  /** The time of the change in microseconds. Defaults to the current time of the actor's clock. */
   readonly timeMicros?: number
   /**
-   * What the author had seen, if that is less than the present document. Removals and overwrites then remove only what the author had seen.
-   * For servers that write on behalf of clients.
+   * The older version that the author had observed. Removals and overwrites then affect only content in that version.
+   * Used by servers that write on behalf of clients.
    */
   readonly observed?: Observed
 }
 
-/** How a host signs local changes before they leave the document, and checks those of others. */
+/** Hooks with which a host signs local changes and verifies remote ones. */
 export interface ChangeSeal {
   /** Placeholder with the length of a signature. */
   readonly signature: Uint8Array
   /** Overwrites the placeholder, which ends where the payload begins. If it throws, the change is undone. */
   readonly sign: (change: Uint8Array) => void
-  /** Whether a change of another actor may be applied, asked once everything it follows is known. Absent: all may. */
+  /** Whether a remote change may be applied. Called once its dependencies are known. By default all may be. */
   readonly trusts?: (header: ChangeHeader) => boolean
 }
 
 export interface ApplyOptions {
   /**
-   * The latest time, in microseconds since 1970, that a write or move may have. For the host that admits a change first; later replicas take
-   * it as it is. By default all times are accepted.
+   * The latest allowed time of a write or move, in microseconds since 1970. Set it only on the host that first admits a
+   * change; other replicas accept the change as is. By default there is no limit.
    */
   readonly timeMaxMicros?: number
 }
 
 export interface ApplyResult {
-  /** Headers of the changes applied, in order; a snapshot counts as none. */
+  /** The headers of the applied changes, in order. A snapshot adds none. */
   readonly applied: readonly ChangeHeader[]
-  /** Waiting changes that turned out to contradict the history they waited for: forks, which are dropped. */
+  /** Buffered changes that were dropped as forks, because they conflict with the history that has now arrived. */
   readonly refused: readonly ChangeHeader[]
-  /** Changes that were known already. */
+  /** The number of changes that were already known. */
   readonly duplicates: number
   /** Number of changes that are waiting for others; see `missing`. */
   readonly waiting: number

@@ -1,10 +1,10 @@
 /**
- * A document: the unit of replication, storage, permission and versioning. `change` makes local changes, `apply` takes in changes from
- * elsewhere. Replicas that have the same changes are equal, in whatever order and how often they received them.
+ * A document: the unit of replication, storage, permissions and versioning. `change` makes local changes, and `apply`
+ * applies remote ones. Replicas with the same changes are equal, regardless of delivery order or duplicates.
  *
- * A `SchemaDoc` knows the types that its schema names, so that a bundle holds no others; `Doc` knows all.
+ * A `SchemaDoc` supports only its schema's types, so that bundlers can drop the others; `Doc` supports all types.
  *
- * Cost: a change costs what it touches; `apply` costs what the change touched; `snapshot` and `load` cost the document.
+ * `change` and `apply` take time proportional to the data changed; `snapshot` and `load` are O(document).
  */
 import type { Actor, ActorId } from '../causality/actor.ts'
 import { type Dot, dotActor, dotCounter } from '../causality/dot.ts'
@@ -40,7 +40,7 @@ import { type FieldSpecs, type Fields, type JsonOf, type Schema, struct, typesIn
 import { UndoManager, type UndoOptions } from './undo-manager.ts'
 
 export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf<S>> extends Handle {
-  // Copied, because an object of options can have another hidden class for each document, which makes engines compile `change` again.
+  // Copied from the options object, whose hidden class can vary between documents and would deoptimize `change`.
   readonly #actor: Actor
   readonly #schema: Schema<S> | undefined
   readonly #copies: boolean
@@ -61,15 +61,15 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     this.#site = this.#replica.site
   }
 
-  /** Made for the first change: many documents are only read. */
+  /** Creates the writer on the first change, because many documents are only read. */
   #makeWriter(): ChangeWriter {
     this.#writer = new ChangeWriter(this.#replica)
     return this.#writer
   }
 
   /**
-   * Loads a document from what was stored: a snapshot, changes or bundles, in order. The actor continues after its last change in them.
-   * Throws `CORE_DECODE_*`, and `CORE_PRECONDITION_FAILED` when there is nothing to load, or own changes follow others that are missing.
+   * Loads a document from stored snapshots, changes or bundles, in order. The actor resumes after its last change.
+   * Throws `CORE_DECODE_*`, or `CORE_PRECONDITION_FAILED` if the input is empty or local changes lack dependencies.
    */
   static load<S extends FieldSpecs = FieldSpecs>(
     parts: Uint8Array | readonly Uint8Array[],
@@ -83,7 +83,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     const site = this.#site
     site.resuming = true
     for (const part of 'byteLength' in parts ? [parts] : parts) this.apply(part)
-    // Their dots would be used again.
+    // New changes would reuse the dots of local changes that are still buffered.
     if (this.#replica.buffer.holds(this.actor.id)) {
       refuse('CORE_PRECONDITION_FAILED', 'changes before own ones are missing')
     }
@@ -101,13 +101,13 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     return this.#actor
   }
 
-  /** The root fields, to read at any time and to change inside `change`. */
+  /** The root fields. They can be read at any time, and modified only inside `change`. */
   get root(): Fields<S> {
     this.#fields ??= (this.#schema ?? (struct({}) as unknown as Schema<S>)).handle(this.#replica.root)
     return this.#fields
   }
 
-  /** A root field that the schema need not know. */
+  /** Returns a root field, which does not have to be in the schema. */
   field<H>(name: string, spec: Spec<H>): H {
     return spec.handle(this.#replica.root.field(name, spec))
   }
@@ -120,9 +120,9 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   /** Makes one atomic change, and returns what `mutate` returned, such as the id of a new record. */
   change<R>(mutate: (root: Fields<S>) => R, options: ChangeOptions & { readonly result: true }): R
   /**
-   * Makes one atomic change and returns its bytes; undefined when `mutate` changed nothing. When `mutate` throws, the document stays as it
-   * was. Throws `CORE_LIMIT_EXCEEDED` for a change above `limits.changeBytesMax`.
-   * The change ends when `mutate` returns: edits after an `await` throw `CORE_NOT_IN_CHANGE`.
+   * Makes one atomic change and returns its bytes, or undefined if `mutate` changed nothing. If `mutate` throws, the
+   * change is rolled back. Throws `CORE_LIMIT_EXCEEDED` if the change exceeds `limits.changeBytesMax`. The change ends
+   * when `mutate` returns: edits after an `await` throw `CORE_NOT_IN_CHANGE`.
    */
   change<R>(mutate: (root: Fields<S>) => R, options?: ChangeOptions): Uint8Array | undefined
   change(mutate: (root: Fields<S>) => unknown, options: ChangeOptions & { readonly result?: true } = NO_NOTE): unknown {
@@ -165,7 +165,7 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
     return options.result ? result : bytes
   }
 
-  /** From now on signs local changes, and checks those of others. */
+  /** Enables signing of local changes and verification of remote ones. */
   sealWith(seal: ChangeSeal): void {
     this.#replica.past.seal = seal
   }
@@ -183,68 +183,68 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   }
 
   /**
-   * Applies a change, a bundle of changes or a snapshot. Known changes are skipped, early ones wait. Bytes that do not decode, belong to
-   * another incarnation or contradict the known history throw and change nothing: `CORE_DECODE_*`,
-   * `CORE_INCARNATION_MISMATCH`, `CORE_ACTOR_FORKED`, `CORE_ACTOR_REUSED`, `CORE_BUFFER_FULL`, `CORE_TIME_AHEAD`.
+   * Applies a change, bundle or snapshot. Duplicates are skipped, and changes with missing dependencies are buffered.
+   * Invalid input leaves the document unchanged and throws `CORE_DECODE_*`, `CORE_INCARNATION_MISMATCH`,
+   * `CORE_ACTOR_FORKED`, `CORE_ACTOR_REUSED`, `CORE_BUFFER_FULL` or `CORE_TIME_AHEAD`.
    */
   apply(bytes: Uint8Array, options?: ApplyOptions): ApplyResult {
     return this.#replica.apply(bytes, options)
   }
 
-  /** The version of this replica: exactly the changes that it knows. */
+  /** Returns the version vector of the changes that this replica has applied. */
   version(): VersionVector {
     return this.#replica.past.version()
   }
 
-  /** The last dot of an actor that this replica knows; 0 for none. O(1), where `version` costs the number of actors. */
+  /** Returns the highest known counter of an actor, or 0. O(1), whereas `version` is O(actors). */
   known(actor: ActorId): number {
     return this.#replica.past.known(actor)
   }
 
-  /** The checksum of the last change of an actor, 0 for none. It differs between forked histories with equal counters. O(1). */
+  /** Returns the checksum of an actor's last change, or 0. Reveals forks that have equal counters. O(1). */
   checkOf(actor: ActorId): number {
     return this.#replica.past.checkOf(actor)
   }
 
-  /** 16 hex digits that are equal on two replicas when their histories are. */
+  /** Returns a hash of 16 hex digits that is equal on replicas with equal histories. */
   versionHash(): string {
     return this.#replica.past.versionHash()
   }
 
-  /** The same as `version`, ascending by actor, with the checksums that tell forked histories apart. O(actors). */
+  /** Like `version`, but sorted by actor and with checksums that distinguish forked histories. O(actors). */
   chain(): readonly ChainEntry[] {
     return this.#replica.past.chain()
   }
 
-  /** The latest dots: those that no known change follows. */
+  /** Returns the latest dots, on which no known change depends. */
   heads(): readonly Head[] {
     return this.#replica.past.headsBut(NO_ACTOR).map((actor) => this.#replica.past.head(actor))
   }
 
   /**
-   * The dots of everything that a removal could remove: elements of sets, writes of registers, presence of keys. A host that derives what an
-   * author had seen from the order of arrival must keep that order for these dots. O(document).
+   * Returns the dots of all removable items: set elements, register writes and map keys. A host that infers what an
+   * author had observed from arrival order must record that order for these dots. O(document).
    */
   tags(): Dot[] {
     return tagsOf(this.#replica.root)
   }
 
-  /** The changes that are missing before the waiting ones can be applied: request them. */
+  /** Returns the ranges to request from peers so that the buffered changes can be applied. */
   missing(): readonly MissingRange[] {
     return this.#replica.buffer.missing((actor) => this.#replica.past.known(actor))
   }
 
   /**
-   * The changes that a replica at a version lacks, as one bundle for `apply`; undefined when the log does not reach back that far, so that the
-   * replica needs a snapshot.
+   * Returns the changes not included in `version` as one bundle for `apply`. Returns undefined if the log does not go
+   * back that far; send a snapshot in that case.
    */
   changesSince(version: VersionVector): Uint8Array | undefined {
     return this.#replica.history.changesSince(version)
   }
 
   /**
-   * The document at a version, to read. O(history).
-   * Throws `CORE_PRECONDITION_FAILED` for a version that is older than the log (see `DocOptions.history`), unknown here, or impossible.
+   * Returns a copy of the document at a version, for reading. O(history). Throws `CORE_PRECONDITION_FAILED` if the
+   * version is older than the log (see `DocOptions.history`), unknown, or causally inconsistent.
    */
   at(version: VersionVector): SchemaDoc<S, J> {
     const actor = { id: PAST_ACTOR, clock: this.#site.clock }
@@ -270,8 +270,8 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   }
 
   /**
-   * The undo manager of the document, for the changes that the local actor makes from now on, and for stored `steps`. Later calls answer the
-   * same manager. Throws `CORE_VALUE_INVALID` for malformed steps.
+   * Returns the document's undo manager, creating it on the first call. It covers subsequent local changes and any
+   * stored `steps`. Throws `CORE_VALUE_INVALID` for malformed steps.
    */
   undoManager(options?: UndoOptions): UndoManager {
     this.#undo ??= new UndoManager(
@@ -285,8 +285,8 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   }
 
   /**
-   * The whole document in canonical form: equal versions have equal bytes. Throws `CORE_PRECONDITION_FAILED` inside `change`, and
-   * `CORE_FORMAT_UNSUPPORTED` while the document has types that this build does not know: keep its changes then.
+   * Encodes the whole document canonically: equal versions have equal bytes. Throws `CORE_PRECONDITION_FAILED` inside
+   * `change`, and `CORE_FORMAT_UNSUPPORTED` if the document contains unknown types; store its changes in that case.
    */
   snapshot(): Uint8Array {
     return this.#replica.snapshot()
@@ -298,20 +298,20 @@ export class SchemaDoc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = 
   }
 
   /**
-   * Calls a listener after each change, local or remote. Answers the function that ends the subscription. Patches only cost while there are
-   * subscribers. An error in a listener does not affect the document, its caller or other listeners: it becomes an unhandled rejection.
+   * Calls a listener after each local or remote change, and returns an unsubscribe function. Patches are computed only
+   * while there are subscribers. If a listener throws, the only effect is an unhandled rejection.
    */
   subscribe(listener: (event: DocEvent) => void): () => void {
     return this.#replica.events.subscribe(listener)
   }
 
-  /** The plain data of the whole document, as the schema shows it. Fields that hold nothing yet are left out. */
+  /** Returns the whole document as plain data, according to the schema. Fields never written are omitted. */
   toJSON(): J {
     return jsonBy(this.#schema, this.#replica.root) as J
   }
 }
 
-/** Makes the change in progress one of an author who had seen an older version of the document. */
+/** Bases the current change on the older version that its author had observed. */
 function observe(site: ContainerSite, observed: Observed): void {
   const { actors } = site
   site.observes = (dot) => observed.sees({ actor: actors.id(dotActor(dot)), counter: dotCounter(dot) })

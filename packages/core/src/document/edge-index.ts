@@ -1,6 +1,6 @@
 /**
- * The edges of a graph by their ends, and which of them show. All of it follows from the maps that hold nodes and edges: the id of an edge begins with its
- * ends.
+ * Indexes a graph's edges by endpoint and tracks their visibility. The index is derived entirely from the node and edge
+ * maps, because an edge id starts with the ids of its endpoints.
  */
 
 import * as $ from '../kernel/members.ts'
@@ -17,17 +17,17 @@ export interface Ends {
 }
 
 const BETWEEN = '/'
-/** After more changes than this at once, all edges are looked at for circles together. */
+/** With more new edges than this, cycles are recomputed for the whole graph instead of checked per edge. */
 const SINGLY_MAX = 32
 
 export const isGraphId = (id: string): boolean => id !== '' && !id.includes(BETWEEN)
 
-/** @param own tells apart edges between the same nodes. */
+/** @param own a suffix that distinguishes parallel edges. */
 export function edgeId(from: string, to: string, own?: string): string {
   return [from, to, ...(own === undefined ? [] : [own])].join(BETWEEN)
 }
 
-/** Undefined for a key that is no id of an edge, which others may have written. */
+/** Parses an edge id. Returns undefined for a malformed id, which another replica may have written. */
 export function endsOf(id: string): Ends | undefined {
   const [from, to, ...own] = id.split(BETWEEN)
   return from && to && own.length < 2 ? { from, to } : undefined
@@ -44,17 +44,17 @@ export class EdgeIndex {
   readonly #acyclic: boolean
   readonly #from = new Map<string, Set<string>>()
   readonly #to = new Map<string, Set<string>>()
-  /** Edges that have come or gone since the index was used. */
+  /** Edges added or removed since the last refresh. */
   readonly #changed = new Set<string>()
-  /** Nodes that have, where that matters. */
+  /** Nodes added or removed since the last refresh. Tracked only for acyclic graphs. */
   readonly #changedNodes = new Set<string>()
-  /** Whether the index has to be made anew. */
+  /** Whether the index must be rebuilt. */
   #isEmpty = true
-  /** Edges that would close a circle. */
+  /** Edges that are hidden because they would form a cycle. */
   #inTheWay: ReadonlySet<string> = new Set()
-  /** Nodes on circles and between them. Changes elsewhere cannot alter which edges are in the way. */
+  /** Nodes on or between cycles. Changes elsewhere cannot affect which edges are hidden. */
   #nearCircles: ReadonlySet<string> = new Set()
-  /** Whether one of these nodes, or an edge between them, has changed. */
+  /** Whether a node in `#nearCircles`, or an edge between two such nodes, has changed. */
   #areCirclesOld = false
 
   private constructor(nodes: OrMap, edges: OrMap, acyclic: boolean) {
@@ -78,7 +78,7 @@ export class EdgeIndex {
     }
   }
 
-  /** The index of two maps, which all handles share. */
+  /** Returns the index for a graph's node and edge maps. All handles of the graph share it. */
   static of(nodes: OrMap, edges: OrMap, acyclic: boolean): EdgeIndex {
     const known = (edges.observer as EdgeObserver | undefined)?.index
     return known !== undefined && known.#acyclic === acyclic ? known : new EdgeIndex(nodes, edges, acyclic)
@@ -118,19 +118,19 @@ export class EdgeIndex {
     return this.#edges.has(id) && this.#isShown(id)
   }
 
-  /** Edges that would close a circle. */
+  /** Returns the edges that are hidden because they would form a cycle. */
   hidden(): string[] {
     this.#refresh()
     return [...this.#inTheWay]
   }
 
-  /** Whether a way leads from one node to another. */
+  /** Whether there is a path from one node to another. */
   leads(from: string, to: string): boolean {
     this.#refresh()
     return isReached(from, to, this.#neighbours(this.#inTheWay))
   }
 
-  /** The graph of the nodes that are there, without some edges. */
+  /** Returns adjacency functions over the existing nodes, ignoring the edges in `without`. */
   #neighbours(without?: ReadonlySet<string>): Neighbours {
     return {
       after: (node) => this.#ends(this.#from.get(node), 'to', without),
@@ -150,7 +150,7 @@ export class EdgeIndex {
     return ends !== undefined && this.#nearCircles.has(ends.from) && this.#nearCircles.has(ends.to)
   }
 
-  /** Whether both ends of an edge are there, and it closes no circle. */
+  /** Whether both endpoints of an edge exist and the edge is not hidden to break a cycle. */
   #isShown(id: string): boolean {
     return this.#isWhole(id) && !this.#inTheWay.has(id)
   }
@@ -171,7 +171,7 @@ export class EdgeIndex {
   }
 
   #begin(): void {
-    // First, as it may read the map, which then reports all its keys.
+    // Must come first: `keys()` may decode the map, which then reports every key as changed.
     const edges = this.#edges.keys()
     this.#isEmpty = false
     for (const ids of [this.#from, this.#to, this.#changed, this.#changedNodes]) ids.clear()
@@ -179,7 +179,7 @@ export class EdgeIndex {
     this.#areCirclesOld = true
   }
 
-  /** Enters or removes an edge. Answers whether it is there. */
+  /** Updates the index entries of an edge. Returns whether the edge exists. */
   #place(id: string): boolean {
     const ends = endsOf(id)
     if (ends === undefined) return false
@@ -189,7 +189,7 @@ export class EdgeIndex {
     return isThere
   }
 
-  /** The edges of nodes that have come back. */
+  /** Returns the edges of nodes that were added or restored. */
   #ofChangedNodes(): string[] {
     const nodes = [...this.#changedNodes].filter((node) => this.#nodes.has(node))
     const waiting = this.#nodes[$.place].site.open ? [...this.#changedNodes].filter((node) => this.#isRest(node)) : []
@@ -198,18 +198,18 @@ export class EdgeIndex {
     return nodes.flatMap((node) => [...(this.#from.get(node) ?? []), ...(this.#to.get(node) ?? [])])
   }
 
-  /** Whether a node lacks a required value. The change in progress may still write that, of which the map does not hear again. */
+  /** Whether a node is missing a required value. The current change may still write it without notifying the map. */
   #isRest(node: string): boolean {
     return this.#nodes.presence(node) !== undefined && !this.#nodes.has(node)
   }
 
-  /** @param fresh edges that did not show before. */
+  /** @param fresh edges that were not visible before. */
   #findCircles(fresh: readonly string[]): void {
     const isSimple = !this.#areCirclesOld && fresh.length <= SINGLY_MAX
     if (isSimple && !fresh.some((id) => this.#closesCircle(id))) return
     this.#nearCircles = nodesNearCircles(this.#nodes.keys(), this.#neighbours())
     const leaving = [...this.#nearCircles].flatMap((node) => [...(this.#from.get(node) ?? [])])
-    // The younger an edge, the sooner it stays.
+    // Newer edges take priority, so the oldest edge of a cycle is hidden.
     const near = leaving.filter((id) => this.#isNearCircles(id)).sort((a, b) => this.#compareAge(a, b))
     this.#inTheWay = arrowsInTheWay(near.map((id): Arrow => ({ id, ...(endsOf(id) as Ends) })))
   }
@@ -219,7 +219,7 @@ export class EdgeIndex {
     return this.#isWhole(id) && isReached(to, from, this.#neighbours())
   }
 
-  /** The edge that was drawn or changed last is the first. Edges of one change are sorted by their ids. */
+  /** Sorts the most recently written edge first. Edges from the same change are sorted by id. */
   #compareAge(a: string, b: string): number {
     const [writeA, writeB] = [this.#edges.presence(a), this.#edges.presence(b)]
     const order = writeA && writeB ? compareWrites(this.#edges[$.place].site, writeB, writeA) : 0

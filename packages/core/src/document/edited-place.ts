@@ -1,20 +1,21 @@
-/** Tells from the bytes of a change which text or register it edits, without opening the document. */
+/** Determines which text or register an encoded change edits, without opening the document. */
 import { Reader } from '../codec/reader.ts'
 import * as limits from '../limits.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { Change } from './change.ts'
 
-/** Of a list in which only elements changed, before these elements. */
+/** The number of zero bytes that start a list's delta when only the content of its elements changed. */
 const UNCHANGED_LIST_BYTES = 5
 
 /**
- * The one text that a change edits, at the root of the document or in structs and lists; it may write registers as well, such as the time of the last edit. Or
- * the registers that it writes, if it does nothing else. Undefined for all other changes. Successive changes with the same place are one edit for a person.
+ * Returns a key for grouping successive changes into one user-visible edit. If a change edits exactly one text (at the
+ * root or inside structs and lists) and otherwise only registers, the key is the text's path. If it writes only
+ * registers, the key lists their paths. Returns undefined for all other changes.
  */
 export function editedPlace({ bytes, payloadAt, actors }: Change): string | undefined {
   const texts: string[] = []
   const registers: string[] = []
-  /** Answers whether the part has nothing but texts and registers. */
+  /** Returns whether the part contains only texts and registers. */
   const read = (reader: Reader, tag: number, path: string): boolean => {
     if (tag === tags.text) texts.push(path)
     else if (tag === tags.lww) registers.push(path)
@@ -38,7 +39,7 @@ export function editedPlace({ bytes, payloadAt, actors }: Change): string | unde
   return texts[0] ?? registers.join()
 }
 
-/** Whether a list has the same elements in the same order. Leads to the containers in it. */
+/** Whether a list's delta has no insertions, deletions or moves. Advances the reader to the nested containers. */
 function isUnchanged(reader: Reader): boolean {
   return reader.remaining > UNCHANGED_LIST_BYTES && reader.view(UNCHANGED_LIST_BYTES).every((byte) => byte === 0)
 }

@@ -8,7 +8,7 @@ const NO_PATCHES: readonly Patch[] = []
 
 interface Subscription {
   readonly listener: (event: DocEvent) => void
-  /** Number of events before the subscription, which the listener does not get. */
+  /** The number of events emitted before subscribing. The listener does not receive those events. */
   readonly after: number
 }
 
@@ -21,7 +21,7 @@ export class Events {
   /** Events to be delivered. A queue, so that the order is right when a listener makes a change. */
   readonly #untold: DocEvent[] = []
   #telling = false
-  /** Number of events, and of those delivered, the present one included. */
+  /** The number of events emitted and delivered. `#told` includes the event being delivered. */
   #emitted = 0
   #told = 0
 
@@ -29,7 +29,7 @@ export class Events {
     return this.#listeners.length > 0
   }
 
-  /** Whether the changes applied last may still have to be undone. */
+  /** Whether the most recently applied changes may still be rolled back. */
   get holding(): boolean {
     return this.#held !== undefined
   }

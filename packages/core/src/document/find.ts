@@ -6,15 +6,15 @@ import type { Path } from '../kernel/patch.ts'
 import type { Spec } from '../kernel/spec.ts'
 import { type TypeName, tags } from '../types/tags.ts'
 
-/** A tree, whose nodes list those below them as `children`. */
+/** A tree, in which the path step `children` leads to a node's child nodes. */
 interface TreeLike extends Container {
   [$.childBelow]?(node: Container, index: string | number | undefined): Container | undefined
 }
 
 /**
- * Where a name has fields of several types, it follows the one that `toJSON` shows.
+ * Returns the container at a path. If a name has fields of several types, follows the one that `toJSON` shows.
  * @param schema the schema of the root.
- * @param type the type of the last container, for a name or key with several.
+ * @param type selects the type of the last container if its name or key has several.
  */
 export function findContainer(
   root: Container,
@@ -40,13 +40,13 @@ export function findContainer(
   return at
 }
 
-/** @param tag the type that the schema has for the field. */
+/** @param tag the field's type according to the schema. */
 function childOf(parent: Container, step: string | number, tag: number | undefined): Container | undefined {
   const named = tag === undefined ? undefined : parent[$.find]?.(step, tag)
   return named === undefined || named.isBottom() ? parent[$.find]?.(step) : named
 }
 
-/** The dots of everything in a container that a removal could remove. */
+/** Returns the dots of all removable items in a container. */
 export function tagsOf(root: Container): Dot[] {
   const { actors } = root[$.place].site
   const tags: Dot[] = []

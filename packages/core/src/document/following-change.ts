@@ -1,5 +1,5 @@
 /**
- * A change as its difference from the one before it of the same author, which the receiver has: what follows from that is left out.
+ * Delta-encodes a change against its author's previous change, omitting the fields that the receiver can derive.
  *
  *     [length]  time  [deps]  payload
  */
@@ -13,20 +13,20 @@ import { type ChangeRecord, readRecord, writeRecord } from './change-record.ts'
 import { DEPS, EXPECTED_BYTES_MAX, LENGTH, PAYLOAD_BYTES_MAX } from './short-bundle-layout.ts'
 import { readPayload, writePayload } from './similar-payload.ts'
 
-/** What a channel remembers of a change. The objects are reused. */
+/** The state that a channel keeps about a recent change. Instances are reused. */
 export class RecentChange implements ChangeRecord {
   beginning!: Beginning
-  /** Its place in the channel. */
+  /** The sequence number of the change in the channel. */
   number = -1
   first = 0
   length = 0
   previous = 0
   timeMicros = 0
-  /** Where its dependencies begin in its bytes, and where its payload. */
+  /** The byte offsets of the dependencies and the payload. */
   depsAt = 0
   payloadAt = 0
   check = 0
-  /** The start of its payload. @internal */
+  /** The first bytes of the payload, as 32-bit words. @internal */
   readonly words: number[] = []
   /** 0 for a payload that is too long to be referred to. */
   payloadSize = 0
@@ -36,7 +36,7 @@ export class RecentChange implements ChangeRecord {
     return new Uint8Array(Int32Array.from(this.words).buffer)
   }
 
-  /** Takes the change in `from..to`. Throws `CORE_DECODE_*`. The last two parameters are released, and not needed. */
+  /** Reads the change in `from..to`. Throws `CORE_DECODE_*`. The last two parameters remain for compatibility. */
   read(bytes: Uint8Array, from?: number, to?: number, beginning?: object, view?: DataView): void
   read(bytes: Uint8Array, from = 0, to: number = bytes.length): void {
     const reader = new Reader(bytes, from, to)
@@ -61,17 +61,17 @@ export class RecentChange implements ChangeRecord {
     readWords(view, payloadAt, payloadAt + Math.min(size, EXPECTED_BYTES_MAX), this.words)
   }
 
-  /** Whether it is the next change of the author of another. */
+  /** Whether this change directly follows `last` in its author's history. */
   follows(last: RecentChange): boolean {
     return this.first === last.first + last.length && this.previous === last.check && this.timeMicros >= last.timeMicros
   }
 
-  /** The flags of the optional fields that it needs. @internal */
+  /** Flags for the optional fields that must be encoded. @internal */
   get fields(): number {
     return (this.length === 1 ? 0 : LENGTH) | (this.payloadAt === this.depsAt + 1 ? 0 : DEPS)
   }
 
-  /** Writes its difference from the change that it follows. @param bytes of this change. @internal */
+  /** Writes this change, whose full encoding is `bytes`, as a delta against `last`. @internal */
   shorten(writer: Writer, bytes: Uint8Array, last: RecentChange): void {
     const { fields, payloadAt } = this
     if (fields & LENGTH) writer.varint(this.length)
@@ -81,8 +81,8 @@ export class RecentChange implements ChangeRecord {
   }
 
   /**
-   * Takes what `shorten` wrote, up to the end of the reader, and writes the whole change.
-   * Throws `CORE_DECODE_*`. @internal
+   * Reads the output of `shorten`, consuming the rest of the reader, and writes the full change. Throws
+   * `CORE_DECODE_*`. @internal
    */
   restore(reader: Reader, writer: Writer, fields: number, last: RecentChange, beginning: Beginning): void {
     const from = writer.length

@@ -1,6 +1,6 @@
 /**
- * A document that knows every type of this build, whatever its schema says, so that it keeps and passes on what newer versions of the schema
- * add. Use it unless each kilobyte counts and the schema will not change (`SchemaDoc`).
+ * A document that supports every container type regardless of its schema, so it preserves and forwards fields added by
+ * newer schemas. Use `SchemaDoc` instead only if bundle size is critical and the schema will not change.
  */
 import type { JsonValue } from '../codec/json.ts'
 import { SchemaDoc } from './doc.ts'
@@ -19,8 +19,8 @@ export class Doc<S extends FieldSpecs = FieldSpecs, J extends JsonValue = JsonOf
   }
 
   /**
-   * Loads a document from what was stored: a snapshot, changes or bundles, in order. The actor continues after its last change in them.
-   * Throws like `SchemaDoc.load`.
+   * Loads a document from stored snapshots, changes or bundles, in order. The actor resumes after its last change.
+   * Throws the same errors as `SchemaDoc.load`.
    */
   static override load<S extends FieldSpecs = FieldSpecs>(
     parts: Uint8Array | readonly Uint8Array[],

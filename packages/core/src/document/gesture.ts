@@ -10,11 +10,11 @@ import * as limits from '../limits.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { AddressedEffect } from './address.ts'
 
-/** Effects that concern nothing but their own address. Others, such as the removal of a key, end all merging. */
+/** Effects that affect only their own address. Merging never crosses other effects, such as a key removal. */
 const MERGEABLE = ['write', 'up', 'down', 'move', 'insert', 'delete', 'assign']
 
 export class Gesture {
-  /** By what was edited, the index of the latest effect on it. */
+  /** The index of the latest effect on each edit target. */
   readonly #latest = new Map<string, number>()
   #lastMicros: number | undefined
 
@@ -46,21 +46,21 @@ export class Gesture {
 }
 
 /**
- * Names what an effect edits. The nodes of a tree return to their slots in any order, while in a list each move depends
- * on those before it.
- * @param isAfter whether to name it as it is after the effect: an assignment gives an element another id.
+ * Returns a key for the target of an effect. Each tree node has its own key, because tree moves can be undone in any
+ * order. A list has one key, because each move depends on earlier ones.
+ * @param isAfter whether to use the target's id after the effect: an assignment gives an element a new id.
  */
 function keyOf({ address, inverse }: AddressedEffect, isAfter = false): string {
   if (inverse[0] === 'assign') return JSON.stringify([address, inverse[isAfter ? 1 : 5]])
   return JSON.stringify(address.at(-1) === tags.tree ? [address, inverse[1]] : address)
 }
 
-/** One inverse for two successive effects at an address; undefined if there is none. */
+/** Combines the inverses of two successive effects at an address. Returns undefined if that is not possible. */
 function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
   const [did, first, second, ...rest] = earlier as readonly [string, JsonValue, JsonValue, ...JsonValue[]]
   const [does, subject, detail] = later as readonly [string, JsonValue, JsonValue]
   if (did === 'write' && does === did) {
-    // If somebody else wrote or removed it in between, undo returns to that.
+    // If another user wrote or removed the value in between, undo restores that state.
     const former = detail as JsonValue[]
     const others = former.filter((value) => valueKey(value) !== valueKey(first))
     const isOwn = others.length === 0 && former.length > 0
@@ -85,13 +85,13 @@ function merged(earlier: Inverse, later: Inverse): Inverse | undefined {
   return Number.isSafeInteger(sum) ? [sum < 0 ? 'down' : 'up', Math.abs(sum)] : undefined
 }
 
-/** Whether deleted content is exactly a run of ids, and has no containers, in which others may have written. */
+/** Whether the deleted content is exactly the given id range, with no containers that others could have edited. */
 function isRun([id, size, , content]: Deleted, first: JsonValue, count: JsonValue): boolean {
   const isPlain = typeof content === 'string' || (content as JsonValue[][]).every((item) => item.length === 1)
   return id === first && size === count && isPlain
 }
 
-/** What an effect has added to a counter; NaN for other effects. */
+/** Returns the amount that an effect added to a counter, or NaN for other effects. */
 function counted([does, by]: Inverse): number {
   return does === 'up' ? (by as number) : does === 'down' ? -(by as number) : Number.NaN
 }

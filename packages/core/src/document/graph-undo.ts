@@ -1,8 +1,8 @@
 /**
- * What undo must know of a graph beyond its two maps.
+ * Graph-specific undo logic.
  *
- * Drawing an edge renews the presence of its nodes, so that they survive a concurrent deletion. Where that can be
- * undone, it adds a *pin*: a write beside the present ones, which undo removes again.
+ * Adding an edge rewrites the map keys of its nodes, so that they survive a concurrent deletion. With undo enabled, it
+ * adds a *pin* instead: an extra write that leaves the existing writes in place and that undo can remove.
  */
 import { dotActor } from '../causality/dot.ts'
 import { type Container, type Inverse, noteInverse } from '../kernel/container.ts'
@@ -13,7 +13,7 @@ import { isEditedByOthers } from '../map/last-editor.ts'
 import type { OrMap } from '../types/or-map.ts'
 import * as tags from '../types/tag-numbers.ts'
 
-/** With more writes than this, a node's presence is renewed as by an edit, which replaces them all. */
+/** Above this many writes to a node's key, a single ordinary write replaces them all instead of adding a pin. */
 const PINS_MAX = 16
 
 /** Lets a node survive a concurrent deletion. */
@@ -31,7 +31,7 @@ export function pin(nodes: OrMap, id: string): void {
   }
 }
 
-/** Undoes `pin`, or the undo of it. */
+/** Undoes or redoes `pin`. */
 export function revertPin(nodes: OrMap, [does, id, name]: Inverse): void {
   if (does === 'pin') pin(nodes, id as string)
   else unpin(nodes, id as string, name as string)
@@ -44,7 +44,7 @@ function unpin(nodes: OrMap, id: string, name: string): void {
   const writes = slot?.state.live() ?? []
   noteInverse(nodes, 'pin', id)
   if (slot === undefined || !writes.some(({ dot }) => dot === pinned)) return
-  // Somebody has deleted the node meanwhile. Only this pin has kept it.
+  // Another user has deleted the node, and only this pin kept it alive.
   if (writes.length === 1) {
     nodes.remove(id)
     return
@@ -56,7 +56,7 @@ function unpin(nodes: OrMap, id: string, name: string): void {
   nodes.slots.enqueue(slot)
 }
 
-/** Whether another user has drawn or edited an edge. */
+/** Whether another user has created or edited an edge. */
 export function isOthersEdge(edges: OrMap, id: string): boolean {
   const content = edges[$.find](id) as Container
   const author = dotActor(edges.presence(id)?.dot ?? 0)

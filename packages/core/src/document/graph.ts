@@ -1,4 +1,4 @@
-/** Graphs: nodes by id, and edges whose ends exist. They are stored as maps of records, so every tool that reads these types reads them. */
+/** Directed graphs without dangling edges. They are stored as maps of structs, so generic tools can read them. */
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
@@ -22,33 +22,33 @@ export interface GraphTypes<N extends FieldSpecs, E extends FieldSpecs> {
 }
 
 export interface GraphOptions {
-  /** At most one edge leads from one node to another: two people who draw it at the same time draw one. */
+  /** Allows at most one edge from one node to another. Concurrently added duplicates merge into one edge. */
   readonly simple?: boolean
-  /** No edges lead in a circle. Where concurrent edges would, the oldest of them gives way: see `Graph.hidden`. */
+  /** Forbids cycles. If concurrent edges form a cycle, its oldest edge is hidden; see `Graph.hidden`. */
   readonly acyclic?: boolean
   /**
-   * What becomes of an edge whose node is deleted at the same time. By default the edge keeps the node, which comes back without its content.
-   * `follow`: the edge is hidden until there is such a node again.
+   * How to resolve a new edge whose node is deleted concurrently. `keep` (the default) restores the node without its
+   * content. `follow` hides the edge until the node exists again.
    */
   readonly edges?: 'keep' | 'follow'
 }
 
-/** An edge, which leads from one node to another. */
+/** A directed edge. */
 export interface Edge<E> extends Ends {
   readonly id: string
-  /** The handle of its content. */
+  /** The handle of the edge's content. */
   readonly value: E
 }
 
-/** The plain data of a graph: nodes and edges by id. The id of an edge begins with its ends: `from/to`. */
+/** A graph as plain data: nodes and edges by id. An edge id starts with its endpoints: `from/to`. */
 export type GraphJson<N, E> = {
   readonly nodes: { readonly [id: string]: ElementJson<N> }
   readonly edges: { readonly [id: string]: ElementJson<E> }
 }
 
 /**
- * A graph of records: `graph({ node: struct({ title: lww<string>() }), edge: struct({ kind: lww<string>() }) })`. Throws `CORE_SCHEMA_INVALID` for
- * fields that cannot be reset.
+ * A graph of records: `graph({ node: struct({ title: lww<string>() }), edge: struct({ kind: lww<string>() })
+ * })`. Throws `CORE_SCHEMA_INVALID` for fields that cannot be reset.
  */
 export function graph<N extends FieldSpecs, E extends FieldSpecs = Record<never, never>>(
   types: GraphTypes<N, E>,
@@ -75,7 +75,7 @@ interface Parts {
   readonly options: GraphOptions
 }
 
-/** The same type, with the container itself as its handle. */
+/** Returns a copy of a spec whose handle is the raw container. */
 const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made })
 
 /**
@@ -91,7 +91,7 @@ export class Graph<N, E> extends Handle {
   readonly #index: EdgeIndex
   readonly #newId: () => string
 
-  /** Schemas make it. @internal */
+  /** Called by the `graph` spec. @internal */
   constructor({ nodes, edges, node, edge, options }: Parts) {
     super()
     this.#nodes = nodes
@@ -104,10 +104,10 @@ export class Graph<N, E> extends Handle {
   }
 
   /**
-   * Creates a node and answers its handle. Devices that create one id at the same time make one node.
-   * @param values initial content, as `toJSON` has it.
-   * @param at its id, where the application has one. Throws `CORE_VALUE_INVALID` for text that cannot be one, and `CORE_PRECONDITION_FAILED` for that of
-   * a node that is there.
+   * Creates a node and returns its handle. Nodes created concurrently with the same id merge into one. Throws
+   * `CORE_VALUE_INVALID` for an invalid id, and `CORE_PRECONDITION_FAILED` if the id is in use.
+   * @param values the initial content, in the format of `toJSON`.
+   * @param at an optional application-defined id for the node.
    */
   create(values?: InitialValues<N>, { id = this.#newId() }: { readonly id?: string } = {}): N {
     if (!isGraphId(id)) refuse('CORE_VALUE_INVALID', 'the id of a node is text without "/"')
@@ -117,12 +117,12 @@ export class Graph<N, E> extends Handle {
 
   #make(map: OrMap, spec: Spec, id: string, values: JsonValue | undefined): unknown {
     const made = map.open(id, bare(spec))
-    // So that it is there without content, too.
+    // Ensures that the entry exists even if it has no content.
     made[$.touch]()
     try {
       if (values !== undefined) fill(made, spec, values)
     } catch (error) {
-      // If the application catches this within the change, nothing of it remains.
+      // Leave no partial entry, in case the application catches the error inside the change.
       map.remove(id)
       throw error
     }
@@ -130,8 +130,8 @@ export class Graph<N, E> extends Handle {
   }
 
   /**
-   * Draws an edge from one node to another. Throws `CORE_POSITION_INVALID` where one of them is not there, and `CORE_PRECONDITION_FAILED` where the options
-   * of the graph forbid the edge: a second one between two nodes, or a circle.
+   * Adds an edge from one node to another. Throws `CORE_POSITION_INVALID` if either node does not exist, and
+   * `CORE_PRECONDITION_FAILED` for a duplicate edge in a `simple` graph or a cycle in an `acyclic` graph.
    */
   connect(from: string, to: string, values?: InitialValues<E>): Edge<E> {
     for (const end of [from, to]) if (!this.#nodes.has(end)) refuse('CORE_POSITION_INVALID', `no node "${end}"`)
@@ -142,25 +142,25 @@ export class Graph<N, E> extends Handle {
     }
     checkKey(id)
     const value = this.#make(this.#edges, this.#edgeSpec, id, values as JsonValue | undefined) as E
-    // Whoever deletes a node at the same time has not seen this, so the node stays.
+    // Pin both nodes, so that they survive a concurrent deletion.
     if (this.#options.edges !== 'follow') for (const end of [from, to]) pin(this.#nodes, end)
     return { id, from, to, value }
   }
 
-  /** Deletes a node with all edges that begin or end there. @returns whether it was there. */
+  /** Deletes a node and all its edges. @returns whether the node existed. */
   delete(id: string): boolean {
     if (!this.#nodes.has(id)) return false
     for (const edge of [...this.#index.touching(id)]) this.disconnect(edge)
     return this.#nodes.remove(id)
   }
 
-  /** Deletes all nodes and edges. What others add at the same time stays. */
+  /** Deletes all nodes and edges. Concurrent additions are kept. */
   clear(): void {
     this.#edges.clear()
     this.#nodes.clear()
   }
 
-  /** Deletes an edge. @returns whether it was there. */
+  /** Deletes an edge. @returns whether the edge existed. */
   disconnect(edge: string): boolean {
     return this.#edges.remove(edge)
   }
@@ -169,7 +169,7 @@ export class Graph<N, E> extends Handle {
     return this.#nodes.has(id)
   }
 
-  /** The node with an id; undefined where there is none. */
+  /** Returns the node with an id, or undefined if it does not exist. */
   byId(id: string): N | undefined {
     return this.#nodes.has(id) ? (this.#nodes.open(id, this.#nodeSpec) as N) : undefined
   }
@@ -179,7 +179,7 @@ export class Graph<N, E> extends Handle {
     return this.byId(id)
   }
 
-  /** The edge with an id; undefined where there is none, and where it is hidden. */
+  /** Returns the edge with an id, or undefined if it does not exist or is hidden. */
   edge(id: string): Edge<E> | undefined {
     return this.#index.shows(id) ? this.#edge(id) : undefined
   }
@@ -188,22 +188,22 @@ export class Graph<N, E> extends Handle {
     return { id, ...(endsOf(id) as Ends), value: this.#edges.open(id, this.#edgeSpec) as E }
   }
 
-  /** The edges that begin at a node. O(their number). */
+  /** Returns a node's outgoing edges. O(out-degree). */
   edgesFrom(id: string): Edge<E>[] {
     return this.#index.from(id).map((edge) => this.#edge(edge))
   }
 
-  /** The edges that end at a node. O(their number). */
+  /** Returns a node's incoming edges. O(in-degree). */
   edgesTo(id: string): Edge<E>[] {
     return this.#index.to(id).map((edge) => this.#edge(edge))
   }
 
-  /** All edges that show. */
+  /** Returns all visible edges. */
   edges(): Edge<E>[] {
     return this.#index.all().map((edge) => this.#edge(edge))
   }
 
-  /** Edges that gave way because they would close a circle. One shows again when another edge of the circle is deleted. */
+  /** Returns the edges hidden to break cycles. Such an edge reappears when another edge of its cycle is deleted. */
   hidden(): Edge<E>[] {
     return this.#index.hidden().map((edge) => this.#edge(edge))
   }

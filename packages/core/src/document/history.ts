@@ -1,4 +1,4 @@
-/** The history that a document keeps: the state before the log, and the log. */
+/** A document's retained history: a base state and the log of changes since then. */
 import { type ActorId, type ActorTable, chanceOf } from '../causality/actor.ts'
 import { VersionVector } from '../causality/version-vector.ts'
 import { checksum32 } from '../codec/checksum.ts'
@@ -15,14 +15,14 @@ import type { Snapshot } from './snapshot.ts'
 /** The actor of documents that are only read, such as older versions. */
 export const PAST_ACTOR: ActorId = 'past~----------------' as ActorId
 
-/** Shared, as are all that a document has from its beginning and hardly ever changes: servers hold many small ones. */
+/** An empty version that all documents share to save memory, because servers hold many small documents. */
 const NOTHING = new VersionVector()
 
-/** Number of joined snapshots that are kept as received, because encoding the whole document costs as much as joining them. */
+/** The maximum number of base parts kept as received. Re-encoding after each snapshot merge would double its cost. */
 const BASE_PARTS_MAX = 4
-/** Without `history` the log may be this many times as long as the state before it. */
+/** Without `history`, the log may grow to this multiple of the size of the base state. */
 const LOG_PER_BASE = 8
-/** Replicas of a document replace their logs one after the other, within this share of the limit, so that no edit waits for all of them. */
+/** Jitter on the log limit, as a fraction, so that one edit does not make all replicas compact at once. */
 const SPREAD = 0.25
 
 /** The part of a document that `replay` needs. */
@@ -34,13 +34,13 @@ interface Replayed {
 
 export class History {
   readonly log: ChangeLog = new ChangeLog()
-  /** Snapshots and bundles that lead to the state before the log, in order. Empty where the log begins with the document. */
+  /** The snapshots and bundles that form the state before the log, in order. Empty if the log is complete. */
   base: readonly Uint8Array[] = []
   baseVersion: VersionVector = NOTHING
   readonly #actors: ActorTable
   readonly #past: Past
   readonly #whole: boolean
-  /** This replica's share of the limits. */
+  /** This replica's jitter factor for the log size limits. */
   readonly #share: number
   /** Length at which the log is replaced by a snapshot. */
   #logBytesMax: number
@@ -64,7 +64,7 @@ export class History {
     this.#begin([base])
   }
 
-  /** Begins a new log after a snapshot that was joined. Answers false, with nothing changed, when there are too many of these. */
+  /** Starts a new log after a merged snapshot. Returns false and does nothing if the base has too many parts. */
   join(snapshot: Uint8Array): boolean {
     const log = this.log.count === 0 ? [] : [encodeBundle(this.log.select(() => true))]
     if (this.base.length + log.length >= BASE_PARTS_MAX) return false
@@ -73,8 +73,8 @@ export class History {
   }
 
   /**
-   * Whether a snapshot contains another history of an actor than this document. That can be told if both end with the same dot, or if the log
-   * has the change that the snapshot ends with. Otherwise the two are joined.
+   * Whether a snapshot contains a fork of an actor's history. A fork is detectable only if both histories end at the
+   * same dot, or if the log covers the snapshot's last dot. Undetected forks are merged.
    */
   contradicts({ actors, context, checks }: Snapshot): boolean {
     return actors.some((actor) => {
@@ -83,7 +83,7 @@ export class History {
     })
   }
 
-  /** The checksum of the change of an actor that ends with a counter; `NaN` where none does, undefined where that is unknown. */
+  /** Returns the checksum of the actor's change ending at `last`: `NaN` if there is none, undefined if unknown. */
   #checkAt(actor: number, last: number): number | undefined {
     const known = this.#past.context.prefix(actor)
     if (last === known) return this.#past.checks[actor] ?? 0
@@ -92,7 +92,7 @@ export class History {
     return change === undefined ? Number.NaN : checksum32(change)
   }
 
-  /** Approximate length of a snapshot, which is that of the last one. */
+  /** Estimates the size of a snapshot from the size of the base state. */
   get snapshotBytes(): number {
     return this.base.reduce((sum, part) => sum + part.length, 0)
   }
@@ -107,13 +107,13 @@ export class History {
     this.#logBytesMax = this.#share * Math.min(wanted, limits.logBytesMax)
   }
 
-  /** The changes that a replica at a version lacks, as one bundle; undefined where the log does not reach back that far. */
+  /** Returns the changes not in `version` as one bundle, or undefined if the log does not go back that far. */
   changesSince(version: VersionVector): Uint8Array | undefined {
     for (const [actor, counter] of this.baseVersion.entries()) if (version.get(actor) < counter) return undefined
     return encodeBundle(this.log.select((actor, last) => version.get(this.#actors.id(actor)) < last))
   }
 
-  /** The changes of the log that a version includes. Throws `CORE_PRECONDITION_FAILED` for a version that is too old or unknown. */
+  /** Returns the logged changes in `version`. Throws `CORE_PRECONDITION_FAILED` if it is too old or unknown. */
   changesUpTo(version: VersionVector): Uint8Array[] {
     for (const [actor, counter] of this.baseVersion.entries()) {
       if (version.get(actor) < counter) refuse('CORE_PRECONDITION_FAILED', 'that version is older than the log')
@@ -124,7 +124,7 @@ export class History {
     return this.log.select((actor, last) => last <= version.get(this.#actors.id(actor)))
   }
 
-  /** The same for `to`, which `from` must precede. */
+  /** Returns `changesUpTo(to)`, after checking that `from` precedes or equals `to`. */
   changesBetween(from: VersionVector, to: VersionVector): Uint8Array[] {
     if (!['before', 'equal'].includes(from.compare(to))) {
       refuse('CORE_PRECONDITION_FAILED', 'the versions are not in order')
@@ -133,13 +133,13 @@ export class History {
   }
 }
 
-/** Applies changes to a document. Throws `CORE_PRECONDITION_FAILED` when one of them follows a missing change. */
+/** Applies changes to a document. Throws `CORE_PRECONDITION_FAILED` if a dependency is missing. */
 export function replay(past: Replayed, changes: readonly Uint8Array[]): void {
   for (const bytes of changes) past.apply(bytes)
   if (past.missing().length > 0) refuse('CORE_PRECONDITION_FAILED', 'changes of that version are missing')
 }
 
-/** The patches of changes that are applied to a document. */
+/** Applies changes to a document and returns the resulting patches. */
 export function patchesOf(past: Replayed, changes: readonly Uint8Array[]): Patch[] {
   const patches: Patch[] = []
   past.subscribe((event) => {

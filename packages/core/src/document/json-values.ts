@@ -1,6 +1,6 @@
 /**
- * Documents without a schema: any JSON, which merges. It is stored as maps, lists and texts, so every tool that
- * reads these types reads it. `json/` has how values are read, checked, compared and written.
+ * Mergeable JSON without a schema. It is stored as maps, lists and texts, so generic tools can read it. The code that
+ * reads, validates, diffs and writes values is in `json/`.
  */
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -23,7 +23,7 @@ import { text } from './schema.ts'
 
 const TEXT: Spec<Text> = text()
 
-/** Any JSON as a field of a document: `json<Settings>()`. */
+/** Declares a field that holds arbitrary JSON: `json<Settings>()`. */
 export function json<T extends object = JsonObject>(): Spec<Json<T>> {
   enableAssignments()
   const spec: FillingSpec<Json<T>> = {
@@ -39,8 +39,8 @@ export function json<T extends object = JsonObject>(): Spec<Json<T>> {
 }
 
 /**
- * An object of any JSON values. Paths are keys of objects and indices of arrays. What several people write merges by key, and arrays keep what each has
- * added. @typeParam T of the whole object.
+ * An arbitrary JSON object, addressed by paths of object keys and array indices. Concurrent writes merge by key, and
+ * arrays keep all concurrent insertions. @typeParam T the type of the whole object.
  */
 export class Json<T extends object = JsonObject> extends Handle {
   readonly #root: OrMap
@@ -65,10 +65,10 @@ export class Json<T extends object = JsonObject> extends Handle {
   }
 
   /**
-   * Replaces the value at a path, and writes only the difference, so that the edits of others inside it stay. The
-   * elements of arrays are recognised by their `id`, `_id` or `uuid`, or else by their content. Missing objects on the
-   * way are created. Throws `CORE_VALUE_INVALID` for what is not JSON, `CORE_LIMIT_EXCEEDED` for what is too large, and
-   * `CORE_POSITION_INVALID` where the path leads nowhere.
+   * Replaces the value at a path. Only the difference is written, so concurrent edits inside the value are kept. Array
+   * elements are matched by `id`, `_id` or `uuid`, or else by content. Missing parent objects are created. Throws
+   * `CORE_VALUE_INVALID` for a non-JSON value, `CORE_LIMIT_EXCEEDED` for an oversized one, and `CORE_POSITION_INVALID`
+   * for an invalid path.
    */
   set(path: Path, value: JsonValue): void {
     const last = checked(path).at(-1)
@@ -94,12 +94,12 @@ export class Json<T extends object = JsonObject> extends Handle {
     else insertAll(parent, indexIn(parent, above, step, parent.length), [value])
   }
 
-  /** The same with a function of the present value. */
+  /** Like `set`, but computes the new value from the current one. */
   update(path: Path, change: (value: JsonValue | undefined) => JsonValue): void {
     this.set(path, change(this.get(path)))
   }
 
-  /** Removes a key or an element. @returns whether it was there. */
+  /** Removes a key or an element. @returns whether it existed. */
   delete(path: Path): boolean {
     const last = checked(path).at(-1)
     if (last === undefined || !this.has(path)) return false
@@ -109,18 +109,18 @@ export class Json<T extends object = JsonObject> extends Handle {
     return true
   }
 
-  /** Removes all keys. What others write at the same time stays. */
+  /** Removes all keys. Concurrent writes are kept. */
   clear(): void {
     this.#root.clear()
   }
 
-  /** Inserts values into the array at a path, which is made where there is none. */
+  /** Inserts values into the array at a path, creating the array if needed. */
   insert(path: Path, index: number, ...values: JsonValue[]): void {
     if (index === undefined && values.length > 0) refuse('CORE_POSITION_INVALID', 'expected an index, got undefined')
     this.#insert(path, index, values)
   }
 
-  /** Adds values to the end of the array at a path, which is made where there is none. */
+  /** Appends values to the array at a path, creating the array if needed. */
   push(path: Path, ...values: JsonValue[]): void {
     this.#insert(path, undefined, values)
   }
@@ -133,15 +133,15 @@ export class Json<T extends object = JsonObject> extends Handle {
     insertAll(into, indexIn(into, path, at, into.length), values)
   }
 
-  /** Moves an element of the array at a path, with what others edit in it at the same time. */
+  /** Moves an element of the array at a path. Concurrent edits to the element are kept. */
   move(path: Path, from: number, to: number): void {
     const into = this.#list(checked(path))
     into.move(indexIn(into, path, from, into.length - 1), indexIn(into, path, to, into.length - 1))
   }
 
   /**
-   * The string at a path as a text in which several people can type. It is made where there is none; a plain string
-   * becomes one with this call, which only one device should do.
+   * Returns the collaborative text at a path, creating it if needed. A plain string is converted to a text; only one
+   * device should perform that conversion.
    */
   text(path: Path): Text {
     const found = this.#find(checked(path))
@@ -154,7 +154,7 @@ export class Json<T extends object = JsonObject> extends Handle {
     return made
   }
 
-  /** Values that others have written under the same key at the same time, and that do not show. */
+  /** Returns the concurrently written values that lost to the current value of a key. */
   conflicts(path: Path): JsonValue[] {
     const parent = this.#find(checked(path).slice(0, -1))
     if (!isMap(parent)) return []
@@ -188,7 +188,7 @@ export class Json<T extends object = JsonObject> extends Handle {
   }
 }
 
-/** A string would be taken for a path of its letters. */
+/** Rejects a path that is not an array. A string would otherwise be treated as one step per character. */
 function checked(path: Path): Path {
   if (Array.isArray(path)) return path
   return refuse('CORE_POSITION_INVALID', `expected a path such as ["theme", "color"], got ${JSON.stringify(path)}`)

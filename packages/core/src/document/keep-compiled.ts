@@ -1,7 +1,7 @@
 /**
- * V8 drops the code that it has compiled for a kind of object with the last object of that kind. A program that has one document at a time, or
- * drops all for a moment, would have everything compiled again for each. So two small documents live for ever. They have no maps
- * and sets: living ones make changes of other maps and sets slower.
+ * V8 discards optimized code when the last object of the relevant shape is collected, so a program that has one
+ * document at a time would recompile everything for each. Two small documents are kept alive to prevent this. They
+ * contain no maps or sets, because keeping those alive slows down changes to other maps and sets.
  */
 import { actorId, replicaId } from '../causality/actor.ts'
 import { HybridClock } from '../causality/hybrid-clock.ts'
@@ -11,14 +11,14 @@ import { defineSchema, lww, pnCounter, text } from './schema.ts'
 
 const SCHEMA = defineSchema({ text: text(), value: lww<number>(), count: pnCounter() })
 
-/** Not 0: engines keep small integers in another way, and code for both is slower. */
+/** A realistic time instead of 0: engines store small integers differently, and code for both forms is slower. */
 const WALL_MS = 1_700_000_000_000
 
 type Root = Doc<typeof SCHEMA.fields>['root']
 
 type Edit = (root: Root) => void
 
-/** What applications do most, the most frequent first, with the field that it is done to. */
+/** The most common edits, most frequent first, each with the field that it changes. */
 const EDITS: readonly (readonly [keyof Root, Edit])[] = [
   ['text', ({ text }) => text.insert(text.length, 'a')],
   ['value', ({ value }) => value.set(1)],
@@ -29,7 +29,7 @@ const EDITS: readonly (readonly [keyof Root, Edit])[] = [
 
 interface Living {
   readonly docs: readonly [Doc<typeof SCHEMA.fields>, Doc<typeof SCHEMA.fields>]
-  /** What has not been done yet. */
+  /** The warm-up edits that have not run yet. */
   readonly left: Set<(typeof EDITS)[number]>
 }
 
@@ -37,16 +37,16 @@ let living: Living | undefined
 let playing = false
 
 /**
- * Called for each new document but the first: a program with a single one needs no others. Each call makes one of the edits, so that nobody
- * waits for all.
- * @param Type the class of documents, which imports this module.
- * @param schema of the new document. Types that a program does not use make the code for its own ones up to twice as slow.
+ * Runs one warm-up edit per call, to spread the cost. Called for every new document except the first, because a program
+ * with a single document does not benefit.
+ * @param Type the `Doc` class, passed in to avoid a circular import.
+ * @param schema the new document's schema. Warming up types outside it would make its own types up to twice as slow.
  */
 export function keepCompiled(Type: typeof Doc, schema: Spec | undefined): void {
   if (playing || living?.left.size === 0) return
   const next = nextEdit(living?.left ?? EDITS, schema)
   if (next === undefined) return
-  // Documents made here end up here again.
+  // Prevents recursion: the documents created below call this function too.
   playing = true
   const open = (name: string) => {
     const actor = { id: actorId(replicaId(name), new Uint8Array(12)), clock: new HybridClock(() => WALL_MS) }
@@ -56,7 +56,7 @@ export function keepCompiled(Type: typeof Doc, schema: Spec | undefined): void {
   living.left.delete(next)
   const [a, b] = living.docs
   const [, edit] = next
-  // Twice from both sides, as the first time takes another path than those after it.
+  // Edit twice on each side, because the first edit takes a different code path.
   for (const from of [a, b, a, b]) {
     const update = from.change(edit)
     if (update !== undefined) (from === a ? b : a).apply(update)
@@ -64,7 +64,7 @@ export function keepCompiled(Type: typeof Doc, schema: Spec | undefined): void {
   playing = false
 }
 
-/** The first edit of a type that a schema has. */
+/** Returns the first edit whose container type occurs in the schema. */
 function nextEdit(
   edits: Iterable<(typeof EDITS)[number]>,
   schema: Spec | undefined,

@@ -1,10 +1,10 @@
 /** The flags and sizes of `known-changes.ts`. Bundlers inline constants only from modules without imports. */
 
 export const TABLE = 2
-/** It follows the change before it in the message. Otherwise the check of its author's last change says which one. */
+/** The predecessor is the previous change in the message. Without this flag it is identified by its checksum. */
 export const NEXT = 16
 
-/** Changes that are remembered. Each takes some 300 bytes. */
+/** The maximum number of cached changes. Each uses about 300 bytes. */
 export const KNOWN_MAX = 1_024
-/** How far back in the history of an author a change with the same actors is looked for. */
+/** How many of an author's earlier changes are searched for one with the same actors. */
 export const TABLE_REACH_MAX = 32

@@ -1,6 +1,6 @@
 /**
- * Changes in a short form for channels that lose, repeat and reorder messages, as those between nodes do. A change refers to the one before it of
- * the same author by its check. So it can be restored wherever that one was seen lately, whoever sent it.
+ * A compact encoding of changes for channels that lose, duplicate and reorder messages, such as those between nodes. A
+ * change refers to its predecessor by checksum, so any node that recently saw the predecessor can decode it.
  *
  *     flags  [last]  [table]  [length]  time  [deps]  payload
  */
@@ -14,22 +14,22 @@ import { RecentChange } from './following-change.ts'
 import { KNOWN_MAX, NEXT, TABLE, TABLE_REACH_MAX } from './known-changes-layout.ts'
 import { DEPS, LENGTH } from './short-bundle-layout.ts'
 
-/** @typeParam Place where a change belongs, in the terms of the caller. */
+/** @typeParam Place a caller-defined value that identifies where a change belongs. */
 export interface KnownChange<Place> {
   readonly change: RecentChange
   place: Place
 }
 
 export class KnownChanges<Place> {
-  /** Used again from the oldest on. */
+  /** A ring buffer that reuses its oldest entry first. */
   readonly #all: RecentChange[] = []
   /** Keys are signed: engines are faster with small integers. */
   readonly #byCheck = new Map<number, KnownChange<Place>>()
   #oldest = 0
-  /** The entry that is filled next. Nothing refers to it, so bytes that are refused change nothing. */
+  /** The entry to fill next. It is not in the cache yet, so invalid input leaves the cache unchanged. */
   #spare = new RecentChange()
 
-  /** Remembers a change. Answers undefined where others cannot refer to it. Throws `CORE_DECODE_*` for what is no change. */
+  /** Caches a change. Returns undefined if its header prefix is too long to cache. Throws `CORE_DECODE_*`. */
   learn(bytes: Uint8Array, place: Place): KnownChange<Place> | undefined {
     this.#spare.read(bytes)
     return this.#spare.beginning.bytes.length > BEGINNING_BYTES_MAX ? undefined : this.#keepSpare(place)
@@ -50,8 +50,8 @@ export class KnownChanges<Place> {
   }
 
   /**
-   * Writes a change that was just learned. Answers false, with nothing written, where the one before it is not known.
-   * @param before the change before it in the message.
+   * Encodes a change just passed to `learn`. Returns false and writes nothing if its predecessor is not cached.
+   * @param before the previous change in the message.
    */
   write(writer: Writer, bytes: Uint8Array, { change }: KnownChange<Place>, before?: KnownChange<Place>): boolean {
     const last = this.#byCheck.get(change.previous | 0)
@@ -65,7 +65,7 @@ export class KnownChanges<Place> {
     return true
   }
 
-  /** The latest earlier change of the author that begins like this one. */
+  /** Returns the author's most recent earlier change with the same header prefix. */
   #tableOf({ beginning }: RecentChange, last: KnownChange<Place>): KnownChange<Place> | undefined {
     let known: KnownChange<Place> | undefined = last
     for (let left = TABLE_REACH_MAX; known !== undefined && left > 0; left -= 1) {
@@ -76,8 +76,8 @@ export class KnownChanges<Place> {
   }
 
   /**
-   * Restores a change from what `write` wrote, up to the end of the reader, and remembers it. Answers undefined where it refers to a change that is
-   * not known here. Throws `CORE_DECODE_*`.
+   * Decodes and caches the output of `write`, consuming the rest of the reader. Returns undefined if it refers to a
+   * change that is not cached. Throws `CORE_DECODE_*`.
    */
   read(reader: Reader, writer: Writer, before?: KnownChange<Place>): KnownChange<Place> | undefined {
     const flags = reader.byte()

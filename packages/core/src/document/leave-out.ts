@@ -1,4 +1,4 @@
-/** Removes changes that have not left their author yet, and rewrites those that follow them. */
+/** Removes unsent changes, and rewrites the changes that follow them. */
 import type { ActorId } from '../causality/actor.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { type ChangeHeader, openChange } from './change.ts'
@@ -7,16 +7,16 @@ import { rewriteChange } from './restamp.ts'
 /** The end of an actor's chain without the changes that are left out. */
 interface ChainEnd {
   readonly last: number
-  /** Checksum of the last change; undefined where it is still the original one. */
+  /** The checksum of the last change; undefined if it is unchanged. */
   readonly check: number | undefined
 }
 
 /**
- * Leaves out changes that have never left their author. Their dots then belong to the next change of the same author, without meaning. Edits in
- * other changes of elements that only the left-out ones contained have no effect, or cannot be read if nothing remains of their author.
- * @param changes of all actors, each after the changes that it follows.
+ * Removes changes that were never sent. Their dots become unused dots of the author's next change. Later edits to
+ * elements that a removed change created have no effect, or are unreadable if no change by that author remains.
+ * @param changes the changes of all actors, in causal order.
  *
- * Throws as `restampChanges`.
+ * Throws the same errors as `restampChanges`.
  */
 export function leaveOutChanges(changes: readonly Uint8Array[], isLeftOut: (index: number) => boolean): Uint8Array[] {
   const ends = new Map<ActorId, ChainEnd>()

@@ -1,7 +1,7 @@
 /**
- * Marks: what a document records about migrations outside its fields, where applications and earlier releases do not
- * see it. A new document names in its incarnation the migrations that it began with. Any other mark is an empty change
- * whose author's name carries the information.
+ * Marks record a document's migrations outside its fields, invisible to applications and earlier releases. The
+ * incarnation of a new document lists the migrations that existed when it was created. Every other mark is an empty
+ * change whose actor name carries the information.
  */
 import { type ReplicaId, replicaOf } from '../causality/actor.ts'
 import { migrationName } from '../causality/reserved-actors.ts'
@@ -12,13 +12,13 @@ import { openChange } from './change.ts'
 import { CONTENT_MICROS, changeBy, contentActor, unnamedActor } from './content-actor.ts'
 import { SchemaDoc } from './doc.ts'
 
-/** Documents, as far as migrations are concerned. */
+/** The part of a document that shows which migrations have run. */
 export interface Versioned {
   readonly incarnation?: string
   version(): VersionVector
 }
 
-/** What the incarnation of a document contains if it began with a migration: a dot and five characters. */
+/** Returns the incarnation suffix (a period and five characters) of documents created with a migration. */
 export function incarnationSuffix(migration: ReplicaId): string {
   return `.${(checksum32(encodeUtf8(migrationName(migration))) >>> 7).toString(36).padStart(5, '0')}`
 }
@@ -33,7 +33,7 @@ export function hasAuthor(doc: Versioned, replica: ReplicaId): boolean {
   return false
 }
 
-/** A migration that changes nothing and depends on nothing. */
+/** Returns an empty migration change with no dependencies. */
 export function emptyMigration(replica: ReplicaId, incarnation: string): Uint8Array {
   const doc = new SchemaDoc({ actor: unnamedActor(replica), incarnation })
   const made = openChange(doc.change(() => {}, { timeMicros: CONTENT_MICROS, evenIfEmpty: true }) as Uint8Array)

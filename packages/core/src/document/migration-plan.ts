@@ -1,23 +1,23 @@
 /**
- * What the client SDK needs of a migration beyond its public members. The code is reached through the migration, so
- * that pages without migrations do not contain it.
+ * Migration internals used by the client SDK. They are attached to the migration object, so that bundlers can drop them
+ * from applications without migrations.
  */
 import type { Migration } from './migration.ts'
 import type { Versioned } from './migration-marks.ts'
 
-/** An empty change that a document takes once. */
+/** An empty change that is applied to a document once. */
 export interface Mark {
   isDone(doc: Versioned): boolean
   change(doc: { readonly incarnation: string }): Uint8Array
 }
 
 export interface MigrationPlan {
-  /** What a new document adds to its incarnation to say that it began with this migration. */
+  /** The suffix that a new document adds to its incarnation to show that it does not need this migration. */
   readonly suffix: string
   /** The change that makes a document count as migrated without running the step. */
   readonly skip: Mark['change']
   /**
-   * One mark for each field that gets another type.
+   * Returns one mark for each field whose type changes.
    * @param position the index of the migration in the application's list.
    */
   retirements(position: number): readonly Mark[]
@@ -25,7 +25,7 @@ export interface MigrationPlan {
 
 export const PLAN: unique symbol = Symbol.for('joinery.plan')
 
-/** Undefined for a migration that `defineMigration` has not made. */
+/** Returns undefined if the migration was not created by `defineMigration`. */
 export function planOf(migration: Migration): MigrationPlan | undefined {
   return (migration as { readonly [PLAN]?: MigrationPlan })[PLAN]
 }

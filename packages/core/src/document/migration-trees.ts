@@ -1,9 +1,9 @@
 /**
- * Migrates the deleted nodes of trees, so that `restore` and undo bring them back in the new form.
+ * Migrates deleted tree nodes, so that `restore` and undo bring them back in the new schema.
  *
- * A step must not meet them among the other nodes: it may count nodes, or copy them elsewhere. So it runs a second time,
- * on a scratch copy of the document in which they show. That copy holds the real document's records for these nodes,
- * so writes to them are part of the migration, and all other writes are dropped with the copy.
+ * The step's main run must not see them, because it may count or copy nodes. It therefore runs a second time, on a
+ * scratch copy in which they are visible. The copy shares these nodes' records with the real document, so writes to
+ * them become part of the migration, and all other writes are discarded with the copy.
  */
 import type { ReplicaId } from '../causality/actor.ts'
 import type { Container, TypeTable } from '../kernel/container.ts'
@@ -14,12 +14,12 @@ import { CONTENT_MICROS, unnamedActor } from './content-actor.ts'
 import { SchemaDoc } from './doc.ts'
 import type { FieldSpecs, Fields, RootFields, Schema } from './schema.ts'
 
-/** Writes the scratch copy. Ids of this author name nothing in the real document. */
+/** The replica id for writes to the scratch copy. Its element ids do not exist in the real document. */
 export const SCRATCH = 'joinery:scratch' as ReplicaId
 
 export interface Copy<S extends FieldSpecs> {
   readonly doc: SchemaDoc<S>
-  /** In the same order in all copies of a snapshot. */
+  /** All trees of the document, in the same order for every copy of a snapshot. */
   readonly trees: readonly TreeState[]
 }
 
@@ -39,13 +39,13 @@ export function loadCopy<S extends FieldSpecs>(
   return { doc, trees: [...trees] }
 }
 
-/** The records of nodes that are deleted, including those that still show because a node below them does. */
+/** Returns the records of deleted nodes, including nodes that remain visible because a descendant is visible. */
 export function absentRecords({ trees }: Pick<Copy<FieldSpecs>, 'trees'>): Set<Container> {
   const slots = trees.flatMap((tree) => [...tree[$.nodes].records.all()])
   return new Set(slots.filter(({ state }) => state.dot === 0).map(({ child }) => child as Container))
 }
 
-/** Call it within the migration's change of `after`, once the step has run. It alters `before`. */
+/** Must be called inside the migration's change to `after`, once the step has run. Modifies `before`. */
 export function migrateDeletedNodes<From extends FieldSpecs, To extends FieldSpecs>(
   before: Copy<From>,
   after: Copy<To>,
@@ -57,7 +57,7 @@ export function migrateDeletedNodes<From extends FieldSpecs, To extends FieldSpe
   if (deleted.every((ids) => ids.length === 0)) return
   const scratch = loadScratch()
   const { site } = (scratch.trees[0] as TreeState)[$.place]
-  // Its change is never finished: encoding it would take the pending writes out of the real records.
+  // The scratch change is never committed: encoding it would consume the pending writes of the real records.
   site.open = true
   site.startAt(CONTENT_MICROS)
   for (const [i, ids] of deleted.entries()) {
@@ -72,8 +72,8 @@ export function migrateDeletedNodes<From extends FieldSpecs, To extends FieldSpe
   try {
     step(scratch.doc.root as Fields<To>, before.doc.root as RootFields<From>)
   } catch (error) {
-    // The content that shows is converted. Deleted nodes that the step cannot handle keep their old fields, and must
-    // not stop the document from opening: nobody could see or repair them.
+    // The visible content is already migrated. Deleted nodes that the step cannot handle keep their old fields. They
+    // must not prevent the document from opening, because users can neither see nor repair them.
     onError?.(error)
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Migrations: steps that bring an old document into the form that a new release expects, once. A migration is a change that depends only on what the
- * document contains, with an author that is named by it: replicas that are equal make the same one. Replicas that differ make different ones, and
- * both would show when they meet, so that a host accepts only the first of each name.
+ * A migration upgrades a document to a new schema, once. Its change depends only on the document's content and has a
+ * content-addressed actor, so equal replicas produce the same change. Replicas that differ produce different changes,
+ * which would both take effect after a merge, so a host accepts only the first migration of each name.
  */
 import { type ActorId, replicaOf } from '../causality/actor.ts'
 import { isMigrationActor, migrationReplica, unnamed } from '../causality/reserved-actors.ts'
@@ -24,30 +24,30 @@ import { type FieldSpecs, type Fields, type RootFields, type Schema, typesIn } f
 
 export interface Migration<S extends FieldSpecs = FieldSpecs> {
   readonly name: string
-  /** What documents have afterwards. */
+  /** The schema after the migration. */
   readonly to: Schema<S>
-  /** The types that old documents have, beside those of `to`. */
+  /** The container types of both the old and the new schema. */
   readonly types: TypeTable
   /** Whether a document has been migrated, or was created by a client that had this migration. */
   isDone(doc: Versioned): boolean
   /**
-   * The change that migrates a document, from its snapshot. The same for the same snapshot. Throws what the step throws.
-   * @param types for documents with types that neither schema names.
-   * @param onUnconverted gets what the step throws for deleted nodes of trees, which then keep their old form.
+   * Computes the migration change deterministically from a snapshot. Rethrows errors from the step.
+   * @param types needed if the document contains types that are in neither schema.
+   * @param onUnconverted receives errors that the step throws for deleted tree nodes, which then stay unmigrated.
    */
   change(snapshot: Uint8Array, types?: TypeTable, onUnconverted?: (error: unknown) => void): Uint8Array
 }
 
 export interface MigrationSchemas<From extends FieldSpecs, To extends FieldSpecs> {
-  /** Names the migration in all documents for ever: at most 110 bytes. */
+  /** The permanent identifier of the migration, at most 110 bytes. */
   readonly name: string
   readonly from: Schema<From>
   readonly to: Schema<To>
 }
 
 /**
- * @param root where to write. Values that the old schema does not have, and that are there already, stay as they are.
- * @param before the document as it was, to read. It does not change meanwhile.
+ * @param root the document to write to. Existing values in fields that only the new schema has are not overwritten.
+ * @param before the document before the migration, for reading. Writes to `root` do not affect it.
  */
 export type MigrationStep<From extends FieldSpecs, To extends FieldSpecs, R = void> = (
   root: Fields<To>,
@@ -55,9 +55,9 @@ export type MigrationStep<From extends FieldSpecs, To extends FieldSpecs, R = vo
 ) => R & NoPromise<R>
 
 /**
- * Defines a step that every old document takes once. It must do the same on every device and at any time: no random ids, no clock. Values that others write
- * meanwhile win over its own, and records that they delete stay deleted. If a tree has deleted nodes, the step is called a second time, to convert those.
- * Throws `CORE_ID_INVALID` for a name that is too long.
+ * Defines a step that runs once on every old document. It must be deterministic: no random ids, no clock. Concurrent
+ * writes win over its writes, and concurrently deleted records stay deleted. If a tree has deleted nodes, the step is
+ * called a second time to convert them. Throws `CORE_ID_INVALID` if the name is too long.
  */
 export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, R>(
   { name, from, to }: MigrationSchemas<From, To>,
@@ -90,7 +90,7 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
       refusePromise(step(root, before.doc.root as RootFields<From>))
       migrateDeletedNodes(before, after, () => loadCopy(snapshot, to, SCRATCH, written), step, onUnconverted)
     }
-    // Also where there was nothing to do, so that nobody looks again.
+    // Record the migration even if it changed nothing, so that it does not run again.
     const options = { timeMicros: CONTENT_MICROS, evenIfEmpty: true }
     const made = openChange(doc.change(migrate, options) as Uint8Array)
     return changeBy(contentActor(made), made, doc.incarnation)
@@ -109,8 +109,8 @@ export function defineMigration<From extends FieldSpecs, To extends FieldSpecs, 
 }
 
 /**
- * A value of a field that only the new schema has, which may have been written before the document is migrated. What a
- * migration writes counts as older, so this value stays.
+ * A register that exists only in the new schema and may have been written before the migration. The migration's write
+ * gets the earliest timestamp, so the existing value wins.
  */
 class NewValue extends LwwRegister {
   override set(value: JsonValue, stamp: Stamp = { timeMicros: CONTENT_MICROS }): void {
@@ -118,28 +118,28 @@ class NewValue extends LwwRegister {
   }
 }
 
-/** The type that a schema has for a container. */
+/** Returns the spec that a schema declares for a container, if any. */
 function typeIn(schema: Spec, tag: number, { parent, step }: Place): Spec | undefined {
   if (parent === undefined) return schema
   const around = typeIn(schema, parent[$.tag], parent[$.place])
   if (around === undefined) return undefined
   const { fields, inner = [] } = around
-  // JSON, and maps without a type of values, hold anything.
+  // JSON fields and untyped maps can hold any type.
   if (fields === undefined && inner.length !== 1) return around
   const spec = fields === undefined ? inner[0] : fields[step]
   return spec?.tag === tag ? spec : undefined
 }
 
-/** Whether a change is a migration, and not just under the name of one. */
+/** Whether a change is a genuine migration: its content must match the hash in its actor id. */
 export function isMigration(change: Change): boolean {
   const { actor } = change.header
   return isMigrationActor(actor) && isNamedByContent(withIdsOf(change, actor, unnamed(replicaOf(actor))))
 }
 
 /**
- * The change that a server stores for a migration that it is sent. Ids that the step has stored get the final name of
- * their author, which the step could not know. A document that began with the migration gets an empty change instead:
- * clients of earlier releases do not read that in the incarnation, and wait for the author to appear.
+ * Returns the change that a server stores for a received migration. Element ids that the step stored are rewritten to
+ * the final actor id, which the step could not know. A document created with the migration gets an empty change
+ * instead, because older clients ignore the incarnation suffix and wait for the migration's actor to appear.
  */
 export function storedMigration(change: Change): { readonly bytes: Uint8Array; readonly isSkipped: boolean } {
   const { actor, incarnation } = change.header
@@ -149,7 +149,7 @@ export function storedMigration(change: Change): { readonly bytes: Uint8Array; r
   return { bytes, isSkipped }
 }
 
-/** The change with another author in the element ids that its content has as text. */
+/** Returns the change with `before` replaced by `after` in element ids that its payload stores as strings. */
 function withIdsOf(change: Change, before: ActorId, after: ActorId): Change {
   const { bytes, payloadAt } = change
   return { ...change, bytes: overwritten(bytes, offsetsOf(bytes, `@${before}`, payloadAt), `@${after}`) }

@@ -5,8 +5,8 @@ import type { SchemaDoc } from './doc.ts'
 import type { FieldSpecs } from './schema.ts'
 
 /**
- * A document at a version, as parts for `load`. Unlike a snapshot, they may contain types that this build does not know.
- * Do not modify them. Throws `CORE_PRECONDITION_FAILED` for a version that is older than the log, or unknown here.
+ * Returns a document at a version, as read-only parts for `load`. Unlike a snapshot, they may contain unknown types.
+ * Throws `CORE_PRECONDITION_FAILED` if the version is unknown or older than the log.
  */
 export function partsAt<S extends FieldSpecs, J extends JsonValue>(
   doc: SchemaDoc<S, J>,

@@ -1,6 +1,6 @@
 /**
- * The version of a document: per actor the last counter and the checksum of the last change, and the heads, which are the dots that no known
- * change follows. A head is always the last dot of its actor, so heads are a set of actors.
+ * The version of a document: each actor's last counter and checksum, and the heads, which are the dots that no known
+ * change depends on. A head is always its actor's last dot, so the heads are stored as a set of actors.
  */
 import type { ActorId } from '../causality/actor.ts'
 import { CausalContext } from '../causality/causal-context.ts'
@@ -12,18 +12,18 @@ import type { Site } from '../kernel/site.ts'
 import { type ChangeHeader, type Head, lastOf } from './change.ts'
 import type { ChangeSeal } from './doc-types.ts'
 
-/** The same as it is in a snapshot, by actor index. */
+/** A document's version as stored in a snapshot, by actor index. */
 export interface PastState {
   readonly context: CausalContext
   /** Checksum of the last change of each actor. */
   readonly checks: readonly number[]
-  /** Actors whose last dot no known change follows. */
+  /** The actors whose last dot is a head: no known change depends on it. */
   readonly heads: ReadonlySet<number>
-  /** The largest time of a change. */
+  /** The latest timestamp of any change. */
   readonly timeMicros: number
 }
 
-/** The history of one actor as far as it is known. Forked histories with equal counters differ in the checksum. */
+/** The end of an actor's known history. The checksum distinguishes forks that have equal counters. */
 export interface ChainEntry extends Head {
   /** Checksum of the change that ends with this dot. */
   readonly check: number
@@ -32,7 +32,7 @@ export interface ChainEntry extends Head {
 /** A version hash is two checksums with these seeds. */
 const HASH_SEEDS = [0x6a6f696e, 0x65727931]
 
-/** No index of an actor. */
+/** A sentinel that is never a valid actor index. */
 export const NO_ACTOR = -1
 
 export class Past implements PastState {
@@ -42,17 +42,17 @@ export class Past implements PastState {
   /** The only head; `NO_ACTOR` where there are several, or none. */
   #onlyHead = NO_ACTOR
   timeMicros = 0
-  /** How changes are signed and checked, if they are. */
+  /** Optional hooks that sign and verify changes. */
   seal: ChangeSeal | undefined
   readonly #site: Site
 
-  /** @param site of the document. It gets the context of the past. */
+  /** @param site the document's site, which will share this object's causal context. */
   constructor(site: Site) {
     this.#site = site
     site.context = this.context
   }
 
-  /** The largest counter known of an actor. */
+  /** Returns the highest known counter of an actor. */
   known(actor: ActorId): number {
     const index = this.#site.actors.find(actor)
     return index === undefined ? 0 : this.context.prefix(index)
@@ -68,7 +68,7 @@ export class Past implements PastState {
     return lastOf(header) <= this.known(header.actor)
   }
 
-  /** Whether a change is the next one of its author and lacks nothing. @param author its index; undefined for an unknown author. */
+  /** Whether a change is its author's next and has all dependencies. @param author the actor index, if known. */
   isNext(author: number | undefined, header: ChangeHeader): boolean {
     const { first, previous, deps } = header
     const known = author === undefined ? 0 : this.context.prefix(author)
@@ -85,7 +85,7 @@ export class Past implements PastState {
     return this.seal?.trusts?.(header) ?? true
   }
 
-  /** Whether a change contradicts the history of its actor, or could be applied but is not trusted. @param need the dot it waits for. */
+  /** Whether a change forks its actor's history, or is ready but untrusted. @param need its missing dependency. */
   isFork(header: ChangeHeader, need: Head | undefined): boolean {
     const { actor, first, previous } = header
     const known = this.known(actor)
@@ -93,7 +93,7 @@ export class Past implements PastState {
     return need === undefined && !this.#isTrusted(header)
   }
 
-  /** A dot that must be known before a change can be applied; undefined when there is none. */
+  /** Returns a missing dependency of a change, or undefined if it has none. */
   need({ actor, first, deps }: ChangeHeader): Head | undefined {
     if (first > this.known(actor) + 1) return { actor, counter: first - 1 }
     return deps.find((dep) => this.known(dep.actor) < dep.counter)
@@ -104,7 +104,7 @@ export class Past implements PastState {
     return this.#onlyHead === actor
   }
 
-  /** Whether the next change of an actor follows only its own previous one. */
+  /** Whether an actor's next change depends only on its own previous change. */
   isLinear(actor: number): boolean {
     return this.#onlyHead === actor || this.heads.size === 0
   }
@@ -120,14 +120,14 @@ export class Past implements PastState {
     if (timeMicros > this.timeMicros) this.timeMicros = timeMicros
   }
 
-  /** Called before a change is added, for each dot that it follows: that is no head any more. */
+  /** Removes a dot from the heads. Called for each dependency of a change before the change is added. */
   follow(actor: number, counter: number): void {
     if (this.context.prefix(actor) !== counter) return
     this.heads.delete(actor)
     this.#countHeads()
   }
 
-  /** Called before a change is added that follows all heads. */
+  /** Clears the heads. Called before adding a change that depends on all of them. */
   followAll(): void {
     this.heads.clear()
     this.#onlyHead = NO_ACTOR
@@ -138,11 +138,11 @@ export class Past implements PastState {
     if (this.heads.size === 1) for (const actor of this.heads) this.#onlyHead = actor
   }
 
-  /** Returns to the version of a snapshot. */
+  /** Resets the version to that of a snapshot. */
   restore(saved: PastState): void {
     this.context.clear()
     this.context.join(saved.context)
-    // Not with a spread, as the number of arguments is limited.
+    // Avoids `push(...checks)`, because engines limit the number of arguments.
     this.checks.length = 0
     for (const check of saved.checks) this.checks.push(check)
     this.heads = new Set(saved.heads)
@@ -150,7 +150,7 @@ export class Past implements PastState {
     this.timeMicros = saved.timeMicros
   }
 
-  /** Joins the version of a snapshot. @param news actors of which the snapshot has more changes. */
+  /** Merges the version of a snapshot. @param news the actors for which the snapshot has newer changes. */
   join(other: PastState, news: readonly number[]): void {
     this.heads = joinHeads(this, other)
     this.#countHeads()
@@ -170,7 +170,7 @@ export class Past implements PastState {
     return { actor: this.#site.actors.id(actor), counter: this.context.prefix(actor) }
   }
 
-  /** The known history of each actor, ascending. */
+  /** Returns each actor's last counter and checksum, sorted by actor. */
   chain(): ChainEntry[] {
     const { actors } = this.#site
     const known = actors.ids.map((_, actor) => actor).filter((actor) => this.context.prefix(actor) > 0)
@@ -181,7 +181,7 @@ export class Past implements PastState {
     return new VersionVector(this.#site.actors.ids.map((id, actor) => [id, this.context.prefix(actor)]))
   }
 
-  /** A short text for the chain, which two replicas compare instead of it. */
+  /** Returns a short hash of `chain()`, with which replicas can compare their histories. */
   versionHash(): string {
     const writer = new Writer(256)
     for (const { actor, counter, check } of this.chain()) {
@@ -196,7 +196,7 @@ export class Past implements PastState {
 
 type Heads = Pick<PastState, 'heads' | 'context'>
 
-/** The heads of two joined versions: a head stays one unless the other version has its dot and a change that follows it. */
+/** Merges the heads of two versions. A head remains unless the other version has a change that depends on it. */
 function joinHeads(a: Heads, b: Heads): Set<number> {
   const heads = new Set<number>()
   const keep = (one: Heads, other: Heads): void => {

@@ -1,4 +1,4 @@
-/** The changes that went through a channel last, which later ones refer to (`short-bundle.ts`). */
+/** The most recent changes on a channel, which later changes can refer to (see `short-bundle.ts`). */
 import type { ActorId } from '../causality/actor.ts'
 import { type Beginning, isSameBeginning } from './beginnings.ts'
 import { BEGINNING_BYTES_MAX } from './change-layout.ts'
@@ -8,13 +8,13 @@ import { REACH_MAX } from './short-bundle-layout.ts'
 export class RecentChanges {
   readonly #changes: RecentChange[] = []
 
-  /** The change at a place; undefined where none is kept. */
+  /** Returns the change with a sequence number, or undefined if it is not cached. */
   at(number: number): RecentChange | undefined {
     const change = this.#changes[number % REACH_MAX]
     return change?.number === number ? change : undefined
   }
 
-  /** The last change of an author before a place. */
+  /** Returns an author's last change before a sequence number. */
   lastOf(author: ActorId, before: number): RecentChange | undefined {
     for (let back = 1; back < REACH_MAX && back <= before; back += 1) {
       const change = this.at(before - back)
@@ -23,7 +23,7 @@ export class RecentChanges {
     return undefined
   }
 
-  /** The last change before a place that has this beginning. */
+  /** Returns the last change with the given header prefix before a sequence number. */
   lastLike(beginning: Beginning, before: number): RecentChange | undefined {
     for (let back = 1; back < REACH_MAX && back <= before; back += 1) {
       const change = this.at(before - back)
@@ -32,17 +32,17 @@ export class RecentChanges {
     return undefined
   }
 
-  /** Returns the entry to be filled with the change at a place. */
+  /** Invalidates and returns the entry to reuse for a sequence number. */
   vacate(number: number): RecentChange {
     const place = number % REACH_MAX
-    // Without gaps, as arrays with gaps are slower.
+    // Keep the array dense, because arrays with holes are slower.
     while (this.#changes.length <= place) this.#changes.push(new RecentChange())
     const change = this.#changes[place] as RecentChange
     change.number = -1
     return change
   }
 
-  /** Reads and keeps a whole change, unless it has a note or many actors. Throws `CORE_DECODE_*`. */
+  /** Reads a full change, and caches it unless it has a note or too many actors. Throws `CORE_DECODE_*`. */
   add(number: number, bytes: Uint8Array): RecentChange {
     const change = this.vacate(number)
     change.read(bytes)

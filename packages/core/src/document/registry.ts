@@ -1,4 +1,4 @@
-/** All types of this build by their number, for documents and tools that know no schema. */
+/** All supported container types by tag, for documents and tools without a schema. */
 import type { Container, Place } from '../kernel/container.ts'
 import { requireResettable, type Spec } from '../kernel/spec.ts'
 import { specIn } from '../kernel/spec-in.ts'
@@ -32,7 +32,7 @@ const constructors = new Map<number, new (place: Place) => Container>([
   [numbers.tree, Tree],
 ])
 
-/** A `TypeTable` of all types; undefined for a number this build does not know. */
+/** A `TypeTable` of all supported types. Returns undefined for an unknown tag. */
 export function allTypes(tag: number, place: Place): Container | undefined {
   if (place.removable) requireResettable({ resettable: numbers.isResettable(tag) })
   hideRetiredFields(place.site)
@@ -41,7 +41,7 @@ export function allTypes(tag: number, place: Place): Container | undefined {
   return Type === undefined ? undefined : new Type(place)
 }
 
-/** The specification of a type by its name, for tools that know no schema. */
+/** Returns the spec for a type name, for tools without a schema. */
 export function specOf<C extends Container>(name: TypeName): Spec<C> {
   const tag = tags[name]
   return { ...(specIn(allTypes, tag) as Spec<C>), resettable: numbers.isResettable(tag) }

@@ -1,10 +1,9 @@
 /**
- * The state of a document on this replica, and how changes from elsewhere enter it: at once, after the changes that they follow, or not at
- * all. `doc.ts` adds local changes and the interface that applications see.
+ * Holds a document's state on this replica, and applies, buffers or rejects remote changes. `doc.ts` adds local changes
+ * and the public API.
  *
- * Nearly every change that arrives is the next one of its author and lacks nothing. Such a change is applied
- * without looking at anything else. All others are checked first (`check-changes.ts`), and wait in `CausalBuffer` for
- * what they follow.
+ * Nearly every incoming change is its author's next and has all its dependencies, so it takes a fast path. Other
+ * changes are validated first (`check-changes.ts`), and wait in `CausalBuffer` for their dependencies.
  */
 import type { Actor } from '../causality/actor.ts'
 import { plainBytes } from '../codec/reader.ts'
@@ -42,18 +41,18 @@ export class Replica {
   readonly events: Events = new Events()
   readonly buffer: CausalBuffer = new CausalBuffer()
   declare incarnation: string
-  /** Tasks to run before another state replaces this one. They may make containers that the new state fills. */
+  /** Callbacks to run before the state is reloaded. They may create containers for the new state to fill. */
   readonly beforeReload: (() => void)[] = []
-  /** Whether there are containers of types that this build does not know. A snapshot would lose them, so the changes must be kept. */
+  /** Whether the document contains unknown types. A snapshot would lose them, so the changes must be kept. */
   opaque = false
   /** Number of actors that applied changes refer to. */
   actorsKept = 0
-  /** Whether parts of a stored snapshot may stay unread until they are needed. */
+  /** Whether parts of a stored snapshot may be decoded lazily. */
   #isLazy = FAST_PATHS
   readonly #actor: Actor
   #reader: ChangeReader | undefined
 
-  /** @param keepsPast whether the log is kept as far as possible. */
+  /** @param keepsPast whether to keep as much of the log as the limits allow. */
   constructor(actor: Actor, types: TypeTable, incarnation: string, keepsPast: boolean) {
     this.#actor = actor
     this.incarnation = incarnation
@@ -64,7 +63,7 @@ export class Replica {
     this.root = new Struct(rootPlace(this.site))
   }
 
-  /** Made for the first change that arrives: a server holds many documents, and most change rarely. */
+  /** Creates the reader lazily, because a server holds many documents and most of them rarely change. */
   #next(): ChangeReader {
     this.#reader ??= new ChangeReader(this.site, this.past, this.root)
     return this.#reader
@@ -75,23 +74,22 @@ export class Replica {
     return encodeSnapshot(this.root, this.incarnation, this.past, this.history.snapshotBytes)
   }
 
-  /** Folds a log that has grown too long into a snapshot, but not while the changes applied last may still have to be undone. */
+  /** Compacts an oversized log into a snapshot, unless recent changes may still be rolled back. */
   boundLog(): void {
     if (this.history.isLong && !this.opaque && !this.events.holding) this.history.restart(this.snapshot())
   }
 
   /**
-   * Rebuilds the state after the first `count` changes of the log inside the same containers, so that handles stay valid, and drops the other
-   * changes.
-   * @param made containers that there were then; later ones are dropped.
+   * Rolls back to the first `count` changes of the log. Reuses the containers, so that handles stay valid.
+   * @param made the number of containers that existed at that point. Newer ones are dropped.
    */
   rollBack(count: number, made: number = Number.POSITIVE_INFINITY): void {
     const { site, past, root, history } = this
-    // What was applied before is not checked again.
+    // Skip the time check for changes that were already applied.
     site.timeMax = Number.POSITIVE_INFINITY
     const rebuilt = new Replica(this.#actor, site.types as TypeTable, this.incarnation, false)
     rebuilt.site.resuming = true
-    // Damage in the stored state must show before anything changes here.
+    // Decode eagerly, so that corrupt stored state throws before this replica is modified.
     rebuilt.#isLazy = false
     for (const part of history.base) rebuilt.apply(part)
     for (let i = 0; i < count; i += 1) rebuilt.#applyChange(history.log.bytes(i))
@@ -102,7 +100,7 @@ export class Replica {
     root[$.clear]()
     site.madeMax = Number.POSITIVE_INFINITY
     site.abandon()
-    // The containers are empty now: what is joined next must count as unknown.
+    // The containers are now empty, so the snapshot merged next must be treated as entirely new.
     past.context.clear()
     readRoot(root, snapshot)()
     past.restore(snapshot)
@@ -123,7 +121,7 @@ export class Replica {
       const from = FAST_PATHS ? onlyChangeAt(bytes) : 0
       return from > 0 ? this.#applyOne(bytes, from) : this.#applyBundle(bytes.slice())
     } finally {
-      // Nothing refers to the actors of refused, known or early changes, and a sender of many must not fill the table.
+      // Drop the actors of rejected, duplicate or buffered changes, so that a sender cannot fill the table.
       actors.truncate(Math.max(known, this.actorsKept))
       site.timeMax = Number.POSITIVE_INFINITY
       site.patches = undefined
@@ -132,7 +130,7 @@ export class Replica {
     }
   }
 
-  /** Applies the change from an offset up to the end. */
+  /** Applies the single change that starts at offset `from`. */
   #applyOne(bytes: Uint8Array, from: number): ApplyResult {
     const header = this.#openCopy(bytes, from)
     if (!this.#isNext(header)) return this.#applyAll([openChange(bytes.slice(from))])
@@ -140,7 +138,7 @@ export class Replica {
     return { applied: [header], refused: NO_HEADERS, duplicates: 0, waiting: 0, changed: true }
   }
 
-  /** Opens the change from an offset on, in a copy that the log can keep. Copying the bytes before it saves a view. */
+  /** Opens the change at `from` in a copy that the log can keep. Copying all of `bytes` avoids creating a view. */
   #openCopy(bytes: Uint8Array, from: number): ChangeHeader {
     const { length } = bytes
     if (length > STAGED_BYTES_MAX) {
@@ -162,7 +160,7 @@ export class Replica {
     this.#perform(this.#openCopy(bytes, 0))
   }
 
-  /** Applies the open change, and adds it to the log and the past. */
+  /** Applies the open change, appends it to the log and advances the version. */
   #perform(header: ChangeHeader): void {
     const { site, past, events } = this
     const next = this.#next()
@@ -183,8 +181,8 @@ export class Replica {
   }
 
   /**
-   * Applies changes one by one as long as each is the next one, and the rest together. When the rest is refused, the changes before it are
-   * undone: a bundle is applied whole or not at all.
+   * Applies changes on the fast path while they are in order, then the rest as a batch. Bundles are atomic: if a change
+   * is rejected, the earlier ones are rolled back.
    */
   #applyBundle(bundle: Uint8Array): ApplyResult {
     const { buffer, events, opaque, actorsKept } = this
@@ -231,7 +229,7 @@ export class Replica {
       read: (change) => this.#next().validate(change.bytes),
     })
     this.incarnation ||= changes[0]?.header.incarnation ?? ''
-    // The times of these changes are checked now, and those of waiting changes were when they arrived.
+    // Timestamps are already validated: just above for these changes, and on arrival for buffered ones.
     site.timeMax = Number.POSITIVE_INFINITY
     const queue: Change[] = []
     const outcome: Outcome = { applied: [], refused: [] }
@@ -255,8 +253,8 @@ export class Replica {
   }
 
   /**
-   * Applies a queue of ready changes, and the changes that waited for them.
-   * @param given the change that the caller of `apply` has passed: an error in that is thrown.
+   * Applies a queue of ready changes, and the buffered changes that they unblock.
+   * @param given the change passed to `apply`. Its errors are thrown; other invalid changes go to `outcome.refused`.
    */
   #drain(queue: Change[], outcome: Outcome, given?: Change): void {
     for (const change of queue) {
@@ -265,7 +263,7 @@ export class Replica {
       try {
         this.#applyChange(change.bytes)
       } catch (error) {
-        // It refers to something that its author cannot have seen, which only shows now. The caller who passed another change is not to blame.
+        // A buffered change can turn out to refer to data that its author never saw. Report it instead of throwing.
         if (change === given || !(error instanceof CoreError)) throw error
         outcome.refused.push(change.header)
         continue
@@ -276,7 +274,7 @@ export class Replica {
     queue.length = 0
   }
 
-  /** Sorts the changes that waited for an actor: ready, waiting for another actor, or contradicting the history. */
+  /** Rechecks the changes that were waiting for an actor, and queues, rebuffers or rejects each one. */
   #admitWaiting(actor: ChangeHeader['actor'], queue: Change[], { refused }: Outcome): void {
     const { past, buffer } = this
     for (const change of buffer.release(actor, past.known(actor))) {
@@ -296,7 +294,7 @@ export class Replica {
     const news = snapshot.actors.filter((actor) => snapshot.context.prefix(actor) > past.context.prefix(actor))
     if (news.includes(SELF) && !site.resuming) reusedActor()
     if (history.contradicts(snapshot)) forked()
-    // A stored document is read as far as it is needed; snapshots of others are read at once.
+    // A stored document is decoded lazily; snapshots from peers are decoded immediately.
     const lazy = this.#isLazy && site.resuming && history.log.count === 0 && history.base.length === 0
     const apply = readRoot(root, snapshot, lazy)
     this.incarnation = snapshot.incarnation

@@ -1,6 +1,6 @@
 /**
- * Rewrites changes that have not left their author yet, for another incarnation of the document or with other times. The author must replace them
- * everywhere: a replica that knows the same dots with other bytes sees a fork.
+ * Rewrites unsent changes with a new incarnation or new timestamps. The author must replace every copy, because a
+ * replica that has the same dots with different bytes detects a fork.
  */
 import { checksum32 } from '../codec/checksum.ts'
 import { writeUint32 } from '../codec/numbers.ts'
@@ -10,17 +10,17 @@ import { KIND_CHANGE } from '../kernel/frame.ts'
 import { type Change, checkIncarnation, flagsOf, openChange, writeNote } from './change.ts'
 
 export interface Restamp {
-  /** The new incarnation; by default the same. */
+  /** The new incarnation. Unchanged by default. */
   readonly incarnation?: string
-  /** Maps the time of a change to the new one, both in microseconds since 1970; by default the same. */
+  /** Maps a change's old time to its new time, in microseconds since 1970. Times are unchanged by default. */
   readonly timeMicros?: (before: number) => number
-  /** The rewritten change that the first one follows; by default the one that it followed before. */
+  /** The rewritten predecessor of the first change. Defaults to its original predecessor. */
   readonly after?: Uint8Array
 }
 
 /**
- * Rewrites changes of one actor that follow each other without gaps. The writes in them keep their distance to the time of the change; moves of
- * list elements keep their times.
+ * Rewrites consecutive changes of one actor. The timestamps of writes shift with their change; those of list moves stay
+ * the same.
  *
  * Throws `CORE_PRECONDITION_FAILED` for a signed change, and `CORE_DECODE_*`.
  */
@@ -34,7 +34,7 @@ export function restampChanges(changes: readonly Uint8Array[], restamp: Restamp)
   })
 }
 
-/** Writes a change with another header. @param previous checksum of the change that it follows, if that is another one than before. */
+/** Re-encodes a change with a new header. @param previous the checksum of its predecessor, if that has changed. */
 export function rewriteChange(
   { bytes, header, actors, payloadAt }: Change,
   restamp: Restamp,

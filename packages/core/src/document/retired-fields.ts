@@ -1,7 +1,7 @@
 /**
- * Retired fields. A migration that gives a field another type leaves the old field for clients of the old release, so
- * the document has two fields of that name. A mark says which one is obsolete; only a schema that asks for that type
- * still shows it. The name of the mark's author is `joinery:migration:~[position,from,to,...path]`.
+ * When a migration changes a field's type, the old field remains for older clients, so the document has two fields of
+ * that name. An empty marker change retires the old field, which is then visible only to schemas that declare its type.
+ * The marker's actor is named `joinery:migration:~[position,from,to,...path]`.
  */
 import { type ActorId, type ReplicaId, replicaOf } from '../causality/actor.ts'
 import { isMigrationActor, migrationName, migrationReplica } from '../causality/reserved-actors.ts'
@@ -11,7 +11,7 @@ import * as $ from '../kernel/members.ts'
 import type { Spec } from '../kernel/spec.ts'
 import * as tags from '../types/tag-numbers.ts'
 
-/** The longest name of a migration. */
+/** The maximum length of a migration name. */
 const NAME_BYTES_MAX = 110
 
 interface Retirement {
@@ -24,7 +24,7 @@ interface Retirement {
   readonly path: readonly string[]
 }
 
-/** The authors of the marks for all fields whose type differs in two schemas. Paths that are too long get none. */
+/** Returns a marker replica id for each field whose type differs between two schemas. Skips overlong paths. */
 export function retirementAuthors(from: Spec, to: Spec, position: number): ReplicaId[] {
   return Array.from(retypedFields(from, to, []), (field) => `~${JSON.stringify([position, ...field])}`)
     .filter((name) => !takesMore(name, NAME_BYTES_MAX))
@@ -45,7 +45,7 @@ function* retypedFields(from: Spec, to: Spec, path: readonly string[]): Generato
   }
 }
 
-/** What an author's name retires; undefined for all other authors. */
+/** Parses the field retirement encoded in an actor's name. Returns undefined for other actors. */
 export function retirementBy(actor: ActorId): Retirement | undefined {
   const name = isMigrationActor(actor) ? migrationName(replicaOf(actor)) : ''
   if (!/^~\[\d+,\d+,\d+,"/.test(name)) return undefined
@@ -53,12 +53,12 @@ export function retirementBy(actor: ActorId): Retirement | undefined {
     const [position, from, to, ...path] = JSON.parse(name.slice(1)) as [number, number, number, ...string[]]
     return { position, from, to, path }
   } catch {
-    // It is an ordinary migration with an unusual name.
+    // Invalid JSON: this is an ordinary migration with an unusual name.
     return undefined
   }
 }
 
-/** Makes a document hide its retired fields. Type tables call this, so that pages without migrations need not. */
+/** Makes a document hide retired fields. Called from type tables, so that bundlers can drop it when unused. */
 export function hideRetiredFields(site: ContainerSite): void {
   site.isRetired ??= retiredIn(site)
 }

@@ -1,9 +1,9 @@
 /**
- * Schemas: the root fields of a document and their types, from which TypeScript infers the whole shape.
+ * A schema declares a document's root fields and their types, from which TypeScript infers the whole shape.
  *
- *     const schema = defineSchema({ title: lww<string>(), tags: orSet<string>(), items: list(struct({ done: ewFlag() })) })
+ *     const schema = defineSchema({ title: lww<string>(), items: list(struct({ done: ewFlag() })) })
  *
- * A schema is a lens, not a gate: fields that it does not know are kept and replicated all the same.
+ * A schema does not restrict the content: undeclared fields are still stored and replicated.
  */
 
 import type { JsonValue } from '../codec/json.ts'
@@ -57,11 +57,11 @@ export interface StructSpec<S extends FieldSpecs = FieldSpecs> extends Spec<Stru
 /** The handles of a struct's fields, its plain data, and its id. */
 export type StructFields<S extends FieldSpecs> = RootFields<S> & RecordId<S>
 
-/** The id of a list element, which never changes, or the key of a value in a map. A field named `id` takes its place. */
+/** The stable id of a list element, or the key of a map value. A field named `id` overrides it. */
 type RecordId<S extends FieldSpecs> = 'id' extends keyof S ? unknown : { readonly id: string }
 
 /**
- * The plain data that `toJSON()` returns for a schema, or for any type in it. Fields that hold nothing yet are left out.
+ * The plain data that `toJSON()` returns for a schema, or for any type in it. Fields never written are omitted.
  *
  *     const item = struct({ name: lww<string>(), tags: orSet<string>() })
  *     type Item = JsonOf<typeof item> // { name?: string; tags?: string[] }
@@ -76,7 +76,7 @@ export type JsonOf<S extends Spec | FieldSpecs> = S extends Spec
       ? J
       : never
 
-/** The specification of a type without specified content. */
+/** Creates the spec for a container type that has no nested specs. */
 function specBy<C extends Container>(tag: number, Type: new (place: Place) => C): Spec<C> {
   return {
     tag,
@@ -86,10 +86,7 @@ function specBy<C extends Container>(tag: number, Type: new (place: Place) => C)
   }
 }
 
-/**
- * A table of all types in a schema, at any depth, so that the bundle of a document needs no others.
- * @param schema undefined for none.
- */
+/** Returns a table of all types in a schema, at any depth, so that bundlers can drop the other types. */
 export function typesIn(schema: Spec | undefined): TypeTable {
   const known = new Map<number, Spec>()
   const learn = (spec: Spec): void => {
@@ -103,7 +100,7 @@ export function typesIn(schema: Spec | undefined): TypeTable {
   }
 }
 
-/** What values may be. The compiler takes no `interface` for a `JsonValue`, so this only excludes what is certainly no JSON. */
+/** Excludes types that are clearly not JSON. `JsonValue` is too strict, as interfaces are not assignable to it. */
 type Storable<E> = Unless<
   E,
   Date | RegExp | bigint | symbol | ReadonlyMap<unknown, unknown> | ReadonlySet<unknown> | ArrayBufferView,
@@ -128,7 +125,7 @@ export function twoPhaseSet<T extends Storable<T>>(): Spec<TwoPhaseSet<ValueJson
 export function twoPhaseSet(): Spec<TwoPhaseSet> {
   return specBy(tags.twoPhaseSet, TwoPhaseSet)
 }
-/** A set in which adding wins over concurrent removing. */
+/** A set in which an addition wins over a concurrent removal. */
 export function orSet<T extends JsonValue>(): Spec<OrSet<T>>
 export function orSet<T extends Storable<T>>(): Spec<OrSet<ValueJson<T>>>
 export function orSet(): Spec<OrSet> {
@@ -155,7 +152,7 @@ export const text = (): Spec<Text> => specBy(tags.text, Text)
 
 type Lasting = GSet | TwoPhaseSet | BoundedCounter
 
-/** The types in a value, and in the fields of structs, that cannot be removed with its key. */
+/** Finds the types in a map value, including its struct fields, that cannot be reset when the key is removed. */
 type LastingIn<H> = [0] extends [1 & H]
   ? never
   : H extends Container
@@ -164,7 +161,7 @@ type LastingIn<H> = [0] extends [1 & H]
       ? LastingIn<H[keyof H]>
       : never
 
-/** What the values of a map may be. */
+/** Restricts map values to types that can be reset. */
 type Removable<H> = Unless<
   LastingIn<H>,
   Lasting,
@@ -174,7 +171,7 @@ type Removable<H> = Unless<
 /** A map with removable keys. Throws `CORE_SCHEMA_INVALID` for values that cannot be reset. */
 export function orMap<H = unknown>(values?: Spec<H> & Removable<H>): Spec<OrMap<H, PlainJson<H>>> {
   if (values !== undefined) requireResettable(values)
-  // `set` assigns to the elements of lists in its value.
+  // Needed because `OrMap.set` can assign to the elements of nested lists.
   enableAssignments()
   return {
     tag: tags.ormap,
@@ -201,8 +198,8 @@ export function list<E>(elements?: Spec<E>): Spec<Rga<E>> {
 }
 
 /**
- * A tree of records, such as an outline: `tree(struct({ title: text() }))`. Throws `CORE_SCHEMA_INVALID` for records with fields named `id` or
- * `children`, which nodes have anyway, and for fields that cannot be reset.
+ * A tree of records, such as an outline: `tree(struct({ title: text() }))`. Throws `CORE_SCHEMA_INVALID` for the
+ * reserved field names `id` and `children`, and for fields that cannot be reset.
  */
 export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<StructFields<S>>> {
   requireResettable(nodes)
@@ -224,19 +221,20 @@ export function tree<S extends FieldSpecs>(nodes: StructSpec<S>): Spec<Tree<Stru
 
 export interface StructOptions<S extends FieldSpecs> {
   /**
-   * Values (`lww`, `mvRegister`) without which a record is none. If somebody deletes a record in a map or graph while somebody else edits it, it would come
-   * back with only that edit: without one of these it is hidden.
+   * Fields (`lww` or `mvRegister`) that must have a value for the record to be visible. Without this, a record in a map
+   * or graph that is concurrently deleted and edited reappears with only the edited fields.
    */
   readonly required?: readonly (keyof S & string)[]
 }
 
 /**
- * Fixed fields of any types. Throws `CORE_SCHEMA_INVALID` below a removable key for fields that cannot be reset, and for required fields that are no values.
+ * A record with fixed fields of any type. Throws `CORE_SCHEMA_INVALID` if a required field is not a register, or if the
+ * struct is inside a map and has a field that cannot be reset.
  */
 export function struct<S extends FieldSpecs>(fields: S, { required = [] }: StructOptions<S> = {}): StructSpec<S> {
   const View = viewOf(fields)
   for (const name of required) {
-    // Others are empty as well when somebody has cleared them.
+    // Other types can also be empty because a user cleared them.
     const isValue = [tags.lww, tags.mvreg].includes(fields[name]?.tag as number)
     if (!isValue) refuse('CORE_SCHEMA_INVALID', `"${name}" cannot be required: only lww and mvRegister fields can`)
   }
@@ -275,24 +273,24 @@ function viewOf(fields: FieldSpecs): ViewClass {
       this.#struct = struct
     }
 
-    /** The plain data of the struct, so that `JSON.stringify` takes it. */
+    /** Returns the struct as plain data, for `JSON.stringify`. */
     toJSON(): JsonValue {
       const struct = View.#unwrap(this).#struct
       struct[$.place].site.onRead?.(struct)
       return struct[$.jsonOf](fields)
     }
 
-    /** For those who note what selectors read. */
+    /** Exposes the struct to code that tracks what selectors read. */
     get [$.parts](): unknown {
       return [View.#unwrap(this).#struct, { fields }]
     }
 
-    /** Fields are defined on the prototype, too, so one of this name replaces it. */
+    /** The record's id. A schema field named `id` replaces this getter on the prototype. */
     get id(): string {
       return View.#unwrap(this).#struct.id
     }
 
-    /** The view behind a proxy, which has no access to private fields. */
+    /** Returns the view that a proxy wraps, because private fields are not accessible through a proxy. */
     static #unwrap(view: Pick<View, typeof $.self>): View {
       return #struct in view ? view : view[$.self]()
     }

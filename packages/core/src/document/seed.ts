@@ -1,6 +1,6 @@
 /**
- * Seeds: initial content that any number of replicas can create by themselves, and that is there once when they meet. A seed is a first change
- * that everybody makes byte for byte, with an [author that is named by it](content-actor.ts).
+ * A seed is initial content that replicas can create independently without duplicating it on merge. It is a first
+ * change that is byte-identical on every replica, with a [content-addressed actor](content-actor.ts).
  */
 import { type ActorId, replicaOf } from '../causality/actor.ts'
 import { SEED_REPLICA } from '../causality/reserved-actors.ts'
@@ -24,14 +24,14 @@ export interface Seed<S extends FieldSpecs = FieldSpecs> {
 
 const SEPARATE: unique symbol = Symbol.for('joinery.separate')
 
-/** `separateSeed`, which is reached through a seed, so that pages without seeds do not contain it. */
+/** Returns `separateSeed`. It is attached to seeds so that bundlers can drop it when no seed is used. */
 export function separatorOf(seed: Seed | undefined): typeof separateSeed | undefined {
   return (seed as { readonly [SEPARATE]?: typeof separateSeed } | undefined)?.[SEPARATE]
 }
 
 /**
- * Defines the initial content of documents with a schema. `fill` must do the same on every device and at any time: no random ids, no clock.
- * Throws `CORE_PRECONDITION_FAILED` where it did something else when it was called again, or nothing at all, and `CORE_LIMIT_EXCEEDED`.
+ * Defines the initial content of documents. `fill` must be deterministic: no random ids, no clock. Throws
+ * `CORE_PRECONDITION_FAILED` if two runs differ or write nothing, and `CORE_LIMIT_EXCEEDED` for an oversized seed.
  */
 export function defineSeed<S extends FieldSpecs, R>(
   schema: Schema<S>,
@@ -60,7 +60,7 @@ function isTooLong({ bytes, payloadAt }: Change): boolean {
   return bytes.length - payloadAt > limits.seedBytesMax
 }
 
-/** Whether a change is a seed, and not just under the name of one. */
+/** Whether a change is a genuine seed: its content must match the hash in its actor id. */
 export function isSeed(change: Change): boolean {
   const { actor, deps } = change.header
   if (isTooLong(change) || replicaOf(actor) !== SEED_REPLICA) return false

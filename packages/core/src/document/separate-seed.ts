@@ -1,10 +1,10 @@
 /**
- * Keeps two seeds apart that meet in one document. A seed is made before its author has a name, so all seeds draw the
- * same ids for the nodes of trees and graphs, and unrelated nodes would merge. The bytes of a seed must not change,
- * because all releases have to make the same ones. Therefore the seed that comes second is rewritten when it meets
- * another, with the edits that build on it. Devices with the same seed rewrite it in the same way.
+ * Prevents id collisions between two different seeds in one document. Seeds are written under a placeholder actor, so
+ * they all generate the same ids for tree and graph nodes, and unrelated nodes would merge. The seed encoding cannot
+ * change, because all releases must produce the same bytes. Instead, the second seed and the edits based on it are
+ * rewritten on collision. Devices with the same seed rewrite it identically.
  *
- * A seed can also be emptied. Its dots remain, so that edits which have overwritten its values stay valid.
+ * A seed can also be emptied. Its dots remain, so that edits that overwrote its values stay valid.
  */
 import type { ActorId } from '../causality/actor.ts'
 import { SEED_REPLICA, unnamed } from '../causality/reserved-actors.ts'
@@ -19,9 +19,9 @@ import { rewriteChange } from './restamp.ts'
 const SLASH = 0x2f
 
 /**
- * Returns the changes with other ids for the nodes of the seed.
- * @param changes a seed, followed by all edits that were made on top of it. None has left this device.
- * @param content the plain data of the seed. Without it the seed is emptied, unless an edit has one of its ids as text.
+ * Returns the changes with new ids for the seed's nodes.
+ * @param changes a seed, followed by all edits based on it. None may have been sent yet.
+ * @param content the seed as plain data. If omitted, the seed is emptied, unless an edit stores one of its ids.
  */
 export function separateSeed(changes: readonly Uint8Array[], content?: JsonValue): readonly Uint8Array[] {
   const opened = changes.map((bytes) => openChange(bytes))
@@ -30,7 +30,7 @@ export function separateSeed(changes: readonly Uint8Array[], content?: JsonValue
   const shared = `.${shortName(unnamed(SEED_REPLICA))}`
   const own = `.${shortName(before)}`.padEnd(shared.length, '0').slice(0, shared.length)
   if (content === undefined) {
-    // The content of an empty change is the number of its fields.
+    // The payload of an empty change is a field count of zero.
     opened[0] = seed = { ...seed, bytes: Uint8Array.of(0), payloadAt: 0 }
     for (const { bytes, payloadAt } of opened) {
       for (const id of [shared, before]) if ([...offsetsOf(bytes, id, payloadAt)].length > 0) return changes
@@ -39,7 +39,7 @@ export function separateSeed(changes: readonly Uint8Array[], content?: JsonValue
   const ids = new Set(nodeIdsIn(content))
   const renamed = (change: Change): Change => {
     const { bytes, payloadAt } = change
-    // A key `parent/child` may be so long that its length, which comes first, looks like a digit.
+    // Test for the slash too: the length prefix of a long `parent/child` key can be mistaken for a digit.
     const isNode = (at: number): boolean =>
       bytes[at + shared.length] === SLASH || ids.has(counterBefore(bytes, at) + shared)
     return { ...change, bytes: overwritten(bytes, [...offsetsOf(bytes, shared, payloadAt)].filter(isNode), own) }
@@ -59,7 +59,7 @@ export function separateSeed(changes: readonly Uint8Array[], content?: JsonValue
   })
 }
 
-/** The ids of tree nodes, and the keys of graphs. Rich text has ids of the same form, which must stay. */
+/** Yields the ids of tree nodes and the keys of graphs. Skips rich text ids, which look alike but must not change. */
 function* nodeIdsIn(value?: JsonValue): Generator<string> {
   if (typeof value !== 'object' || value === null) return
   const { id, children } = value as Readonly<Record<string, JsonValue>>
@@ -70,7 +70,7 @@ function* nodeIdsIn(value?: JsonValue): Generator<string> {
   }
 }
 
-/** The digits in base 36 that end at an offset. */
+/** Returns the base-36 digits that end at an offset. */
 function counterBefore(bytes: Uint8Array, end: number): string {
   return /[0-9a-z]*$/.exec(String.fromCharCode(...bytes.subarray(Math.max(0, end - 8), end)))?.[0] ?? ''
 }

@@ -11,12 +11,12 @@ export const DEPS = 8
 
 export const SLAB_BYTES = 16_384
 
-/** What stands before a bundle, and before each of its changes. */
+/** The maximum size of the prefix of a bundle, and of each change in it. */
 export const PREFIX_BYTES_MAX = 8
 
-/** A change refers to one that is less than this far back. */
+/** A back-reference must span fewer than this many changes. */
 export const REACH_MAX = 16
 /** Longer payloads are not kept. */
 export const PAYLOAD_BYTES_MAX = 64
-/** The payload that is expected after one of these: its dot may be longer. */
+/** The maximum size of a predicted payload. Above `PAYLOAD_BYTES_MAX`, because the next dot may need more bytes. */
 export const EXPECTED_BYTES_MAX = 72

@@ -1,11 +1,11 @@
 /**
- * Short bundles: what two sides send each other over a channel that keeps the order. A typed character takes 100 bytes as a change, nearly all of
- * them the same as in its author's change before. Here it takes 10, as a change leaves out what follows from earlier ones. The receiver restores
- * each change byte for byte, so checks, signatures, logs and stores never see this form.
+ * Short bundles compress changes on an ordered channel by omitting what the receiver can derive from earlier changes.
+ * This shrinks a keystroke from 100 bytes to 10. The receiver restores each change byte for byte, so checksums,
+ * signatures, logs and stores are unaffected.
  *
  *     kind  count  changes:  flags  [size]  back  [table]  [length]  time  [deps]  payload
  *
- * Each change has a number, its place in the channel. `back` leads to the last change of its author, `table` to one with the same actors.
+ * Changes are numbered sequentially. `back` points to the author's previous change, `table` to one with equal actors.
  */
 
 import type { ActorId } from '../causality/actor.ts'
@@ -31,13 +31,13 @@ import {
 
 export interface ShortBundle {
   readonly bytes: Uint8Array
-  /** The first place whose change the receiver must have had; that of the bundle itself where it refers to none before it. */
+  /** The lowest sequence number that the bundle refers to, or its own first number if it is self-contained. */
   readonly needs: number
-  /** The authors whose earlier changes it refers to. */
+  /** The authors of the earlier changes that the bundle refers to. */
   readonly authors: readonly ActorId[]
 }
 
-/** All writers write here, and return a copy. */
+/** A scratch buffer shared by all writers, which return copies of it. */
 const shortBundles = /* @__PURE__ */ new Writer(0)
 
 export class ShortBundleWriter {
@@ -45,8 +45,8 @@ export class ShortBundleWriter {
   #next = 0
 
   /**
-   * More than `limits.shortBundleBytesMax` becomes a plain bundle.
-   * @param number the place of the first change, by default behind the last bundle. Throws `CORE_DECODE_*` for what is no change.
+   * Encodes changes, as a plain bundle if they exceed `limits.shortBundleBytesMax`. Throws `CORE_DECODE_*`.
+   * @param number the sequence number of the first change. By default, numbering continues from the last bundle.
    */
   write(changes: readonly Uint8Array[], number: number = this.#next): ShortBundle {
     const size = changes.reduce((sum, { length }) => sum + length + PREFIX_BYTES_MAX, PREFIX_BYTES_MAX)
@@ -71,7 +71,7 @@ export class ShortBundleWriter {
     return { bytes: writer.finish(), needs, authors }
   }
 
-  /** Returns the earliest change that it refers to; undefined if it is written whole. */
+  /** Writes one change. Returns the earliest change that it refers to, or undefined if it was written in full. */
   #write(writer: Writer, bytes: Uint8Array, number: number): RecentChange | undefined {
     const recent = this.#recent
     const change = recent.add(number, bytes)
@@ -91,7 +91,7 @@ export class ShortBundleWriter {
   }
 }
 
-/** Puts the size of what was written from an offset on before it. */
+/** Inserts a length prefix at `from` for the bytes written since that offset. */
 function insertSize(writer: Writer, from: number): void {
   const size = writer.length - from
   writer.reserve(1)
@@ -100,7 +100,7 @@ function insertSize(writer: Writer, from: number): void {
   writer.prefix(from, from + 1, size)
 }
 
-/** All readers write here: a buffer for each bundle would cost more than the rest, and one for each reader more memory than a connection. */
+/** Shared by all readers. A buffer per bundle would be slow, and one per reader would use too much memory. */
 const restoredBundles = /* @__PURE__ */ new Slab(0)
 
 export class ShortBundleReader {
@@ -108,10 +108,9 @@ export class ShortBundleReader {
   #next = 0
 
   /**
-   * The bundle as it was before it was shortened. Answers bytes of another kind as they are, and others as a view of a buffer that
-   * bundles share: copy what you keep.
-   * @param behind the place behind its last change, by default counted from the bundle before. Throws `CORE_DECODE_*`, also where it refers to a
-   * change that is not known here: the channel cannot go on then.
+   * Expands a short bundle into a view of a shared buffer; copy the result to keep it. Other input is returned as is.
+   * Throws `CORE_DECODE_*`, including for a reference to an unknown change, after which the channel is unusable.
+   * @param behind the sequence number after the last change. By default, numbering continues from the last bundle.
    */
   read(bytes: Uint8Array, behind?: number): Uint8Array {
     if (bytes[0] !== KIND_SHORT_BUNDLE) return bytes

@@ -1,9 +1,9 @@
 /**
- * Encodes the payload of a change as its difference from the payload of its author's previous change. While a user types or counts, only a
- * byte or two differ, besides the number of the first dot.
+ * Delta-encodes the payload of a change against that of its author's previous change. While a user types or increments
+ * a counter, only the first dot and one or two other bytes differ.
  *
- *     alike: 1 + 2 * count, then per other byte: bytes to skip, the byte
- *     else:  2 * equal bytes at the start, then the rest
+ *     similar:    1 + 2 * count, then for each differing byte: bytes to skip, the new byte
+ *     otherwise:  2 * length of the common prefix, then the remaining bytes
  */
 import type { Reader } from '../codec/reader.ts'
 import { putWords } from '../codec/words.ts'
@@ -17,12 +17,12 @@ interface Earlier {
   readonly length: number
 }
 
-/** What `writePayload` compares with. */
+/** A scratch buffer for the predicted payload that `writePayload` compares against. */
 const expected = /* @__PURE__ */ new Writer(0)
 
 /**
- * Expects the same payload again, with the next dot in place of its own. Puts it behind the end of the writer, and
- * returns its size.
+ * Predicts the next payload as the previous one with its dot advanced. Writes the prediction past the end of the
+ * writer, without changing the writer's length, and returns its size.
  */
 function predict(writer: Writer, { words, payloadSize, first, length }: Earlier): number {
   writer.reserve(EXPECTED_BYTES_MAX)
@@ -37,7 +37,7 @@ function predict(writer: Writer, { words, payloadSize, first, length }: Earlier)
   return payloadSize
 }
 
-/** Adds to the counter at an offset of a payload that ends at `to`. Returns by how many bytes the payload has grown. */
+/** Adds `step` to the varint at `at` in a payload that ends at `to`. Returns the payload's growth in bytes. */
 function replaceCounter(bytes: Uint8Array, at: number, to: number, counter: number, step: number): number {
   if ((counter & 127) + step < 128) {
     bytes[at] = (bytes[at] as number) + step
@@ -50,8 +50,8 @@ function replaceCounter(bytes: Uint8Array, at: number, to: number, counter: numb
 }
 
 /**
- * Writes how the bytes from an offset on differ from the expected ones.
- * @param words the same bytes, at least as many as are expected.
+ * Writes the payload that starts at `from` as a delta against the predicted payload.
+ * @param words the payload as 32-bit words, covering at least the predicted size.
  */
 export function writePayload(
   writer: Writer,
@@ -77,7 +77,7 @@ export function writePayload(
   }
 }
 
-/** Lists those of the first `size` bytes that are not as expected. Returns the offset behind the list. */
+/** Writes each of the first `size` bytes that differs from the prediction. Returns the end offset in `out`. */
 function putDifferences(out: Uint8Array, from: number, words: readonly number[], size: number): number {
   const view = expected.view()
   let end = from
@@ -97,7 +97,7 @@ function putDifferences(out: Uint8Array, from: number, words: readonly number[],
   return end
 }
 
-/** Reads what `writePayload` wrote, up to the end, and writes the payload. Throws `CORE_DECODE_*`. */
+/** Decodes the output of `writePayload` into `writer`, consuming the whole reader. Throws `CORE_DECODE_*`. */
 export function readPayload(reader: Reader, writer: Writer, last: Earlier): void {
   const size = predict(writer, last)
   const head = reader.varint(2 * size + 1)
@@ -124,7 +124,7 @@ function sizeOf(counter: number): number {
   return size
 }
 
-/** Where the varint of a counter first occurs in `from..to`; `to` if it does not. */
+/** Returns the offset of the first occurrence of a counter's varint in `from..to`, or `to` if there is none. */
 function find(bytes: Uint8Array, from: number, to: number, counter: number): number {
   const lead = counter > 127 ? (counter & 127) | 128 : counter
   for (let start = from; start < to; start += 1) {

@@ -1,8 +1,7 @@
 /**
- * A snapshot: the whole document at its version, without history, in canonical form. Two documents with the same version have the same snapshot,
- * byte for byte.
+ * A snapshot is the whole document without its history, in canonical form: equal versions have identical bytes.
  *
- *     kind  flags  check over what follows  incarnation  actors  per actor: counter, chain check  time  heads  root
+ *     kind  flags  checksum of the rest  incarnation  actors  per actor: counter, chain check  time  heads  root
  */
 
 import type { ActorId, ActorTable } from '../causality/actor.ts'
@@ -30,15 +29,15 @@ export function isSnapshot(bytes: Uint8Array): boolean {
 
 export interface Snapshot extends PastState {
   readonly incarnation: string
-  /** Local index of each reference. */
+  /** The local actor index for each actor reference in the snapshot. */
   readonly actors: readonly number[]
-  /** Is at the block of the root. */
+  /** Positioned at the encoded root container. */
   readonly reader: Reader
 }
 
 /**
- * Throws `CORE_PRECONDITION_FAILED` inside a change, which the root has already and the past has not.
- * @param bytes the expected length: a buffer that grows in steps costs more than the encoding.
+ * Throws `CORE_PRECONDITION_FAILED` inside a change, when the content is ahead of the version.
+ * @param bytes the expected size, for preallocation: growing the buffer costs more than the encoding.
  */
 export function encodeSnapshot(root: State, incarnation: string, past: PastState, bytes = 0): Uint8Array {
   const { site } = root[$.place]
@@ -68,8 +67,8 @@ export function encodeSnapshot(root: State, incarnation: string, past: PastState
 }
 
 /**
- * Reads the block of the root; the function that it answers joins it. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`.
- * @param lazy whether large parts may stay unread until they are needed.
+ * Decodes the root and returns a function that merges it. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`.
+ * @param lazy whether large parts may be decoded on first use.
  */
 export function readRoot(root: Container, { actors, context, reader }: Snapshot, lazy = false): Apply {
   const { site } = root[$.place]
@@ -81,7 +80,7 @@ export function readRoot(root: Container, { actors, context, reader }: Snapshot,
   return apply
 }
 
-/** The part of a snapshot before the block of the root. */
+/** The part of a snapshot that precedes the root container. */
 interface Preamble {
   readonly incarnation: string
   readonly ids: readonly ActorId[]
@@ -89,9 +88,9 @@ interface Preamble {
   readonly counters: readonly number[]
   readonly checks: readonly number[]
   readonly timeMicros: number
-  /** References of the actors that are heads. */
+  /** The actors whose last dot is a head, as indices into `ids`. */
   readonly heads: readonly number[]
-  /** Is at the block of the root. */
+  /** Positioned at the encoded root container. */
   readonly reader: Reader
 }
 
@@ -119,7 +118,7 @@ function readPreamble(bytes: Uint8Array, known?: ActorTable): Preamble {
   return { incarnation, ids, counters, checks, timeMicros, heads, reader }
 }
 
-/** Reads everything before the block of the root. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`, `CORE_TIME_AHEAD`. */
+/** Reads the snapshot's header. Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`, `CORE_TIME_AHEAD`. */
 export function readSnapshot(bytes: Uint8Array, site: Site): Snapshot {
   const read = readPreamble(bytes, site.actors)
   const actors = read.ids.map((id) => site.actors.intern(id))
@@ -133,7 +132,7 @@ export function readSnapshot(bytes: Uint8Array, site: Site): Snapshot {
   return { ...read, actors, context, checks, heads, timeMicros: site.believed(read.timeMicros) }
 }
 
-/** The description of a snapshot, read without its content. */
+/** Snapshot metadata that can be read without decoding the content. */
 export interface SnapshotHead {
   readonly incarnation: string
   readonly version: VersionVector
@@ -141,7 +140,7 @@ export interface SnapshotHead {
   readonly fields: readonly FieldName[]
 }
 
-/** Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. Costs the number of actors and fields, and a checksum of all bytes. */
+/** Throws `CORE_DECODE_*`, `CORE_FORMAT_UNSUPPORTED`. O(actors + fields), plus a checksum over all bytes. */
 export function openSnapshot(bytes: Uint8Array): SnapshotHead {
   const { incarnation, ids, counters, reader } = readPreamble(bytes)
   const version = new VersionVector(ids.map((id, i) => [id, counters[i] as number]))

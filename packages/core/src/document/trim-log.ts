@@ -1,4 +1,4 @@
-/** Shortens the log of a document with a snapshot that exists already. `compact()` has to encode a new one. */
+/** Trims a document's log using an existing snapshot, unlike `compact()`, which encodes a new one. */
 import { VersionVector } from '../causality/version-vector.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import * as $ from '../kernel/members.ts'
@@ -10,9 +10,9 @@ import type { Replica } from './replica.ts'
 type Chain = ReturnType<SchemaDoc['chain']>
 
 /**
- * Replaces the changes that a snapshot covers with that snapshot, and returns the bytes of those that stay. Returns
- * undefined and changes nothing if the log does not lead to the snapshot. Do not call it inside a change or a listener.
- * @param chain of the document that the snapshot was taken from.
+ * Replaces the changes that a snapshot covers with that snapshot, and returns the byte size of the rest. Returns
+ * undefined and does nothing if the snapshot does not match the log. Do not call inside a change or a listener.
+ * @param chain the `chain()` of the document when the snapshot was taken.
  */
 export function trimLog(doc: SchemaDoc, snapshot: Uint8Array, chain: Chain): number | undefined {
   const replica = doc[$.replica]

@@ -1,11 +1,11 @@
-/** Tells typing from other actions by the effects of a change, for undo. */
+/** Detects typing from the effects of a change, so that undo can group keystrokes. */
 import type { JsonValue } from '../codec/json.ts'
 import * as tags from '../types/tag-numbers.ts'
 import type { AddressedEffect } from './address.ts'
 
 /**
- * The one text that a change types in, or the register that holds one; undefined for all other changes. The change may also write registers, such as
- * the time of the last edit, and make the key of the text present.
+ * Returns the address of the single text or string register that a change types in, or undefined for other changes. The
+ * change may also write other registers, such as a last-edited time, and create the text's map key.
  */
 export function typedIn(effects: readonly AddressedEffect[]): string | undefined {
   let place: string | undefined
@@ -20,7 +20,7 @@ export function typedIn(effects: readonly AddressedEffect[]): string | undefined
   return place
 }
 
-/** Whether two values are texts that differ by one typed or deleted character. */
+/** Whether two values are strings that differ by one inserted or deleted character. */
 function isTyped(now: JsonValue | undefined, before: JsonValue | undefined): boolean {
   const [a, b] = [now, before ?? '']
   if (typeof a !== 'string' || typeof b !== 'string') return false

@@ -1,9 +1,9 @@
 /**
- * Undo and redo of changes by the local actor. Undo is a change like any other: it reverts an effect only where that still shows, and leaves
- * what others wrote since (selective undo of own operations, Sun et al.). A deletion saves the deleted content here; undo inserts it again in the
- * same place, as a copy with new ids.
+ * Selective undo and redo of the local actor's changes (Sun et al.). An undo is an ordinary change: it reverts only
+ * effects that are still visible, and keeps later remote edits. Deleted content is saved in the undo step, and undo
+ * reinserts it at the same position as a copy with new ids.
  *
- * Cost: nothing without a manager; with one an entry per mutation, which for a deletion holds the deleted content.
+ * Cost: none without a manager; otherwise one entry per mutation, plus the content of each deletion.
  */
 import type { JsonValue } from '../codec/json.ts'
 import type { Container, Effect } from '../kernel/container.ts'
@@ -17,32 +17,32 @@ import { Gesture } from './gesture.ts'
 import { readSteps, type Step, writeSteps } from './undo-steps.ts'
 
 /**
- * How a change is undone. `joined`: with the change before. `never`: it stays. A function names what the change edits, such as `typedIn`: changes with the
- * same name within `groupMs` are undone together, those without a name each on its own.
+ * How a change is grouped for undo. `joined` adds it to the previous step; `never` excludes it. A function such as
+ * `typedIn` returns a key: changes with the same key within `groupMs` form one step, and keyless ones stay separate.
  */
 export type UndoManner = 'joined' | 'never' | ((effects: readonly AddressedEffect[]) => string | undefined)
 
 export interface UndoOptions {
-  /** Changes within this time of the one before are undone together; 500 by default, 0 for each on its own. */
+  /** Changes less than this many milliseconds apart are undone together. Default 500; 0 disables grouping. */
   readonly groupMs?: number
-  /** Answers how the change in progress is undone. Without one, all changes within `groupMs` are undone together. */
+  /** Returns how to group the current change. By default, all changes within `groupMs` are undone together. */
   readonly manner?: () => UndoManner | undefined
-  /** Steps that `manager.steps()` answered in an earlier session. */
+  /** The result of `manager.steps()` from an earlier session. */
   readonly steps?: JsonValue
   /**
-   * Whether a time is that of a change that may yet be restamped. Undo does not repeat such a time in a write, where
-   * correcting a wrong clock would miss it.
+   * Whether a timestamp belongs to a change that may still be restamped. Undo does not copy such a timestamp into a new
+   * write, because a later clock correction would miss the copy.
    * @internal
    */
   readonly isProvisional?: (timeMicros: number) => boolean
 }
 
-/** Makes a change of the document. */
+/** Runs `mutate` as a document change. */
 type Change = (mutate: () => void) => Uint8Array | undefined
 
 const isWithin = (address: Address, outer: Address): boolean => outer.every((step, i) => address[i] === step)
 
-/** Every undo manager is one. The SDK uses these members, which the declaration of the class leaves out. */
+/** Exposes to the SDK the `UndoManager` members that are stripped from the published type declarations. */
 export interface GestureUndoManager extends UndoManager {
   beginStep(): void
   endStep(): void
@@ -61,18 +61,18 @@ export class UndoManager {
   readonly #manner: UndoOptions['manner']
   #done: Step[] = []
   #undone: Step[] = []
-  /** What the change in progress is, which decides where its effects are recorded. */
+  /** The kind of the current change, which determines the stack that records its effects. */
   #mode: 'new' | 'undo' | 'redo' = 'new'
   /** Whether the next change begins a new step. */
   #closed = true
-  /** What the last change edited. */
+  /** The grouping key of the previous change. */
   #edited: string | undefined
   /** The step that `beginStep` has opened. */
   #gesture: Gesture | undefined
 
   /**
-   * @internal Made by `doc.undoManager()`.
-   * @param beforeReload gets a task to run before another state replaces the present one.
+   * @internal Created by `doc.undoManager()`.
+   * @param beforeReload callbacks that run before the document's state is reloaded. The manager adds one.
    */
   constructor(
     change: Change,
@@ -107,7 +107,7 @@ export class UndoManager {
     return this.#undone.length > 0
   }
 
-  /** Undoes the last step. Answers the bytes of the change; undefined when none of its effects shows any more. */
+  /** Undoes the last step. Returns the bytes of the change, or undefined if there was nothing left to revert. */
   undo(): Uint8Array | undefined {
     return this.#run(this.#done, 'undo')
   }
@@ -117,15 +117,15 @@ export class UndoManager {
     return this.#run(this.#undone, 'redo')
   }
 
-  /** Makes the next change a new step, however soon it comes. */
+  /** Starts a new undo step with the next change, regardless of `groupMs`. */
   stopGrouping(): void {
     this.#closed = true
     this.#gesture = undefined
   }
 
   /**
-   * Makes all changes until `endStep` one step, such as those of a drag. The step also ends with `undo`, `redo`,
-   * `stopGrouping`, the next `beginStep`, and a change of something else after a pause of `limits.undoStepIdleMsMax`.
+   * Groups all changes until `endStep` into one step, for example during a drag. The step also ends on `undo`, `redo`,
+   * `stopGrouping`, `beginStep`, or an unrelated edit after a pause of `limits.undoStepIdleMsMax`.
    * @internal
    */
   beginStep(): void {
@@ -138,21 +138,21 @@ export class UndoManager {
     if (this.#gesture !== undefined) this.stopGrouping()
   }
 
-  /** Whether `beginStep` has begun a step that the next change would join, whatever it edits. @internal */
+  /** Whether a step started by `beginStep` is open and has not timed out. @internal */
   get isStepOpen(): boolean {
     return this.#gesture?.isIdle(this.#site.clock.wallMicros()) === false
   }
 
-  /** Whether another user's undo has arrived that restores the same total of a counter as one made here. @internal */
+  /** Whether a local and a remote undo have both restored the same counter total. @internal */
   get needsRepair(): boolean {
     return this.#sharedEdits.repairs.length > 0
   }
 
-  /** Removes the duplicate totals. To be called in a change of its own, which is not an undo step. @internal */
+  /** Removes counter totals that were restored twice. Call in a separate change, which is not undoable. @internal */
   repair(): void {
     const { site } = this.#root[$.place]
     site.inverses = undefined
-    // Like a migration, it must not revive what is deleted concurrently.
+    // Like a migration, a repair must not restore concurrently deleted content.
     site.migration = { deleted: new Set() }
     try {
       for (const repair of this.#sharedEdits.repairs.splice(0)) repair()
@@ -161,20 +161,20 @@ export class UndoManager {
     }
   }
 
-  /** Forgets all steps. */
+  /** Clears the undo and redo stacks. */
   clear(): void {
     this.endStep()
     this.#done = []
     this.#undone = []
-    // Only steps refer to the originals of copies.
+    // The mapping from deleted elements to their restored copies is needed only by undo steps.
     this.#site.copies = undefined
     this.#sharedEdits.clear()
   }
 
   /**
-   * The steps with the content that they deleted, as JSON to be stored. Pass it as `UndoOptions.steps` when the document is loaded again, under
-   * the same or another actor. O(steps).
-   * @param most the number of latest steps to keep in each direction.
+   * Serializes the steps, including deleted content, as JSON. Pass the result as `UndoOptions.steps` when the document
+   * is reloaded, under any actor. O(steps).
+   * @param most the maximum number of recent steps to keep from each of the undo and redo stacks.
    */
   steps(most: number = limits.undoStepsMax): JsonValue {
     this.#renew()
@@ -182,7 +182,7 @@ export class UndoManager {
     return writeSteps({ done: youngest(this.#done), undone: youngest(this.#undone) }, this.#site)
   }
 
-  /** Adds to the saved content of deletions what others have written in it since, before the document forgets that. */
+  /** Updates the saved content of deletions with later remote edits, before the document discards those edits. */
   #renew(): void {
     for (const { effects } of [...this.#done, ...this.#undone]) {
       for (const [i, effect] of effects.entries()) effects[i] = renewed(this.#root, effect)
@@ -198,7 +198,7 @@ export class UndoManager {
     this.#closed = true
     try {
       return this.#change(() => {
-        // What is kept because others have edited it is kept whole.
+        // If an element is kept because others have edited it, do not revert anything inside it.
         const spared = step.effects.flatMap((effect) => sparedBy(this.#root, effect, this.#schema))
         for (const effect of step.effects.toReversed()) {
           if (!spared.some((address) => isWithin(effect.address, address))) revert(this.#root, effect)
@@ -214,7 +214,7 @@ export class UndoManager {
     }
   }
 
-  /** Whether a new change belongs to the step before. Not if it comes too late, or if the clock was set back. */
+  /** Whether a change joins the previous step. Grouping by time fails after `groupMs` or if the clock went back. */
   #belongs(last: Step | undefined, now: number, effects: readonly AddressedEffect[], manner?: UndoManner): boolean {
     const before = this.#edited
     this.#edited = typeof manner === 'function' ? manner(effects) : undefined
@@ -232,7 +232,7 @@ export class UndoManager {
     const manner = isNew ? this.#manner?.() : 'joined'
     if (noted.length === 0 || manner === 'never') return
     const effects = noted.map(addressed)
-    // Not the time of the change, which may be ahead because of other clocks.
+    // Use the wall clock: the change's own timestamp may be ahead because of other replicas' clocks.
     const timeMicros = this.#site.clock.wallMicros()
     const { first: from, last: to, actors } = this.#site
     const actor = actors.id(SELF)

@@ -1,4 +1,4 @@
-/** The steps of an undo manager as JSON, to be stored. */
+/** Serializes undo steps to and from JSON. */
 import type { ActorId } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
@@ -10,11 +10,11 @@ import { SELF, type Site } from '../kernel/site.ts'
 import * as limits from '../limits.ts'
 import type { AddressedEffect } from './address.ts'
 
-/** The effects that one step undoes, the latest last. */
+/** The effects that one step undoes, oldest first. */
 export interface Step {
   readonly effects: AddressedEffect[]
   timeMicros: number
-  /** Dots of the changes with these effects; undefined in steps that an earlier version has stored. */
+  /** The dots of the step's changes. Undefined in steps stored by an earlier release. */
   dots?: OwnDots | undefined
 }
 
@@ -26,10 +26,10 @@ export interface Steps {
   readonly undone: readonly Step[]
 }
 
-/** Version of this format. Formats 2 and 3 are read, too: they lack some kinds of inverses, and the times of values. */
+/** The format version. Versions 2 and 3, which lack some inverse kinds and value timestamps, are also readable. */
 const FORMAT = 4
 
-/** The first of some elements, the first of their copies, and their number. */
+/** A run of restored elements: the first original id, the first copy id and the length. */
 type WrittenCopies = readonly [element: string, copy: string, size: number]
 type WrittenStep = readonly [
   timeMicros: number,
@@ -42,7 +42,7 @@ interface Written {
   readonly done: readonly WrittenStep[]
   readonly undone: readonly WrittenStep[]
   readonly copies: readonly WrittenCopies[]
-  /** Shared-edit markers. */
+  /** The addresses of elements that several users have edited, which undo does not remove. */
   readonly joint: readonly Address[]
   /** The latest values of keys that other users have restored. */
   readonly restored?: readonly string[]
@@ -63,7 +63,7 @@ export function writeSteps({ done, undone }: Steps, site: Site): JsonValue {
   return (restored.length > 0 ? { ...written, restored } : written) as unknown as JsonValue
 }
 
-/** The latest copies, as many as `readSteps` accepts. No step needs those that were made before it. */
+/** Returns the most recent copies, up to the limit of `readSteps`. Omits copies older than every step. */
 function writeCopies(site: Site, steps: readonly Step[]): WrittenCopies[] {
   const since = Math.min(...steps.map(({ dots }) => (dots?.[0] === site.actors.id(SELF) ? dots[1] : 0)))
   const isLater = (dot: number): boolean => since === 0 || (dot > since && dot <= limits.dotCounterMax)

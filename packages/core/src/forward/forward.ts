@@ -1,6 +1,6 @@
 /**
- * Undo restores a deleted element of a list as a copy, and concurrent edits name the original. This repeats them in the
- * copy. Exactly one replica may do so, since texts and counters would otherwise have them twice.
+ * Undo restores a deleted list element as a copy, but concurrent edits target the original. This module forwards them
+ * to the copy. Exactly one replica may do so, or text and counter edits would be duplicated.
  */
 import { counterpart } from '../document/address.ts'
 import type { Doc } from '../document/full-doc.ts'
@@ -18,29 +18,29 @@ import { type MatchTexts, mergingBy } from './merging.ts'
 import { Branch, containersOf, Replay, type Work } from './replay.ts'
 import { listName } from './watch.ts'
 
-/** Elements in one change. It bounds the size of the change, and the time between two pauses. */
+/** The maximum number of elements per change. Bounds the size of the change and the time between yields. */
 const BATCH = 500
 
 export interface ForwardOptions extends Omit<Log, 'pastOf'> {
-  /** The document before the first change. What was deleted by then is out of reach. */
+  /** The document before the first change. Edits to elements already deleted in it cannot be forwarded. */
   readonly parts: readonly Uint8Array[]
   readonly changes: readonly Uint8Array[]
   readonly matchTexts: MatchTexts
   readonly onChange: (change: Uint8Array) => void
-  /** Called for each element whose edits could not be repeated in full. */
+  /** Called for each element whose edits could not be fully forwarded. */
   readonly onError: (error: unknown) => void
 }
 
 export interface Forwarded {
   /** The `listName` of each list in which the changes restore elements. */
   readonly restoredLists: ReadonlySet<string>
-  /** Whether edits may be missing from a copy that is deleted, so that any restoration needs another call. */
+  /** Whether a deleted copy may be missing edits, so that `forwardEdits` must run again after any restoration. */
   readonly isWaiting: boolean
 }
 
 /**
  * Replays the changes once to find missing edits, and at least once more if there are any.
- * @param doc has all the changes and no undo manager, and is written to.
+ * @param doc the document to write to. It must contain all the changes and have no undo manager.
  */
 export function* forwardEdits(doc: Doc, options: ForwardOptions): Work<Forwarded> {
   const replay = new Replay(options.parts, options.changes, { ...doc.actor, id: PAST_ACTOR })
@@ -60,7 +60,7 @@ export function* forwardEdits(doc: Doc, options: ForwardOptions): Work<Forwarded
   }
 }
 
-/** The elements of a batch need the same versions. Within a turn, each version of an author continues the one before. */
+/** Groups elements that need the same document versions, ordered so that replay can mostly move forward. */
 function batchesOf(missed: readonly Missed[]): Missed[][] {
   const compare = (a: Missed, b: Missed): number =>
     a.turn - b.turn || Number(a.isAuthors) - Number(b.isAuthors) || a.after - b.after || (a.upTo ?? 0) - (b.upTo ?? 0)
@@ -99,7 +99,7 @@ function isShown(container: Container): boolean {
   return parent === undefined || (parent[$.showsChild](container) && isShown(parent))
 }
 
-/** Without `is`, the elements are read where they were found. */
+/** The document before and after the edits, and the target. `is` defaults to the fully replayed document. */
 type Versions = { readonly was: Doc; readonly is: Doc | undefined; readonly to: Doc }
 
 function write(batch: readonly Missed[], versions: Versions, { matchTexts, onChange, onError }: ForwardOptions): void {
@@ -114,7 +114,7 @@ function write(batch: readonly Missed[], versions: Versions, { matchTexts, onCha
         onError(error)
       }
     }
-    // Only an undo manager needs these.
+    // Reset state that only an undo manager needs.
     site.anchoring = undefined
     site.copies = undefined
   })

@@ -1,11 +1,11 @@
-/** Which changes of a log have copied and edited the elements of one list, and what the copies lack because of that. */
+/** Tracks which changes copied and edited a list's elements, to find the edits that the copies are missing. */
 import * as $ from '../kernel/members.ts'
 import { pushTo } from '../lists.ts'
 import type { Rga } from '../types/rga.ts'
 import type { Version } from './replay.ts'
 import { type CopiedRun, isDropped, isReplaced } from './watch.ts'
 
-/** Changes are named by their indices. */
+/** A log of changes, each identified by its index. */
 export interface Log {
   /** The first change whose edits were not forwarded yet. */
   readonly firstNew: number
@@ -13,22 +13,22 @@ export interface Log {
   pastOf(change: number): Version
 }
 
-/** A deleted element with edits that its copy lacks. */
+/** A deleted element with edits that are missing from its copy. */
 export interface Missed {
   readonly list: Rga
   readonly element: number
-  /** Whether the element is itself the edit: an assigned value. */
+  /** Whether the missing edit is the assignment that created this element. */
   readonly isAssignment?: true
   /**
-   * Edits build on those of an earlier turn. 0: of a copy that has forwarded edits. 1: of an original. 2: of a copy that
-   * has lost against another.
+   * The forwarding phase; later phases build on earlier ones. The element is 0: a copy that has received forwarded
+   * edits; 1: an original; 2: a copy that lost to a concurrent copy.
    */
   readonly turn: 0 | 1 | 2
-  /** The change after which the element is as it was assigned, or has none of the missing edits. */
+  /** The base change: after it, the element has its assigned value, or does not yet have the missing edits. */
   readonly after: number
-  /** Whether that is so in the view of its author, rather than in the order of the log. */
+  /** Whether the base version is the causal past of `after`, rather than the log up to `after`. */
   readonly isAuthors: boolean
-  /** The last change with missing edits, in the order of the log. By default all count. */
+  /** The log index of the last change with missing edits. Defaults to the end of the log. */
   readonly upTo?: number
 }
 
@@ -40,7 +40,7 @@ interface Copy {
 export class ListHistory {
   readonly #list: Rga
   readonly #log: Log
-  /** By the element that is the copy, in the order of the log. */
+  /** Keyed by the id of the copy, in log order. */
   readonly #copies = new Map<number, Copy>()
   readonly #edits = new Map<number, number[]>()
   #droppedEarlier: ReadonlySet<number> = new Set()
@@ -63,13 +63,13 @@ export class ListHistory {
     for (let i = 0; i < count; i += 1) this.#copies.set(first + i, { change, isAssignment })
   }
 
-  /** Call it before the first new change is applied. */
+  /** Records which elements are waiting or dropped. Must be called before the first new change is applied. */
   noteEarlier(): void {
     this.#waitingEarlier = new Set(this.waiting())
     this.#droppedEarlier = new Set([...this.#copies.keys()].filter((copy) => isDropped(this.#list, copy)))
   }
 
-  /** The edited or assigned elements whose last copy is deleted. Another undo may restore that. */
+  /** Returns the edited or assigned elements whose latest copy is deleted, and could be restored by another undo. */
   waiting(): number[] {
     const list = this.#list
     const lost = [...this.#copies.keys()].filter((copy) => isDropped(list, copy))
@@ -83,7 +83,7 @@ export class ListHistory {
     return [...edited.flatMap(([element, edits]) => this.#missedEdits(element, edits)), ...this.#missedAssignments()]
   }
 
-  /** The assigned elements that have lost against a restoration, the last one for each element that shows. */
+  /** Returns the assignments that lost to a restoration, keeping the last one for each visible element. */
   #missedAssignments(): Missed[] {
     const list = this.#list
     const last = new Map<number, Missed>()
@@ -109,7 +109,7 @@ export class ListHistory {
     return edits.every(pastOf(after)) ? [] : [{ ...missed, after, isAuthors: true }]
   }
 
-  /** Leaves out what was forwarded to a copy before it lost: that comes from the original again. */
+  /** Returns a losing copy's own edits. Edits forwarded to it are skipped, and forwarded from the original again. */
   #missedOfLoser(element: number, edits: readonly number[]): Missed[] {
     const own = this.#copies.get(element)
     const isDue = this.#isDue(element)
@@ -126,12 +126,12 @@ export class ListHistory {
     })
   }
 
-  /** Whether a copy has just lost, or did so while the winner was deleted. */
+  /** Whether a copy lost to a concurrent copy in the new changes, or lost earlier while the winner was deleted. */
   #isDue(element: number): boolean {
     return isDropped(this.#list, element) && (!this.#droppedEarlier.has(element) || this.#waitingEarlier.has(element))
   }
 
-  /** The last earlier change that has forwarded anything to a successor of an element; -1 if there is none. */
+  /** Returns the last change before `firstNew` that forwarded edits to a copy of the element, or -1. */
   #lastForward(element: number): number {
     const { firstNew, isForwarded } = this.#log
     return this.#successorsOf(element)
@@ -139,10 +139,10 @@ export class ListHistory {
       .reduce((last, change) => (change > last && change < firstNew && isForwarded(change) ? change : last), -1)
   }
 
-  /** Whether the element that shows in place of this one is its restoration, and not another value. */
+  /** Whether an element's visible replacement is a restored copy of it, rather than a newly assigned value. */
   #isRestored(element: number): boolean {
     if (!isReplaced(this.#list, element) || this.#list[$.shownNow](element) === undefined) return false
-    // Those from before the log are unknown.
+    // Copies made before the log starts map to undefined.
     const copies = this.#successorsOf(element).map((copy) => this.#copies.get(copy))
     const isLostAssignment = isDropped(this.#list, element) && this.#copies.get(element)?.isAssignment
     const isRestoration = (copy: Copy | undefined): boolean => copy?.isAssignment === false
@@ -150,7 +150,7 @@ export class ListHistory {
     return copies.some(isRestoration) && copies.every((copy) => isRestoration(copy) || isItself(copy))
   }
 
-  /** The copies that have replaced an element one after the other. */
+  /** Returns the successive copies of an element, oldest first. */
   #successorsOf(element: number): number[] {
     const restored = this.#list[$.restored]
     const copies: number[] = []

@@ -1,4 +1,4 @@
-/** How the edits of a deleted element merge with those that were made in its copy, which has other ids and times. */
+/** Merges the edits to a deleted element with the edits to its copy, which has different ids and timestamps. */
 import { dotActor } from '../causality/dot.ts'
 import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -17,7 +17,7 @@ export type MatchTexts = (
   other: string,
 ) => Iterable<{ readonly from: number; readonly to: number; readonly length: number }>
 
-/** This field of a rich text names its units, so it always differs in a copy. */
+/** This rich text field refers to characters by id, so it always differs between an original and its copy. */
 const FORMATS = 'formats'
 
 type Pairs = Iterable<readonly [original: string, copy: string]>
@@ -43,10 +43,10 @@ export function mergingBy(matchTexts: MatchTexts): Merging {
     },
 
     stamp(was, is, to) {
-      // Under a key, the present time is needed to hide a value of another type.
+      // In a map, the write needs the current time to win over a value of another type.
       if (to !== undefined && to[$.tag] !== is[$.tag]) return {}
       const [written, present] = [timeOf(is), timeOf(to)]
-      // Otherwise the time of the copy is only that of the undo.
+      // Only an edited copy can conflict: the timestamp of an unedited copy is just the time of the undo.
       const isConflict = to?.value !== undefined && !isSame(was?.value, to.value) && timeOf(was) !== present
       if (isConflict && written <= present && !isMigrated(to)) return false
       return { replica: RESTORED, timeMicros: Math.max(written, after(present)) }
@@ -54,7 +54,7 @@ export function mergingBy(matchTexts: MatchTexts): Merging {
   }
 }
 
-/** What a removal would lose. A copy may list the elements of a set in another order, and lack empty fields. */
+/** Lists the non-empty leaf values by path, ignoring element order and empty fields, which can differ in a copy. */
 function leavesOf(value: JsonValue | undefined, path = ''): string[] {
   if (isArray(value)) return value.flatMap((element) => leavesOf(element, path))
   if (!isObject(value)) return value ? [`${path}=${value}`] : []
@@ -63,7 +63,7 @@ function leavesOf(value: JsonValue | undefined, path = ''): string[] {
   )
 }
 
-/** A migration loses to concurrent edits. */
+/** Whether a register's value was written by a migration, and so must lose to concurrent edits. */
 function isMigrated(register: Target): boolean {
   const { dot } = (register as unknown as Register).state
   return isMigrationActor(register[$.place].site.actors.id(dotActor(dot)))
@@ -71,7 +71,7 @@ function isMigrated(register: Target): boolean {
 
 const timeOf = (register: Target | undefined): number => (register as unknown as Register | undefined)?.state.time ?? 0
 
-/** By the id of each element of a copied list, the ids that it had before. */
+/** Maps the id of each element in a copied list to its former ids. */
 function formerIdsOf(list: Rga): Map<string, string[]> {
   const { site } = list[$.place]
   const former = new Map<string, string[]>()
@@ -80,7 +80,7 @@ function formerIdsOf(list: Rga): Map<string, string[]> {
       pushTo(former, formatElementId(site, list[$.named](id)), formatElementId(site, id))
     }
   }
-  // The restore of an earlier version may have brought back the value before an assignment.
+  // Restoring an earlier version may have brought back the value from before an assignment.
   for (const { first, count } of list[$.restored].copies.runs()) {
     for (let id = first; id < first + count; id += 1) {
       const at = list[$.shownNow](id)
@@ -90,7 +90,7 @@ function formerIdsOf(list: Rga): Map<string, string[]> {
   return former
 }
 
-/** The copy of a list records the former ids. If both lists are copies, they have those in common. */
+/** Pairs list elements by the former ids that a copy records. Two copies of one list share those ids. */
 function* sameElements(was: Rga, to: Rga): Pairs {
   const former = formerIdsOf(was)
   for (const id of was.ids()) {
@@ -99,7 +99,7 @@ function* sameElements(was: Rga, to: Rga): Pairs {
   }
 }
 
-/** The copy of a text does not. */
+/** Pairs characters by diffing the texts, because a copied text does not record former ids. */
 function* sameUnits(was: Target, to: Target, matchTexts: MatchTexts): Pairs {
   const [originals, copies] = [was.ids(), to.ids()]
   for (const match of matchTexts(`${was.toJSON()}`, `${to.toJSON()}`)) {

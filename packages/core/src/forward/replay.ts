@@ -1,4 +1,4 @@
-/** Replays a log. Lists keep the containers of deleted elements until a snapshot is taken, so these get all their edits. */
+/** Replays a log. Lists keep the containers of deleted elements until a snapshot, so no edit to them is lost. */
 import type { Actor, ActorId } from '../causality/actor.ts'
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import { type ChangeHeader, openChange } from '../document/change.ts'
@@ -9,13 +9,13 @@ import * as $ from '../kernel/members.ts'
 import type { Rga } from '../types/rga.ts'
 import { type ListListener, watchLists } from './watch.ts'
 
-/** Each takes a replay of its own, while the other writes of the document wait. */
+/** The maximum number of concurrent versions. Each needs its own replay, which blocks writes to the document. */
 const BRANCHES_MAX = 16
 
-/** Work that yields wherever its caller may pause. */
+/** A generator that yields wherever its caller may pause. */
 export type Work<T> = Generator<void, T>
 
-/** A version of the document: whether it has the change at an index of the log. */
+/** A document version, as a predicate: whether it includes the change at a log index. */
 export type Version = (change: number) => boolean
 
 export class Replay {
@@ -31,7 +31,7 @@ export class Replay {
     this.#headers = changes.map((change) => openChange(change).header)
   }
 
-  /** A change and those that its author had seen. */
+  /** Returns the causal past of a change, including the change itself. */
   pastOf(change: number): Version {
     if (!this.#pasts.has(change)) {
       const past = pastIn(this.#headers, change)
@@ -40,18 +40,18 @@ export class Replay {
     return this.#pasts.get(change) as Version
   }
 
-  /** A new document, before the first change. */
+  /** Returns a new document in the state before the first change. */
   start(listener?: ListListener): Doc {
     const doc = this.#load()
     const { actors } = (doc.find([]) as Container)[$.place].site
-    // So that dots can be compared between versions.
+    // Intern actors in a fixed order, so that packed dots are comparable between versions.
     for (const { actor } of this.#headers) actors.intern(actor)
     const start = doc.version()
     const isNew = (element: number): boolean => dotCounter(element) > start.get(actors.id(dotActor(element)))
     watchLists(doc, {
       copied: (list, run) => listener?.copied(list, run),
       edited(list, element, container) {
-        // A list does not keep what arrives for a deleted element without content: it cannot know that this is all.
+        // Lists discard edits to a deleted, empty element as possibly incomplete. For new elements the log has all.
         if (isNew(element)) containersOf(list).set(element, container)
         listener?.edited(list, element, container)
       },
@@ -60,7 +60,7 @@ export class Replay {
   }
 }
 
-/** One version at a time. It starts again only for a version that lacks changes of the one before. */
+/** A document that advances from version to version. Replay restarts only if the target omits an applied change. */
 export class Branch {
   readonly #replay: Replay
   #doc: Doc | undefined

@@ -1,4 +1,4 @@
-/** Reports the copies of list elements that received changes announce, and the elements that they edit. */
+/** Reports which list elements are copied or edited by incoming changes. */
 import { packDot } from '../causality/dot.ts'
 import type { SchemaDoc } from '../document/doc.ts'
 import type { Container } from '../kernel/container.ts'
@@ -8,7 +8,7 @@ import { firstDot, type Ids, type Run } from '../kernel/runs.ts'
 import { addressOf } from '../kernel/shared-edit-marks.ts'
 import { Rga } from '../types/rga.ts'
 
-/** The elements from `first` on replace earlier ones. */
+/** A run of `count` elements, starting at `first`, that replace earlier elements. */
 export interface CopiedRun {
   readonly first: number
   readonly count: number
@@ -22,7 +22,7 @@ export interface ListListener {
   copied(list: Rga, run: CopiedRun): void
 }
 
-/** A document has one listener. */
+/** Sets the document's list listener, replacing any previous one. */
 export function watchLists(doc: Pick<SchemaDoc, 'find'>, listener: ListListener): void {
   const { site } = (doc.find([]) as Container)[$.place]
   site.listener = {
@@ -45,12 +45,12 @@ function announcedBy(mark: Run, written: readonly (readonly Ids[])[]): CopiedRun
   return { first: firstDot(mark) + count, count, isAssignment: written.some((ids) => ids.some(hasOriginal)) }
 }
 
-/** Whether a copy has lost against a concurrent one. */
+/** Whether a copy was dropped in favour of a concurrent copy of the same element. */
 export const isDropped = (list: Rga, element: number): boolean => list[$.restored].dropped.get(element) !== undefined
 
 /** Whether an element was deleted and copied. The copy may be deleted, too. */
 export const isReplaced = (list: Rga, element: number): boolean =>
   list[$.shownAt](element) === undefined && list[$.standIn](element) !== element
 
-/** Identifies a list in all replicas. */
+/** Returns a key that identifies a list on all replicas. */
 export const listName = (list: Rga): string => JSON.stringify(addressOf(list))

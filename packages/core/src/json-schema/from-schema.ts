@@ -1,4 +1,4 @@
-/** Chooses the types that store what a JSON Schema describes. */
+/** Maps a JSON Schema to container types. */
 import { json } from '../document/json-values.ts'
 import * as types from '../document/schema.ts'
 import { refuse } from '../errors.ts'
@@ -11,7 +11,7 @@ import { type Outline, Outlines, type Part } from './outline.ts'
 import { References } from './references.ts'
 import { sources } from './to-schema.ts'
 
-/** Types that are named by their keyword alone. */
+/** Types that the `x-joinery` keyword selects without further parameters. */
 const plainTypes = {
   text: types.text,
   pncounter: types.pnCounter,
@@ -43,7 +43,7 @@ export function specFrom(schema: JsonSchema): Spec {
 }
 
 class Builder {
-  /** By schema, the properties that documents leave out while they are empty. */
+  /** For each schema, the properties that documents omit while they are empty. */
   readonly optional = new Map<JsonSchema, Set<string>>()
   readonly #outlines: Outlines
   readonly #specs = new Map<Outline, Spec>()
@@ -64,7 +64,7 @@ class Builder {
     return spec
   }
 
-  /** Where a schema contains itself or is ambiguous, the inner value is stored without one. */
+  /** Returns the spec of a nested value. Recursive or ambiguous parts are stored without a schema. */
   #below(outer: Outline, part: Part): Spec {
     const { outline } = part
     const isCut = part.isOneOfSeveral || this.#building.has(outline) || this.#outlines.isRecursive(outer, part)
@@ -83,7 +83,7 @@ class Builder {
       return (plainTypes[name] as () => Spec)()
     }
     if (fields !== undefined) return this.#record(outline, fields)
-    // These keywords describe members that `inner` does not.
+    // With `patternProperties` or `prefixItems`, `inner` does not describe every member.
     const innerSchema =
       (schema.patternProperties ?? schema.prefixItems) === undefined ? inner?.outline.schema : undefined
     if (typeof schema.additionalProperties === 'object')
@@ -115,7 +115,7 @@ class Builder {
     return openRecord(record, additionalProperties === false && patternProperties === undefined, schemaOf)
   }
 
-  /** The content of a node is without the members that all nodes have. */
+  /** Builds a tree spec. The built-in `id` and `children` properties are excluded from the node's fields. */
   #tree({ inner, path }: Outline): Spec {
     if (inner?.outline.fields === undefined) {
       refuse('CORE_SCHEMA_INVALID', `${path}: the items of a tree are objects with properties`)

@@ -1,4 +1,4 @@
-/** The types of handles that follow from a JSON Schema. */
+/** Infers the TypeScript types of handles from a JSON Schema. */
 import type { JsonValue } from '../codec/json.ts'
 import type { Json } from '../document/json-values.ts'
 import type { FieldSpecs, Schema, StructSpec } from '../document/schema.ts'
@@ -19,10 +19,10 @@ import type { Text } from '../types/text.ts'
 import type { Tree } from '../types/tree.ts'
 import type { TwoPhaseSet } from '../types/two-phase-set.ts'
 
-/** What the keyword `x-joinery` can say. */
+/** The allowed values of the `x-joinery` keyword. */
 export type TypedField = keyof Named<unknown> | 'tree'
 
-/** The handles of types that are named, by the value of their elements. */
+/** The handle type for each `x-joinery` value. `V` is the element type. */
 interface Named<V> {
   readonly text: Text
   readonly pncounter: PnCounter
@@ -43,10 +43,10 @@ type AsJson<V> = V extends JsonValue ? V : JsonValue
 /** The schema of a document. */
 export type SchemaFor<J> = J extends { readonly properties: infer P } ? Schema<FieldsFor<P, [J, '#']>> : Schema
 
-/** The whole JSON Schema, and the reference to the part of it in which a type stands. */
+/** The root JSON Schema, and the `$ref` of the definition being resolved. */
 type Scope = readonly [root: unknown, reference: string]
 
-/** What a reference to the root or to one of its definitions leads to. */
+/** Resolves a `$ref` to the root or to one of its definitions. */
 type Target<Root, R> = R extends '#'
   ? Root
   : R extends `#/${infer Group extends keyof Root & string}/${infer Name}`
@@ -63,18 +63,18 @@ type ReferencesIn<J> = J extends { readonly $ref: infer R }
       ? ReferencesIn<I>
       : never
 
-/** Some references, and all that they lead to. */
+/** The transitive closure of the references `R`. */
 type Reachable<Root, R, Known = never> = [R] extends [never]
   ? Known
   : Reachable<Root, Exclude<ReferencesIn<Target<Root, R>>, Known | R>, Known | R>
 
-/** A reference that can lead back to where it stands is stored without a schema. */
+/** The spec for a `$ref`. A recursive reference is stored without a schema. */
 type ReferencedSpec<R extends string, S extends Scope, J = Target<S[0], R>> =
   S[1] extends Reachable<S[0], R>
     ? SpecFor<J extends { readonly properties: unknown } ? { readonly type: 'object' } : Pick<J, 'type' & keyof J>, S>
     : Widened<SpecFor<J, [S[0], R]>>
 
-/** A plain value behind a reference takes any JSON, which released programs may pass. */
+/** A register declared through `$ref` accepts any JSON, for compatibility with existing programs. */
 type Widened<T> = T extends Spec<LwwRegister<infer _>> ? Spec<LwwRegister> : T
 
 type FieldsFor<P, S extends Scope> = { readonly [K in keyof P]: SpecFor<P[K], S> } extends infer F extends FieldSpecs

@@ -1,18 +1,18 @@
 /** The keywords of JSON Schema that decide how a value is stored. */
 import type { TypedField } from './handle-types.ts'
 
-/** The part of JSON Schema that says how a value is built. Other keywords are kept, but do not matter here. */
+/** The structural keywords of JSON Schema. Other keywords are preserved but ignored. */
 export interface JsonSchema {
   readonly type?: string | readonly string[]
   readonly properties?: { readonly [name: string]: JsonSchema }
-  /** Of records in maps: those that lack one of these values are hidden. */
+  /** A record in a map is hidden if one of these values is missing. */
   readonly required?: readonly string[]
   readonly additionalProperties?: JsonSchema | boolean
   readonly items?: JsonSchema | boolean
   readonly uniqueItems?: boolean
   readonly $ref?: string
   readonly $defs?: { readonly [name: string]: JsonSchema }
-  /** The type of Joinery that stores a value, where the default is not meant: a text that several people type in, or a counter. */
+  /** Overrides the default container type, for example to use a collaborative text or a counter. */
   readonly 'x-joinery'?: TypedField
   readonly [keyword: string]: unknown
 }

@@ -1,6 +1,6 @@
 /**
- * Records, maps and lists that take every value which their JSON Schema allows. What their types have no place
- * for, such as a member beside `properties` or `null` instead of an object, is stored as a plain value.
+ * Records, maps and lists that accept every value that their JSON Schema allows. Values that do not fit the container
+ * type, such as additional properties or `null` instead of an object, are stored as plain values.
  */
 
 import { isSameJson } from '../codec/difference.ts'
@@ -20,7 +20,7 @@ import type { JsonSchema } from './keywords.ts'
 
 const PLAIN: Spec = lww()
 
-/** The JSON Schema type of what each type stores. Registers store any. */
+/** Returns the JSON Schema `type` that a spec stores, or undefined for a register, which stores any type. */
 function typeOf({ tag }: Spec): string | undefined {
   if (tag === tags.lww) return undefined
   if (tag === tags.struct || tag === tags.ormap) return 'object'
@@ -28,7 +28,7 @@ function typeOf({ tag }: Spec): string | undefined {
   return tag === tags.text ? 'string' : tag <= tags.bcounter ? 'number' : 'array'
 }
 
-/** Whether a schema allows a value that its type cannot store. @param schema undefined if anything is allowed. */
+/** Whether `schema` allows a value that `spec` cannot store. An undefined schema allows everything. */
 function isOtherKind(value: JsonValue, spec: Spec, schema: JsonSchema | undefined): boolean {
   const kind = value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value
   if (kind === (typeOf(spec) ?? kind)) return false
@@ -49,7 +49,7 @@ export function openRecord(
     const field = fieldOf(name)
     return field === undefined ? !isClosed : isOtherKind(value, field, schemaOf(name))
   }
-  // Readers without a schema show the type with the larger number, so such a null would hide later edits.
+  // Readers without a schema show the field with the larger type tag, so storing this null would hide later edits.
   const isLeftOut = (value: JsonValue, name: string): boolean =>
     value === null && (fieldOf(name) ?? PLAIN).tag < tags.lww
   return writing(record, {
@@ -63,7 +63,7 @@ export function openRecord(
     rewrite(container, present, values) {
       const { plain, typed } = split(values, isPlain)
       for (const { name, tag, container: field } of (container as Struct)[$.parts]()) {
-        // In a list element a null cannot be removed. The typed field hides it.
+        // A null inside a list element cannot be removed, but the typed field hides it.
         if (tag === tags.lww && !field[$.place].removable) continue
         const value = memberOf(values as Members, name)
         const isUnchanged = value !== undefined && isSameJson(memberOf(present as Members, name), value)
@@ -86,7 +86,7 @@ export function openMap(inner: Spec, schema: JsonSchema | undefined): Spec {
         if (isOtherKind(value, inner, schema)) (container as OrMap).setLww(key, value)
         else {
           const made = (container as OrMap).open(key, bare(inner))
-          // So that the key is there even if the value has no content.
+          // Ensures that the key exists even if the value is empty.
           made[$.touch]()
           fill(made, inner, value, key)
         }
@@ -133,7 +133,7 @@ const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made
 
 const writing = (spec: Spec, writers: Pick<FillingSpec<unknown>, 'fill' | 'rewrite'>): Spec => ({ ...spec, ...writers })
 
-/** The same record, which makes a document know the type of plain values even if no field has it. */
+/** Adds the register type to a record's spec, so that plain values can be decoded even if no field uses it. */
 export function withPlainValues(record: Spec): Spec {
   const { inner = [] } = record
   return inner.some(({ tag }) => tag === tags.lww) ? record : { ...record, inner: [...inner, PLAIN] }

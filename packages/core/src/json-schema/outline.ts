@@ -1,7 +1,7 @@
 /**
- * What a JSON Schema says about how a value is built, with its references followed. Types cannot contain themselves,
- * so a reference that can lead back to where it stands is marked as recursive. That does not depend on the order of
- * properties, so adding one does not change how others are stored.
+ * The structure of a JSON Schema, with its references resolved. Container types cannot be recursive, so every reference
+ * on a cycle is marked as recursive. This is independent of property order, so adding a property does not change how
+ * the others are stored.
  */
 import type { JsonSchema } from './keywords.ts'
 import type { References } from './references.ts'
@@ -9,19 +9,19 @@ import type { References } from './references.ts'
 /** A schema directly inside another. */
 export interface Part {
   readonly outline: Outline
-  /** Whether a reference leads to it. */
+  /** Whether the part is reached through a `$ref`. */
   readonly isReferenced: boolean
-  /** Whether it is only one of several definitions of a property. */
+  /** Whether the property has several different definitions. */
   readonly isOneOfSeveral?: boolean
 }
 
 export interface Outline {
-  /** At the end of its references. */
+  /** The schema, after following `$ref`. */
   readonly schema: JsonSchema
   readonly path: string
   /** The schemas whose `properties` and `required` apply to a record. */
   readonly sources: readonly JsonSchema[]
-  /** Of a record. */
+  /** The fields, if this is a record. */
   readonly fields: Map<string, Part> | undefined
   /** The values of a map, or the items of an array. */
   inner: Part | undefined
@@ -41,7 +41,7 @@ export class Outlines {
     this.#references = references
   }
 
-  /** The root is a record even if only the schemas that it combines have properties. */
+  /** Returns the root outline. It is always a record, even if its properties come only from `allOf` and the like. */
   root(schema: JsonSchema): Outline {
     return this.#of(schema, true)
   }
@@ -78,7 +78,7 @@ export class Outlines {
     return outline
   }
 
-  /** A schema and those that its `$ref` leads to, one after the other. */
+  /** Returns a schema, followed by the chain of its `$ref` targets. */
   #chain(given: JsonSchema): JsonSchema[] {
     const chain = [given]
     for (let at = given; typeof at.$ref === 'string'; chain.push(at)) {
@@ -88,7 +88,7 @@ export class Outlines {
     return chain
   }
 
-  /** A schema and those that it combines, its target first. */
+  /** Returns a schema and all that it combines (`allOf`, `anyOf` and so on), starting with its `$ref` target. */
   #combined(schema: JsonSchema): JsonSchema[] {
     const all = new Set(this.#chain(schema).reverse())
     for (const { allOf, anyOf, oneOf, then, else: otherwise } of all) {
@@ -99,11 +99,11 @@ export class Outlines {
     return [...all]
   }
 
-  /** A record's own definition of a property decides its type. */
+  /** Collects the properties of all sources. The record's own definition of a property takes precedence. */
   #addFields(fields: Map<string, Part>, own: JsonSchema, sources: readonly JsonSchema[], isRoot: boolean): void {
     for (const source of sources) {
       for (const [name, field] of Object.entries(source.properties ?? {})) {
-        // Only a record's own property replaces the `id` that its handle has anyway.
+        // Only a property declared by the record itself may override the built-in `id` of its handle.
         const hidesId = name === 'id' && source !== sources[0] && !isRoot
         const known = fields.get(name)
         if (hidesId || (known !== undefined && Object.hasOwn(sources[0]?.properties ?? {}, name))) continue

@@ -1,4 +1,4 @@
-/** Finds what a `$ref` refers to within one JSON Schema: by JSON Pointer, `$anchor` or `$id`. */
+/** Resolves `$ref` within one JSON Schema, by JSON Pointer, `$anchor` or `$id`. */
 import { refuse } from '../errors.ts'
 import type { JsonSchema } from './keywords.ts'
 
@@ -38,8 +38,8 @@ export class References {
   }
 
   /**
-   * The schema that the `$ref` of a schema refers to; undefined if that is in another file.
-   * Throws `CORE_SCHEMA_INVALID` for a reference into this file that leads nowhere.
+   * Resolves a schema's `$ref`. Returns undefined if the target is in another file, and throws `CORE_SCHEMA_INVALID` if
+   * a local target does not exist.
    */
   targetOf(schema: JsonSchema): JsonSchema | boolean | undefined {
     const [uri = '', fragment = ''] = `${schema.$ref}`.split('#')
@@ -76,7 +76,7 @@ function percentDecoded(name: string): string {
   try {
     return decodeURIComponent(name)
   } catch {
-    // A percent sign that begins no escape stands for itself.
+    // A percent sign that does not start a valid escape is taken literally.
     return name
   }
 }

@@ -6,11 +6,11 @@ import type { JsonSchema } from './keywords.ts'
 
 interface Source {
   readonly schema: JsonSchema
-  /** By schema inside it, the properties that documents leave out while they are empty. */
+  /** For each subschema, the properties that documents omit while they are empty. */
   readonly optional: ReadonlyMap<JsonSchema, ReadonlySet<string>>
 }
 
-/** What types were made from, so that nothing of it is lost on the way back. */
+/** The JSON Schema that each spec was created from, so that converting back is lossless. */
 export const sources: WeakMap<Spec, Source> = new WeakMap()
 
 export function schemaOf(spec: Spec): JsonSchema {
@@ -18,7 +18,7 @@ export function schemaOf(spec: Spec): JsonSchema {
   return source === undefined ? describe(spec) : (loosened(source.schema, source, new Map()) as JsonSchema)
 }
 
-/** A copy of a part of a schema that does not require what documents leave out. */
+/** Deep-copies part of a schema, removing from `required` the properties that documents may omit. */
 function loosened(value: unknown, source: Source, copies: Map<object, object>): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map((item) => loosened(item, source, copies))
@@ -53,7 +53,7 @@ function describe({ tag, fields, inner = [], ...spec }: Spec): JsonSchema {
     return { ...objectWith(fields ?? {}), ...('required' in spec && { required: spec.required as string[] }) }
   if (tag === tags.tree) return treeOf(first as Spec)
   if (tag === tags.rga) return { type: 'array', ...(first && { items: schemaOf(first) }) }
-  // `json()` is stored as a map, and fills itself.
+  // A map spec with its own `fill` method is a `json()` field.
   if ('fill' in spec) return { type: 'object' }
   return { type: 'object', additionalProperties: first === undefined ? {} : schemaOf(first) }
 }
@@ -63,7 +63,7 @@ function objectWith(fields: types.FieldSpecs): JsonSchema {
   return { type: 'object', properties: Object.fromEntries(properties) as Record<string, JsonSchema> }
 }
 
-/** A tree in a tree would need the same names, so each has its own place for its nodes. */
+/** Describes the nodes inline, because shared definitions would have colliding names in nested trees. */
 function treeOf(node: Spec): JsonSchema {
   const { properties } = objectWith(node.fields ?? {})
   const members = { id: { type: 'string' }, ...properties, children: { type: 'array', items: { type: 'object' } } }

@@ -1,4 +1,4 @@
-/** Local edits of the keys of a map, and their undo. A key may have values of several types, of which one shows. */
+/** Local edits to map keys, and their undo. A key may hold values of several types, only one of which is visible. */
 
 import type { JsonValue } from '../codec/json.ts'
 import { type Container, type Inverse, isOwn, noteInverse, unrecorded } from '../kernel/container.ts'
@@ -23,14 +23,14 @@ import * as tags from '../types/tag-numbers.ts'
 import { beforeOwnEdit, isEditedByOthers, noteLastEditor } from './last-editor.ts'
 import { restorationId, type Version, versionOf } from './restorations.ts'
 
-/** A key, a copy of the value that shows, copies of its values of other types, and the version of a container. */
+/** A key, a copy of its visible value, copies of its values of other types, and the container's version. */
 type CopiedKey = readonly [key: string, ...shown: ContainerCopy, ...rest: (ContainerCopy | Version)[]]
 
 const winnerOf = (register: JsonValue): JsonValue | undefined => withTime(register as CopiedWrites).values[0]
 
 /**
- * The copied fields to restore in a record that others have created anew. If they have filled several, they have
- * replaced the record, and their fields stay as they are. A single one is an edit, such as a vote, and merges.
+ * Selects the saved fields to restore into a record that others have recreated. If they wrote several fields, that
+ * counts as a replacement and those fields are skipped. A single field, such as a vote, is an edit and is merged.
  */
 function fieldsToRestore(record: Container, fields: [name: string][]): JsonValue {
   const unwritten = fields.filter(([name]) => {
@@ -51,7 +51,7 @@ export abstract class KeyedEdits extends KeyedValues {
     }
     const slot = this.slots.get(child[$.place].step as string, child[$.tag]) as Slot
     const { site } = this[$.place]
-    // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
+    // Writes in one change share a timestamp, so mark the key present only once. Standalone values do so each time.
     const refreshed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
     const was = this[$.heard](slot.key)
     this.observer?.changed(slot.key, this[$.hidesRests] || slot.state.dot === 0)
@@ -68,18 +68,18 @@ export abstract class KeyedEdits extends KeyedValues {
     this[$.tell](slot.key, was, false)
   }
 
-  /** Whether a value has no content, and another user made its key present: that is all that they wrote. */
+  /** Whether a value is an empty container whose key another user created. */
   #isOthersEmpty(slot: Slot | undefined): boolean {
     return slot?.child !== undefined && !isOwn(this, slot.state.dot) && slot.child.isBottom()
   }
 
-  /** Removes one value, for undo. Values of other types under the key stay. @internal */
+  /** Removes one value, for undo. Values of other types under the same key are kept. @internal */
   [$.removeChild](child: Container): void {
     this[$.touch]()
     this[$.removeKey](child[$.place].step as string, child[$.tag])
   }
 
-  /** @param tag of the type to remove; without it all types are. @internal */
+  /** @param tag the type to remove. By default, values of all types are removed. @internal */
   protected [$.removeKey](key: string, tag?: number): void {
     const present = this[$.place].site.inverses === undefined ? [] : this[$.presences].of(key)
     const removed = present.filter((each) => each.tag === (tag ?? each.tag))
@@ -107,7 +107,7 @@ export abstract class KeyedEdits extends KeyedValues {
       slot.isNew = false
       slot.state.remove(site)
       slot.child?.[$.reset]()
-      // The next mutation below must make the key present again.
+      // The next edit inside this value must mark the key as present again.
       if (slot.child !== undefined) slot.child[$.place].stamp = 0
       this.slots.enqueue(slot)
       this.observer?.changed(key, true)
@@ -137,7 +137,7 @@ export abstract class KeyedEdits extends KeyedValues {
     const [shown, ...hidden] = types.map(({ tag }) => this.#copyOf(key, tag)) as [ContainerCopy, ...ContainerCopy[]]
     const slot = this.slots.get(key, shown[0])
     if (slot?.child !== undefined) return [key, ...shown, ...hidden, versionOf(site, slot.state)]
-    // An earlier restoration of an equal value does not concern this removal.
+    // Forget any earlier restoration of an equal value, so that this removal can be undone.
     if (site.joint?.restored.size) site.joint.restored.delete(restorationId(this, key, winnerOf(shown[1])))
     return [key, ...shown, ...hidden]
   }
@@ -147,7 +147,7 @@ export abstract class KeyedEdits extends KeyedValues {
     for (const key of copied as unknown as CopiedKey[]) this.#restore(key)
   }
 
-  /** Does nothing if others have restored the same value, or written one of another type. */
+  /** Restores a removed key, unless others have already restored it or written a value of another type. */
   #restore([key, tag, copied, shared, ...rest]: CopiedKey): void {
     const { site } = this[$.place]
     const hidden = rest.filter((each) => Array.isArray(each))
@@ -159,7 +159,7 @@ export abstract class KeyedEdits extends KeyedValues {
     const values: ContainerCopy[] = [[tag, copied, shared], ...hidden]
     for (const value of values.toReversed()) this[$.pasteKey](key, value)
     if (version !== undefined) {
-      // Among values of several types the time decides which one shows.
+      // If the key has values of several types, the timestamp determines which one is visible.
       const isAlone = this[$.presences].of(key).length === 1
       const timeMicros = isAlone ? repeatedTime(version.time, site.time()) : site.time()
       this.slots.get(key, tag)?.state.set(site, null, { timeMicros, replica: version.by }, 'unseen')
@@ -179,14 +179,14 @@ export abstract class KeyedEdits extends KeyedValues {
     if (shared) markSharedEdit(again)
   }
 
-  /** Records which of several types under a key shows, before a write changes that. @internal */
+  /** Records for undo which of a key's types is visible, before a write changes that. @internal */
   protected [$.noteOrder](key: string): void {
     if (this[$.place].site.inverses === undefined || this.slots.isEmpty) return
     const order = this[$.presences].of(key).map(({ tag }) => tag)
     if (order.length > 1) noteInverse(this, 'order', key, order)
   }
 
-  /** Gives the values under a key later times where needed, so that the first of these types shows. */
+  /** Raises the timestamps of a key's values where needed, so that the first type in `order` is visible. */
   #reorder(key: string, order: readonly number[]): void {
     const { site } = this[$.place]
     const present = this[$.presences].of(key)
@@ -201,7 +201,7 @@ export abstract class KeyedEdits extends KeyedValues {
     }
   }
 
-  /** Writes the presence of a value, or the values of a register, again at a later time. */
+  /** Rewrites a container's presence marker, or a register's values, with a later timestamp. */
   #renew(key: string, tag: number, timeMicros: number): void {
     const { site } = this[$.place]
     const slot = this.slots.get(key, tag)
@@ -234,10 +234,10 @@ export abstract class KeyedEdits extends KeyedValues {
     if (container === undefined) return []
     if (this.observer?.keeps?.(key)) return [key]
     if (!this.#isKept(container)) return []
-    // If two users have made the value concurrently, each can undo their own part.
+    // If two users created the value concurrently, each can undo their own part.
     const slot = this.slots.get(key, container[$.tag])
     const isConcurrent = new Set(slot?.state.live().map((write) => isOwn(this, write.dot))).size > 1
-    // Concurrent edits leave such writes, too, and a record must not lose its other fields to them.
+    // Concurrent edits look like a concurrent creation, and must not cause a record to lose its other fields.
     return isConcurrent && (slot?.isNew || (tag !== tags.struct && tag !== tags.ormap)) ? [] : [key]
   }
 
@@ -254,7 +254,7 @@ export abstract class KeyedEdits extends KeyedValues {
     return inverse
   }
 
-  /** Undoes making a value under a key, unless others have edited it. */
+  /** Undoes the creation of a key's value, unless others have edited it. */
   #disappear(key: string, tag: number): void {
     const container = this[$.findTyped](key, tag)
     if (container === undefined || this.#isKept(container)) return

@@ -1,4 +1,4 @@
-/** Every edit in the value of a key, or in a node, replaces the writes that make it present, so those tell its author. */
+/** Identifies the last editor of a map value or tree node from its presence writes, which every edit replaces. */
 import { dotActor } from '../causality/dot.ts'
 import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { Container } from '../kernel/container.ts'
@@ -14,18 +14,18 @@ import {
 import { SELF } from '../kernel/site.ts'
 import type { Slot } from '../types/slots.ts'
 
-/** Tells undo if another user has made the last edit. */
+/** Records for undo if the last edit came from another user. */
 export function noteLastEditor(slot: Slot | undefined): void {
   if (slot?.child === undefined || slot.state.dot === 0) return
   const { selves } = slot.child[$.place].site
   if (isSelfIn(slot.child, dotActor(slot.state.dot))) return
-  // A write of this user beside those of others is from a concurrent creation, or from before a graph's pin.
+  // If this user also has a live write, the others come from a concurrent creation or a graph pin, not an edit.
   if (!slot.state.rest?.some(({ dot }) => selves.has(dotActor(dot)))) noteOthersEdit(slot.child)
 }
 
 /**
- * Whether undo must keep the value of a key because others have edited it. Redo does not count a migration among them,
- * unless another user has edited the value last: the migration may have converted that edit.
+ * Whether undo must keep a key's value because others have edited it. Redo ignores edits by migrations, unless another
+ * user edited the value last, because the migration may have converted that edit.
  */
 export function isEditedByOthers(value: Container, slot: Slot | undefined): boolean {
   const { actors, joint, selves } = value[$.place].site
@@ -33,13 +33,13 @@ export function isEditedByOthers(value: Container, slot: Slot | undefined): bool
   return isShared(value, (actor) => isOwnRedo && isMigrationActor(actors.id(actor))) || isKeptByUndo(value)
 }
 
-/** To be called before a local edit hides who made the last one. */
+/** Records the previous editor. Must be called before a local edit overwrites that information. */
 export function beforeOwnEdit(slot: Slot): void {
   const isCounted = slot.child !== undefined && settleOthersEdit(slot.child)
   if (!isCounted) noteLastEditor(slot)
 }
 
-/** To be called before a change is applied to a value that this actor may have edited last. */
+/** Must be called before applying a remote change to a value that the local actor may have edited last. */
 export function beforeArrival({ child, state }: Slot, author: number | undefined): void {
   if (child === undefined || author === undefined || state.dot === 0) return
   const { joint, selves } = child[$.place].site

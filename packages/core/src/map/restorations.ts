@@ -1,6 +1,6 @@
 /**
- * Lets undo recognise a removed value that another user has restored already. The write that makes a restored container
- * present names the removed version in its timestamp. A register has no such write, and is recognised by its value.
+ * Lets undo detect that another user has already restored a removed value. A restored container records the removed
+ * version in the timestamp of its presence write. A register has no presence write, so it is matched by value.
  */
 import { type ActorId, replicaOf } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
@@ -15,28 +15,28 @@ import type { Site } from '../kernel/site.ts'
 import { RESTORED, type Write } from '../kernel/writes.ts'
 import { shortName } from '../types/new-ids.ts'
 
-/** The timestamp with which undo makes a container present again. */
+/** The timestamp of the presence write with which undo restores a container. */
 export type Version = { readonly by: string; readonly time: number }
 
 const hash = (value: unknown): string => shortName(JSON.stringify(value) as ActorId)
 
 /**
- * Every edit replaces the writes that make a container present, so their dots identify its content. The time and the
- * start of the author's name keep its rank, which decides between the edges of a cycle.
+ * Identifies a container's content by the dots of its presence writes, which every edit replaces. The time and a prefix
+ * of the author's name preserve its write order, which determines the edge to hide in a graph cycle.
  */
 export function versionOf(site: Site, presence: RegisterState): Version {
   const author = /^\S{0,12}/u.exec(presence.by ?? replicaOf(site.actors.id(dotActor(presence.dot))))
-  // Others know a pending dot only with the content at the end of its change.
+  // Flag pending dots: other replicas associate them with the content at the end of the change.
   const dots = presence.live().map(({ dot }) => [formatElementId(site, dot), isPending(site, dot)])
   return { by: `${author} ${hash(dots)}`, time: presence.time }
 }
 
-/** @param content the name of a container's version, or the value of a register. */
+/** @param content the container's version id, or the register's value. */
 export function restorationId(map: Container, key: string, content: JsonValue | undefined): string {
   return hash([addressOf(map), key, content])
 }
 
-/** Records a received write if another user's undo has made it, and returns whether it has. */
+/** Records an incoming write if it comes from another user's undo. Returns whether it does. */
 export function noteRestoration(map: Container, key: string, { dot, by, value }: Write, isPresence = false): boolean {
   if ((isPresence ? by === undefined : by !== RESTORED) || isOwn(map, dot)) return false
   map[$.place].site.joint?.restored.add(restorationId(map, key, isPresence ? by : value))

@@ -1,6 +1,6 @@
 /**
- * Writes plain data into a container that has content, as the difference to that. What stays the same is not written,
- * so it neither doubles nor overwrites what others write at the same time. `fill` does the same for new containers.
+ * Updates an existing container to match plain data by writing only the difference, so that unchanged parts neither
+ * duplicate nor overwrite concurrent edits. `fill` is the equivalent for new containers.
  */
 
 import { isSameJson } from '../codec/difference.ts'
@@ -38,10 +38,10 @@ type NodeValue = Members & { readonly id?: string; readonly children?: readonly 
 export const memberOf = (members: Members, name: string): JsonValue | undefined =>
   Object.hasOwn(members, name) ? members[name] : undefined
 
-/** The fields of a record; undefined for other types, also for those that are stored as one. */
+/** Returns a record's fields, or undefined for other types, including those that are stored as structs. */
 const fieldsOf = (spec: Spec): Spec['fields'] => ('fill' in spec && !('rewrite' in spec) ? undefined : spec.fields)
 
-/** Spreading a record copies none of its fields, but it does copy the symbol that marks it. */
+/** Rejects record handles and their spreads. `{ ...record }` copies no fields, only the marker symbol. */
 export function refuseSpreadRecords(spec: Spec | undefined, value: unknown): void {
   if (!spec?.inner?.length || typeof value !== 'object' || value === null) return
   if ($.self in value) refuse('CORE_VALUE_INVALID', 'expected plain data, got a record: use record.toJSON()')
@@ -51,7 +51,7 @@ export function refuseSpreadRecords(spec: Spec | undefined, value: unknown): voi
   }
 }
 
-/** A record without the fields that stay the same, which need no check and may be unknown to the schema. */
+/** Strips a record's unchanged fields, which need no validation and may be unknown to the schema. */
 export function changedPart(spec: Spec | undefined, present: JsonValue | undefined, value: JsonValue): JsonValue {
   const fields = spec && fieldsOf(spec)
   if (fields === undefined || !isObject(present) || !isObject(value)) return value
@@ -63,14 +63,14 @@ export function changedPart(spec: Spec | undefined, present: JsonValue | undefin
 }
 
 /**
- * @param present the plain data of the container; undefined for an empty field.
- * @param value was checked against the type.
+ * @param present the container's current plain data; undefined for an empty field.
+ * @param value the new data, already validated against the type.
  */
 export function rewrite(container: Container, spec: Spec, present: JsonValue | undefined, value: JsonValue): void {
   if (isSameJson(present, value)) return
   const { tag, inner: [inner] = [], rewrite: rewriteOwn } = spec as FillingSpec<unknown>
   const to = container as Target
-  // Makes a container that was received know the type of what it holds.
+  // Binds the element type, which a container created by a remote change does not have yet.
   spec.handle(container)
   if (tag === tags.lww || typeof value === 'boolean') to.set(value)
   else if (present !== undefined && rewriteOwn) rewriteOwn(to, present, value)
@@ -85,7 +85,7 @@ export function rewrite(container: Container, spec: Spec, present: JsonValue | u
   else rewriteSet(to, present as JsonArray, value as JsonArray)
 }
 
-/** A register that shows concurrent writes. Under a key it is removed with that, which undo can restore. */
+/** Rewrites a multi-value register. In a map it is cleared by removing it from its key, which undo can revert. */
 function rewriteValues(to: Target, spec: Spec, values: JsonArray): void {
   if (values.length === 1) {
     to.set(values[0] as JsonValue)
@@ -103,7 +103,7 @@ function recount(to: Target, tag: number, present: number, value: number): void 
   count(to, tag, beginsAnew ? value : value - present)
 }
 
-/** Fields that the schema does not have stay. */
+/** Rewrites a record's fields. Fields that are not in the schema are left unchanged. */
 function rewriteFields(to: Target, { fields = {} }: Spec, present: Members, values: Members): void {
   for (const [name, spec] of Object.entries(fields)) {
     const [former, value] = [memberOf(present, name), memberOf(values, name)]
@@ -129,12 +129,12 @@ function rewriteSet(to: Target, present: JsonArray, values: JsonArray): void {
   for (const elem of values) if (!had.has(keyOf(elem))) to.add(elem)
 }
 
-/** @param typeFor returns undefined for a value that is stored plain. */
+/** @param typeFor returns the container type for a value, or undefined to store it as a plain value. */
 export function rewriteList(list: List, typeFor: (value: JsonValue) => Spec | undefined, values: JsonArray): void {
   const assign = (index: number, value: JsonValue): void => {
     const type = typeFor(value)
     const content = type === undefined ? ([normalizeJson(value)] as const) : ([type.tag, null, false] as const)
-    // Only documents know copies.
+    // `assignElement` requires a document, so a standalone list inserts and deletes instead.
     if (list[$.place].site.standalone) {
       list[$.pasteContent]([content], list[$.slotOf](list[$.dotAt](index)))
       list.delete(index)
@@ -150,7 +150,7 @@ export function rewriteList(list: List, typeFor: (value: JsonValue) => Spec | un
   writeElements(list, values, { mayChange: () => true, edit, assign, insert: list.insertAll.bind(list) })
 }
 
-/** Whether a value lacks something that cannot be removed from an element of a list, where not all types can be reset. */
+/** Whether writing `value` would require a reset, which is not always possible inside a list element. */
 function needsReset(spec: Spec, present: JsonValue | undefined, value: JsonValue | undefined): boolean {
   if (present === undefined) return false
   if (value === undefined) return true
@@ -166,13 +166,13 @@ function needsReset(spec: Spec, present: JsonValue | undefined, value: JsonValue
 }
 
 /**
- * Nodes are recognised by their ids.
- * @param rewriteRecord is `rewrite`. A bundle with trees but without maps does not hold that.
+ * Rewrites a tree, matching nodes by id.
+ * @param rewriteRecord the `rewrite` function, passed in so that bundles with trees but no maps can omit it.
  */
 export function rewriteNodes(tree: Nodes, type: Spec, top: readonly NodeValue[], rewriteRecord: Rewrite): void {
   pinPlaces(tree)
   const unlisted = new Set(Array.from(tree, ({ id }) => id))
-  // Parents get their places first, so that no move closes a circle.
+  // Place parents before their children, so that no move creates a cycle.
   const families: [parent: string | undefined, children: readonly NodeValue[]][] = [[undefined, top]]
   for (const [parent, nodes] of families) {
     const staying = inPlace(tree.children(parent), nodes)

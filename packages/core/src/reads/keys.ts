@@ -1,20 +1,20 @@
 /**
- * Names for the parts of a document that selectors read and patches change. Unlike a path, a key names an element of a
- * list or a node of a tree by its id. If two parts happen to have one key, a selector only runs more often.
+ * Dependency keys for the parts of a document that selectors read and patches change. Unlike a path, a key identifies
+ * list elements and tree nodes by id. A key collision only makes a selector run more often.
  */
 import type { Container } from '../kernel/container.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
 import type { ReadTools } from './read-tools.ts'
 import type { StoredRecord } from './root-fields.ts'
 
-/** Suffix of a key: anything in the part. */
+/** Key suffix that matches any change inside a part. */
 export const CONTENT = ''
-/** Suffix of a key: the part itself is set or removed, or its elements are inserted, deleted or moved. */
+/** Key suffix that matches setting or removing a part, or inserting, deleting or moving its elements. */
 export const SHAPE = '/'
-/** Suffix of a key: which members a collection has, and the content of those that are not records. */
+/** Key suffix that matches changes to a collection's membership, or to members that are not records. */
 export const MEMBERS = '//'
 
-/** A container, or a member of it that has no container. */
+/** A container, or a plain value inside one. */
 export type Part = readonly [container: Container, step?: string | number | undefined]
 
 export class Keys {
@@ -24,14 +24,14 @@ export class Keys {
     this.#tools = tools
   }
 
-  /** The key of a part, followed by those of the parts around it. */
+  /** Returns the key of a part, followed by the keys of its ancestors. */
   of(...[container, step]: Part): string[] {
     const { parent, step: own } = this.#tools.placeOf(container)
     const keys = parent === undefined ? [''] : this.of(parent, own)
     return step === undefined ? keys : [`${keys[0]}/${step}`, ...keys]
   }
 
-  /** The part at a path, or the first one on the way that does not exist. */
+  /** Returns the part at a path, or the first missing part along the path. */
   partAt(root: object, path: Path, next?: string | number): Part {
     const { findContainer, placeOf, recordOf, tagOf, tags } = this.#tools
     const [struct, spec] = recordOf(root) as StoredRecord
@@ -42,8 +42,8 @@ export class Keys {
   }
 
   /**
-   * The keys of what patches have changed. A later patch may have shifted an index, but then it has changed the shape
-   * of the collection, which concerns everybody who has read something in it.
+   * Returns the keys that patches invalidate. A later patch may have shifted an index, but it then also invalidates the
+   * collection's shape, on which every selector that read inside the collection depends.
    */
   changed(root: object, patches: readonly Patch[]): Set<string> {
     // The root changes even without patches, as when a deleted node is purged.
@@ -58,7 +58,7 @@ export class Keys {
     return changed
   }
 
-  /** A collection of records may have elements of other types, which do not report what is read of them. */
+  /** Invalidates collections whose changed element is not a record, because only records report reads. */
   #addMisfits(container: Container, changed: Set<string>): void {
     const { placeOf, tagOf, tags } = this.#tools
     const { parent } = placeOf(container)

@@ -1,6 +1,6 @@
 /**
- * Notes which records and fields a selector reads. Records report that themselves. Lists, trees and maps are handed out
- * as views, which tell reading one element or the order from reading everything.
+ * Tracks which records and fields a selector reads. Records report their own reads. Lists, trees and maps are wrapped
+ * in proxies that distinguish reading one element or the order from reading everything.
  */
 
 import type { Container } from '../kernel/container.ts'
@@ -10,13 +10,13 @@ import { CONTENT, Keys, MEMBERS, type Part, SHAPE } from './keys.ts'
 import type { ReadTools } from './read-tools.ts'
 import type { ReadTracker } from './root-fields.ts'
 
-/** With more keys, a selector reads much of the document: noting whole root fields is then cheaper. */
+/** Above this many keys, it is cheaper to track whole root fields. */
 const KEYS_MAX = 128
 /** Members of collections that read one element. */
 const ONE = /^(get|byId|has)$/
 /** Members that return ids or positions, and read nothing inside a record. */
 const ORDER = /^(length|size|keys|idAt|indexOf)$/
-/** Members that hand out elements, and read nothing inside a record. */
+/** Members that return elements, and read nothing inside a record. */
 const ELEMENTS = /^(values|entries|at|slice|map|filter|find|findIndex|forEach|some|every|children|parent|pathTo)$/
 
 export function byRecord(tools: ReadTools): ReadTracker {
@@ -43,9 +43,9 @@ class Reads {
   readonly #keys: Set<string>
   readonly #views = new Map<Container, object>()
   readonly #collections = new Map<unknown, Container>()
-  /** What the selector has got hold of, and may have put where its result cannot be searched. */
+  /** Containers that the selector obtained, and may have captured in a result that cannot be inspected. */
   readonly #held = new Set<Container>()
-  /** Collections of which it has used more than single elements. */
+  /** Collections that the selector used for more than looking up single elements. */
   readonly #listed = new Set<Container>()
 
   constructor(tools: ReadTools, names: Keys, keys: Set<string>) {
@@ -54,7 +54,7 @@ class Reads {
     this.#keys = keys
   }
 
-  /** The selector depends on an aspect of a part, and so on the shape of everything around it. */
+  /** Records a dependency on one aspect of a part, and on the shape of all its ancestors. */
   note(aspect: string, ...[container, step]: Part): void {
     if (this.#keys.size > KEYS_MAX) {
       this.#keys.add(this.#tools.rootKeyOf(container))
@@ -65,7 +65,7 @@ class Reads {
     for (const key of way) this.#keys.add(key + SHAPE)
   }
 
-  /** A part also shows and hides with the required fields of the records around it. */
+  /** Records a dependency on a part, and on enclosing records whose required fields can hide it. */
   notePath(...[container, step]: Part): void {
     this.note(CONTENT, container, step)
     for (let at: Container | undefined = container; at !== undefined; at = this.#tools.placeOf(at).parent) {
@@ -74,7 +74,7 @@ class Reads {
     }
   }
 
-  /** What the selector gets for the handle of a container. */
+  /** Records a read and returns the handle for the selector, wrapped in a proxy if it is a collection. */
   handOut(handle: unknown, container: Container, spec: Spec | undefined): unknown {
     const { recordOf, tagOf, tags } = this.#tools
     const isCollection = handle === container && [tags.rga, tags.tree, tags.ormap].includes(tagOf(container))
@@ -119,7 +119,7 @@ class Reads {
     return result
   }
 
-  /** Notes the live parts in a result, and replaces views with their collections. */
+  /** Records dependencies on the live handles in a result, and replaces proxies with their collections. */
   unwrap(value: unknown): unknown {
     if (Object(value) !== value) return value
     const collection = this.#collections.get(value)
@@ -145,7 +145,7 @@ class Reads {
   }
 }
 
-/** Whether a value is a live field. Reading it has been noted already. */
+/** Whether a value is a live field handle, whose read has already been recorded. */
 function isHandle(value: unknown): boolean {
   return Object(value)[Symbol.toStringTag] === 'Joinery'
 }

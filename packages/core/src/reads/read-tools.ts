@@ -1,6 +1,6 @@
 /**
- * What `narrow.ts` needs of the rest of core. Pages load that module on demand, and it is passed this instead of
- * importing it: a bundler would move the shared modules into a chunk of their own, which weighs as much as it saves.
+ * The dependencies of `narrow.ts`, which is loaded on demand. They are injected because imports would make bundlers
+ * move the shared modules into a separate chunk, whose overhead cancels the savings.
  */
 import { findContainer } from '../document/find.ts'
 import { childOf, placeOf, tagOf } from '../engine-access.ts'

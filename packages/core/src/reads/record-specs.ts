@@ -1,4 +1,4 @@
 import type { Spec } from '../kernel/spec.ts'
 
-/** What `struct` has returned. Other types are stored as structs, too, but have handles of their own. */
+/** The specs created by `struct`, as opposed to other types that are stored as structs but have their own handles. */
 export const recordSpecs: WeakSet<Spec> = new WeakSet()

@@ -1,4 +1,4 @@
-/** Notes which root fields a selector reads. `narrow.ts` tells records apart, with keys that go together with these. */
+/** Tracks which root fields a selector reads. `narrow.ts` tracks individual records, with compatible keys. */
 import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import type { Patch, Path } from '../kernel/patch.ts'
@@ -7,29 +7,29 @@ import type { Struct } from '../types/struct.ts'
 
 export interface ReadTracker {
   /**
-   * Returns the result of a selector. A path reads what is there, and has no result.
-   * @param keys receives what the selector reads, also if it throws.
+   * Runs a selector and returns its result. For a path, only records the dependency and returns nothing.
+   * @param keys receives the keys that the selector reads, even if it throws.
    */
   read<R extends object, T>(root: R, selector: Path | ((root: R) => T), keys: Set<string>): T
-  /** The keys of what patches have changed. */
+  /** Returns the keys that patches invalidate. */
   changed(root: object, patches: readonly Patch[]): Iterable<string>
 }
 
-/** A record calls it when all of it is read, or one field: then it returns the result, if any, in place of the handle. */
+/** Called when a whole record or one field is read. For a field, a returned value replaces the handle. */
 export type OnRead = (record: Container, field?: Container, handle?: unknown, spec?: Spec) => unknown
 
 /** The container behind the handle of a record, and its type. */
 export type StoredRecord = readonly [struct: Struct, spec: Spec]
 
-/** Undefined for anything but the handle of a record or of the root. */
+/** Returns the container and spec behind a record or root handle, or undefined for other values. */
 export function recordOf(value: unknown): StoredRecord | undefined {
   return $.self in Object(value) ? (value as { readonly [$.parts]: StoredRecord })[$.parts] : undefined
 }
 
-/** The key of anything in the document. */
+/** The key that matches every change to the document. */
 const ANYTHING = ''
 
-/** Runs a selector while records report what is read of them. */
+/** Runs a selector, calling `onRead` for each read of a record. */
 export function observe<T>(root: object, run: () => T, keys: Set<string>, onRead: OnRead): T {
   const [top] = recordOf(root) as StoredRecord
   const { site } = top[$.place]
@@ -43,7 +43,7 @@ export function observe<T>(root: object, run: () => T, keys: Set<string>, onRead
     return run()
   } finally {
     site.onRead = outer
-    // It may read a field that it got elsewhere, so any change may matter.
+    // The selector never used the root, so it may have read an untracked handle. Rerun it on every change.
     if (!isRootRead) keys.add(ANYTHING)
   }
 }

@@ -1,4 +1,4 @@
-/** Rewrites the containers of a whole state with other dots, type by type, in the format of docs/protocol/format.md. */
+/** Re-encodes each container of a snapshot with renamed dots. See docs/protocol/format.md for the format. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { type JsonValue, writeJson } from '../codec/json.ts'
 import { readAdditions, writeAdditions } from '../kernel/additions.ts'
@@ -18,7 +18,7 @@ import { isRegister } from '../types/registers.ts'
 import * as tags from '../types/tag-numbers.ts'
 import { type Copying, copySequence } from './sequences.ts'
 
-/** Copies the fields of a struct, of which the root is one. */
+/** Copies the fields of a struct, such as the root. */
 export function copyBody(it: Copying, removable = false): void {
   const { reader } = it.input
   copyEach(it, 3, () => {
@@ -27,14 +27,14 @@ export function copyBody(it: Copying, removable = false): void {
   })
 }
 
-/** Copies a count, and as many items. */
+/** Copies a count, followed by that many items. */
 function copyEach({ input: { reader }, out }: Copying, bytesEach: number, copy: () => void): void {
   const count = reader.count(bytesEach)
   out.writer.varint(count)
   for (let left = count; left > 0; left -= 1) copy()
 }
 
-/** Copies `tag  part`. */
+/** Copies a type tag and the encoded container that follows it. */
 function copyPart(it: Copying, removable: boolean, before?: () => void): void {
   const tag = it.input.reader.byte()
   it.out.writer.byte(tag)
@@ -94,12 +94,12 @@ function copyContainer(it: Copying, tag: number, removable: boolean): void {
   }
 }
 
-/** Totals have no dots. They are renamed if the first dot of the actor is, that is, if the actor keeps none. */
+/** Counter totals have no dots, so they are renamed only if the actor's entire history is renamed. */
 function copyCounter(it: Copying, removable: boolean): void {
   copyTotals(it, 1, removable ? 3 : 1)
 }
 
-/** Copies entries of some actors and some numbers each, ascending by actor. */
+/** Copies entries that each have `actors` actor references and `numbers` numbers, sorted by actor. */
 function copyTotals({ input, out, rename }: Copying, actors: number, numbers: number): void {
   const { reader } = input
   const totals: { readonly references: readonly number[]; readonly numbers: readonly number[] }[] = []
@@ -146,7 +146,7 @@ function copyRegister({ input, out, rename }: Copying): void {
   writeRegister(out, renamed, removed.map(rename), undefined)
 }
 
-/** Nodes stand at slots whose actor is that of the write, so only counters are stored. */
+/** Copies a tree. A node's position is stored as a counter only; its actor is that of the write. */
 function copyTree(it: Copying): void {
   const { input, out, rename } = it
   copyMap(it, ({ dot, value }) =>
@@ -157,7 +157,7 @@ function copyTree(it: Copying): void {
   if (hasOrder === 1) copyInPart(it, () => copySequence(it, tags.tree))
 }
 
-/** @param renamedValue answers what is to be written instead of the value of a write. */
+/** @param renamedValue returns the replacement for a write's value. */
 function copyMap(it: Copying, renamedValue: (write: Write) => JsonValue = ({ value }) => value): void {
   const { input, out, rename } = it
   const { reader } = input
@@ -181,13 +181,13 @@ function copyMap(it: Copying, renamedValue: (write: Write) => JsonValue = ({ val
   })
 }
 
-/** Containers other than registers have writes for their presence before them. */
+/** Copies a map value. Containers other than registers are preceded by their presence writes. */
 function copySlot(it: Copying): void {
   const tag = it.input.reader.bytes[it.input.reader.at] as number
   copyPart(it, true, isRegister(tag) ? undefined : () => copyRegister(it))
 }
 
-/** Copies what an Rga has besides its ids: moves, and containers. */
+/** Copies a list's moves and nested containers. */
 function copyElements(it: Copying): void {
   const { input, out, rename } = it
   const { moves, deleted } = readMoves(input)

@@ -10,7 +10,7 @@ import { firstWhere } from '../search.ts'
 import { RunColumns } from '../sequence/run-columns.ts'
 import * as tags from '../types/tag-numbers.ts'
 
-/** A whole state that is being copied with other dots. */
+/** The context for copying a snapshot with renamed dots. */
 export interface Copying {
   readonly input: Decoder
   readonly out: Encoder
@@ -20,7 +20,7 @@ export interface Copying {
 /** Content of a text, or of a list. */
 type Content = string | readonly Item[]
 
-/** How the content of a sequence is read, by its type. The slots of a tree have none. */
+/** The content decoder for each sequence type. Tree slots have no content. */
 const readers: Readonly<Record<number, (input: Pick<Decoder, 'reader'>, count: number) => Content>> = {
   [tags.text]: readText,
   [tags.rga]: readList,
@@ -35,7 +35,7 @@ export function copySequence(it: Copying, tag: number): void {
     const runs = inDocument(loadRuns(input, part.runs), undefined).flatMap(({ run }) => renameRun(it, run))
     writeRuns(it, runs, part.content)
   }
-  // In a document no ids wait for others.
+  // A sequence in a document never has pending ids, so both counts must be zero.
   if (input.reader.byte() + input.reader.byte() > 0) input.reader.invalid('not of a document')
   out.writer.byte(0)
   out.writer.byte(0)
@@ -78,7 +78,7 @@ function writeRuns({ input, out }: Copying, runs: readonly Run[], content: Conte
   writeColumns(out, columns)
 }
 
-/** The content of a run, collected from the runs that had it before. */
+/** Collects a run's content from the original runs that it overlaps. */
 function piecesOf(run: Run, byDot: readonly Run[], content: Content): Content[] {
   const pieces: Content[] = []
   const end = firstDot(run) + run.count

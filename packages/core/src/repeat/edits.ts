@@ -1,7 +1,7 @@
 /**
- * Makes edits again on a document that lacks other edits, after which they were made. What a change refers to may be missing there: a list element that
- * was inserted after a missing one has no place, and a counter sends sums that contain missing ones. So what an edit has done is read from the difference
- * that it made.
+ * Reapplies edits to a document that is missing some of the edits before them. The original changes cannot be used: an
+ * insertion may follow a missing element, and a counter total may include missing increments. Each edit is therefore
+ * reconstructed by diffing the document before and after it.
  */
 import type { JsonValue } from '../codec/json.ts'
 import type { SchemaDoc } from '../document/doc.ts'
@@ -22,22 +22,22 @@ type AnyDoc = Pick<SchemaDoc, 'find'>
 export interface Difference {
   readonly before: AnyDoc
   readonly after: AnyDoc
-  /** The root fields to look at. */
+  /** The root fields to compare. */
   readonly fields: Iterable<string>
-  /** What `stepsIn` answers. By default everything in the fields is compared. */
+  /** The result of `stepsIn`, which narrows the diff. By default the fields are compared in full. */
   readonly steps?: ReadonlySet<string> | undefined
 }
 
 export interface RepeatOptions {
-  /** Whether the missing edits are gone for good, and do not follow later. Then what reverts them is left out. */
+  /** Whether the missing edits are permanently discarded. If so, edits that only revert them are skipped. */
   readonly isDiscarding?: boolean
-  /** Of the schema, if it has a rich text. */
+  /** The schema's anchor rewriting hooks, if it contains a rich text. */
   readonly anchoring?: Anchoring | undefined
   readonly merging?: Merging
 }
 
 export class RepeatedEdits {
-  /** False once a part of an edit was left out. */
+  /** False once any part of an edit has been skipped. */
   isComplete = true
   /** Whether the last edit depends on the missing ones, even if its original change applies without them. */
   isDependent = false
@@ -64,7 +64,7 @@ export class RepeatedEdits {
     this.#anchoring = anchoring
   }
 
-  /** Returns the change; undefined where nothing is left to do, or nothing can be done. Throws what the types throw, such as `CORE_PRECONDITION_FAILED`. */
+  /** Returns the new change, or undefined if nothing could or needed to be applied. Rethrows container errors. */
   repeat(
     doc: Pick<SchemaDoc, 'find' | 'change'>,
     { before, after, fields, steps }: Difference,
@@ -78,19 +78,19 @@ export class RepeatedEdits {
     }, options)
   }
 
-  /** Whether a value equals an original one, given that list elements which were made again have other ids. */
+  /** Whether a value equals an original value, allowing for the new ids of recreated list elements. */
   corresponds(value: unknown, original: unknown): boolean {
     return isSame(value, this.#elements.renamed(original))
   }
 
   #field(was: Target | undefined, is: Target, to: Target, name: string): void {
-    // A field that is empty now may have had something.
+    // A field that is empty now may have had content before the edit.
     const tag = (is[$.find](name) ?? was?.[$.find](name))?.[$.tag]
     const field = tag && is[$.childAt](name, tag)
     if (field) this.repeatIn(was?.[$.find](name, field[$.tag]), field, to[$.childAt](name, field[$.tag]))
   }
 
-  /** Repeats the difference between two values in a third, during a change of its document. */
+  /** Applies the difference between `was` and `is` to `to`. Must run inside a change of `to`'s document. */
   repeatIn(was: Target | undefined, is: Target, to: Target | undefined): void {
     const tag = is[$.tag]
     if (to === undefined) {
@@ -102,14 +102,14 @@ export class RepeatedEdits {
     else if (!isSame(was, is) && !this.#reverts(is, to)) this.#write(was, is, to)
   }
 
-  /** Whether an edit only returns a value to what it is without the discarded edits. */
+  /** Whether an edit merely reverts discarded edits, so that the target already has its result. */
   #reverts(is: Target, to: Target | undefined): boolean {
     return this.#edit.isDiscarding && to?.isBottom() === false && isSame(is, to)
   }
 
   #fields(was: Target | undefined, is: Target, to: Target): void {
     const names = Object.keys({ ...(was?.toJSON() as object), ...(is.toJSON() as object) })
-    // In a rich text, `text` must precede the `formats` that name its units.
+    // In a rich text, `text` must be written before `formats`, which refers to its characters.
     for (const name of names.sort().reverse()) this.#field(was, is, to, name)
   }
 
@@ -126,7 +126,7 @@ export class RepeatedEdits {
         setLww(to, is.value === undefined ? undefined : now, this.#edit.merging?.stamp(was, is, to))
         break
       case tags.mvreg:
-        // One edit writes one value.
+        // A single edit leaves at most one value in the register.
         if (isSame(now, [])) to.observedReset()
         else to.set((now as JsonValue[])[0] as JsonValue)
         break
@@ -140,7 +140,7 @@ export class RepeatedEdits {
     if (now > before) to.increment(now - before)
     else if (now < before && to[$.tag] !== tags.gcounter) to.decrement(before - now)
     else if (now < before) {
-      // Its key was removed and is there again.
+      // A grow-only counter decreases only if its map key was removed and recreated.
       to[$.reset]()
       if (now > 0) to.increment(now)
     }
@@ -171,7 +171,7 @@ export class RepeatedEdits {
     const tag = value[$.tag]
     const name = this.#elements.renamed(key)
     const [former, present] = [was?.[$.find](key, tag), to[$.find](name)]
-    // One key may have values of several types, of which the one that was written last shows.
+    // A key may hold values of several types. The most recently written one is visible.
     const hasShown = former !== undefined && was?.[$.find](key)?.[$.tag] === tag
     if (hasShown && isSame(former, value)) return
     const isReplaced = present && was?.[$.find](key, present[$.tag]) && !is[$.find](key, present[$.tag])
@@ -183,13 +183,13 @@ export class RepeatedEdits {
       this.#edit.skip()
     else {
       const made = to.open(name, specIn(to[$.place].site.types, tag) as Spec<Target>)
-      // So that the key is there even if the value has no content.
+      // Ensures that the key exists even if the value is empty.
       if (!hasShown) made[$.touch]()
       this.repeatIn(former, value, made)
     }
   }
 
-  /** A value of a map. If it is a format of a rich text, it names the units that were made again. */
+  /** If a map value is a rich text format, re-anchors it to the recreated characters. Other values are unchanged. */
   #anchored(is: Target, to: Target, key: string, value: JsonValue): JsonValue {
     const locate = (text: object, id: string) => this.#elements.indexIn(text as Target, id)
     const moved = this.#anchoring?.transfer({ from: is, to, key, locate }, value) ?? value

@@ -1,16 +1,16 @@
-/** Makes edits of a list or text again. */
+/** Reapplies edits to a list or text. */
 import type { Spec } from '../kernel/spec.ts'
 import { specIn } from '../kernel/spec-in.ts'
 import * as tags from '../types/tag-numbers.ts'
 import * as $ from './keys.ts'
 import { isSame, type Repetition, type Target } from './target.ts'
 
-/** By index, the id of the same element in the written sequence; undefined where that has none. */
+/** For each index, the id of the corresponding element in the target sequence, if there is one. */
 type Counterparts = (string | undefined)[]
 
 export class RepeatedElements {
   readonly #edit: Repetition
-  /** By their original ids, the elements that have another id in the written document, and the reverse. */
+  /** Maps original element ids to their ids in the target document, and the reverse. */
   readonly #written = new Map<string, string>()
   readonly #originals = new Map<string, string>()
 
@@ -18,12 +18,12 @@ export class RepeatedElements {
     this.#edit = edit
   }
 
-  /** The index in a written sequence of the element with an original id. */
+  /** Returns an element's index in the target sequence, given its original id. */
   indexIn(to: Target, id: string): number | undefined {
     return indexOf(to, this.#written.get(id) ?? id)
   }
 
-  /** A value with the present ids in place of the original ones, which applications store as references. */
+  /** Returns a value with the original element ids that it stores as references replaced by the new ids. */
   renamed<T>(value: T): T {
     const rename = (quoted: string, id: string): string =>
       this.#written.has(id) ? `"${this.#written.get(id)}"` : quoted
@@ -44,7 +44,7 @@ export class RepeatedElements {
     const known = new Set(before)
     for (const [at, id] of next.entries()) {
       if (id === undefined || known.has(now[at] as string)) continue
-      // A copy: of what a missing edit has deleted, or with another value that was assigned.
+      // This element is a copy: it either restores a missing edit's deletion, or carries a newly assigned value.
       if (!former.has(id)) this.#edit.skip()
       else if (isList && !isSame(is.get(at), to.get(to.indexOf(id) as number))) next[at] = undefined
     }
@@ -85,10 +85,10 @@ export class RepeatedElements {
     return found
   }
 
-  /** Inserts each element after the one before it. @param added by index, the ids that the edit has made. */
+  /** Inserts each new element after its predecessor. @param added the ids that the edit created, by index. */
   #insertNew(is: Target, to: Target, counterparts: Counterparts, added: readonly (string | undefined)[]): void {
     const isNew = (at: number): boolean => added[at] !== undefined && counterparts[at] === undefined
-    // What was appended to a list stays last, even if a missing edit had moved the element before it.
+    // Appended elements stay last, even if a missing edit had moved their predecessor.
     const appended =
       this.#edit.isDiscarding && is[$.tag] === tags.rga ? added.findLastIndex((_, at) => !isNew(at)) + 1 : -1
     let last: string | undefined
@@ -125,12 +125,12 @@ function indexOf(sequence: Target, id: string): number | undefined {
   try {
     return sequence[$.shownAt](sequence[$.standIn](sequence[$.known](id)))
   } catch {
-    // The sequence has never had this id.
+    // The id is unknown to this sequence.
     return undefined
   }
 }
 
-/** Moves elements, most often one, to where they were moved. */
+/** Applies to `to` the moves, usually just one, that turn the order `before` into `now`. */
 function move(before: readonly string[], now: readonly string[], to: Target): void {
   const order = [...before]
   for (let [from, end] = [0, now.length]; ; ) {

@@ -1,6 +1,6 @@
 /**
- * The keys of `members.ts` that `repeat.ts` uses. Pages load that on demand. If it imported `members.ts`, a bundler would
- * move all keys to a shared chunk, and export and import each of them. Registered symbols can be looked up again instead.
+ * The symbols from `members.ts` that the lazily loaded `repeat.ts` uses. They are looked up with `Symbol.for`, because
+ * importing them would make bundlers move all symbols to a shared chunk, with an export and import for each.
  */
 import type * as members from '../kernel/members.ts'
 

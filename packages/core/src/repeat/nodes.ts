@@ -1,4 +1,4 @@
-/** Makes edits of a tree again. A node gets a new slot whenever it is placed, so slots tell which nodes were moved. */
+/** Reapplies edits to a tree. Every move gives a node a new slot, so comparing slots reveals the moved nodes. */
 import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
 import * as $ from './keys.ts'
@@ -8,9 +8,9 @@ type Trees = readonly [was: Tree | undefined, is: Tree, to: Tree]
 
 export class RepeatedNodes {
   readonly #edit: Repetition
-  /** Nodes that were placed again. */
+  /** Nodes whose creation or move has been reapplied. */
   readonly #placed = new Set<string>()
-  /** Nodes that were created below a missing one. They are made once they leave it. */
+  /** Nodes created under a missing parent. They are created in the target once an edit moves them out of it. */
   readonly #orphans = new Set<string>()
 
   constructor(edit: Repetition) {
@@ -42,7 +42,7 @@ export class RepeatedNodes {
       const { id, slot } = node
       const [former, isKnown] = [was?.[$.shape].get(id), to[$.shape].get(id) !== undefined]
       if (!former?.shows && !to.restore(id) && isKnown) this.#edit.skip()
-      // A copy may lack a deleted node, or have other siblings around it.
+      // A restored copy of the tree may be missing a deleted node, or have different siblings around it.
       const isPlaced = former?.slot !== slot || (this.#edit.merging && !former.shows)
       if (!isKnown && !former?.shows && isPlaced) this.#orphans.add(id)
       if (isKnown ? isPlaced : this.#orphans.has(id)) this.#place(to, node, above && parent, after)
@@ -80,7 +80,7 @@ export class RepeatedNodes {
   }
 }
 
-/** Whether the structures differ. */
+/** Whether two trees differ in structure. */
 function differ(one: Tree, other: Tree): boolean {
   const [a, b] = [one, other].map((tree) =>
     Array.from(tree[$.shape].all(), ({ id, slot, shows }) => `${id}/${slot}/${shows}`).sort(),
@@ -89,8 +89,8 @@ function differ(one: Tree, other: Tree): boolean {
 }
 
 /**
- * Repeats deletions and purges. A folder stays if it has a node that a missing edit had moved out of it.
- * @param shown the nodes of `to` before the edit, which may have restored a folder and then deleted a part of it.
+ * Reapplies deletions and purges. A node is kept if it contains a node that a missing edit had moved out of it.
+ * @param shown the visible nodes of `to` before the edit, which may have restored a subtree and deleted part of it.
  */
 function removeNodes(was: Tree, is: Tree, to: Tree, shown?: ReadonlySet<string>): void {
   const nodes = [...to[$.shape].root.children]

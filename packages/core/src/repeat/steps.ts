@@ -5,8 +5,8 @@ import * as $ from './keys.ts'
 import type { Target } from './target.ts'
 
 /**
- * The field names, keys and ids on the paths that an edit has just changed. Undefined if the patches do not tell: when
- * elements have shifted afterwards, the structure of a tree has changed, or nothing visible has.
+ * Returns the field names, keys and ids on the paths that an edit changed. Returns undefined if the patches are
+ * inconclusive: list indices shifted afterwards, a tree's structure changed, or nothing visible changed.
  */
 export function stepsIn(after: Pick<SchemaDoc, 'find'>, patches: readonly Patch[]): ReadonlySet<string> | undefined {
   const steps = new Set<string>()
@@ -26,7 +26,7 @@ export function stepsIn(after: Pick<SchemaDoc, 'find'>, patches: readonly Patch[
   return steps.size > 0 ? steps : undefined
 }
 
-/** The id of a node of a tree, or of the element at an index of a list. */
+/** Returns the id of a tree node, or of the list element at `index`. */
 function idOf(element: Target | undefined, index: number): string | undefined {
   const { parent, step } = element?.[$.place] ?? {}
   return typeof step === 'number' ? (parent as unknown as Target).idAt(index) : step

@@ -4,7 +4,7 @@ import type { Spec } from '../kernel/spec.ts'
 import type { Stamp } from '../kernel/writes.ts'
 import * as $ from './keys.ts'
 
-/** The members of all types that are used here. Their classes are not imported, so that a bundle only holds the types that it uses. */
+/** The container members used here. Their classes are not imported, so that bundlers can drop unused types. */
 export interface Target extends Container {
   readonly length: number
   [$.find](step: string | number, tag?: number): Target | undefined
@@ -34,30 +34,30 @@ export interface Target extends Container {
   disable(): void
 }
 
-/** For edits that are repeated in a copy, which has other ids and may have concurrent edits of its own. */
+/** Hooks for reapplying edits to a restored copy, which has different ids and may have its own concurrent edits. */
 export interface Merging {
-  /** The ids of the elements that both sequences show. */
+  /** Pairs the ids of the elements that are visible in both sequences. */
   pairs(was: Target, to: Target): Iterable<readonly [original: string, copy: string]>
   /** Called with the first id of each insertion. */
   inserted(is: Target, to: Target, original: string, made: string): void
-  /** Whether the value under a key was edited in the copy, which keeps the key. */
+  /** Whether a key's value was edited in the copy, in which case the key is not removed. */
   isEdited(was: Target | undefined, to: Target | undefined): boolean
-  /** The timestamp for the write of an `lww`; false if the value of the copy wins. */
+  /** Returns the timestamp for an `lww` write, or false if the copy's value wins. */
   stamp(was: Target | undefined, is: Target, to: Target | undefined): Stamp | false
 }
 
-/** The edit that is being repeated. Throughout, `was` and `is` are a value before and after it, and `to` is written. */
+/** The edit being reapplied. Throughout, `was` and `is` are a value before and after it, and `to` is the target. */
 export interface Repetition {
-  /** The field names, keys and ids on the paths that it has changed; undefined if everything has to be compared. */
+  /** The field names, keys and ids on the changed paths; undefined if everything must be compared. */
   readonly steps: ReadonlySet<string> | undefined
-  /** Whether the missing edits are gone for good. */
+  /** Whether the missing edits are permanently discarded. */
   readonly isDiscarding: boolean
   readonly merging?: Merging | undefined
-  /** Repeats it in a nested value. */
+  /** Reapplies the edit to a nested value. */
   repeat(was: Target | undefined, is: Target, to: Target | undefined): void
-  /** Records that a part of it has no meaning without the missing edits. */
+  /** Records that part of the edit was skipped because it depends on the missing edits. */
   skip(): void
-  /** Records that its original change would have another effect. */
+  /** Records that the edit was adapted, so applying its original change would have a different effect. */
   adapt(): void
 }
 

@@ -1,6 +1,6 @@
 /**
- * Text typed at the end of a block and a block added behind it would be inserted at one place, where the ids of their
- * authors decide the order. So a block ends with a hidden unit: text goes before it, and new blocks go behind it.
+ * Text typed at the end of a block and a concurrently appended block would share a position and be ordered by actor id.
+ * To prevent this, each block ends with a tombstone: text goes before it, and new blocks go after it.
  */
 import { unrecorded } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
@@ -13,7 +13,7 @@ import { hiddenAt, isReproducible, sideOf, unitAt } from './units.ts'
 const isBlockEnd = (text: Text, position: number): boolean =>
   position === text.length || text.slice(position, position + 1) === MARKER
 
-/** The last hidden unit of the block that ends at a position. Slots and deleted blocks are not part of it. */
+/** Returns the last tombstone of the block that ends at a position, excluding move slots and deleted blocks. */
 export function endUnitAt({ text, rare, anchors }: FormatIndex, position: number): number | undefined {
   if (!isBlockEnd(text, position) || isReproducible(text)) return undefined
   const foreign = rare.flatMap(({ name, value, key, begin }) => {
@@ -29,14 +29,14 @@ export function endUnitAt({ text, rare, anchors }: FormatIndex, position: number
   return end
 }
 
-/** Inserts behind the hidden units at a position, so that nothing that others insert among these comes between. */
+/** Inserts after the tombstones at a position, so that concurrent insertions among them come before the new text. */
 export function insertBeforeUnit(text: Text, position: number, units: string): void {
   const [, last] = [...hiddenAt(text, position)].at(-1) ?? []
   if (last === undefined) text.insert(position, units)
   else text[$.insertBehindSlot](last, units, units.length)
 }
 
-/** Gives a hidden unit to the blocks that end in or behind some inserted units. */
+/** Adds a closing tombstone to each block that ends inside or directly after the inserted text. */
 export function closeBlocks(text: Text, position: number, units: string): void {
   if (isReproducible(text)) return
   let end = position - 1
@@ -47,8 +47,8 @@ export function closeBlocks(text: Text, position: number, units: string): void {
 }
 
 /**
- * Adds a unit that never shows: behind a known one, or at a position.
- * @param use is called with its position before it is hidden.
+ * Inserts a tombstone after the character `behind`, or else at `position`, and returns its id.
+ * @param use called with the position of the new character before it is deleted.
  */
 export function addHidden(
   text: Text,
@@ -61,7 +61,7 @@ export function addHidden(
   const { observer } = text
   let unit = 0
   site.patches = undefined
-  // No position changes, so the index need not follow.
+  // No visible position changes, so the index does not need to be notified.
   if (!use) text.observer = undefined
   try {
     unrecorded(text, () => {

@@ -1,6 +1,4 @@
-/**
- * Replaces blocks of a rich text and writes only the difference, so that concurrent edits of others are kept and merge as both meant them.
- */
+/** Replaces blocks of a rich text by writing only the difference, so that concurrent edits merge as intended. */
 
 import { textDifference } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -24,31 +22,31 @@ import { isReproducible } from './units.ts'
 import { type TextChange, wordChanges } from './word-changes.ts'
 
 export interface WriteOptions {
-  /** Where the text was changed first, if that is known: of two equal characters side by side, either may be the new one. */
+  /** The first changed position, if known. Resolves ambiguous diffs, such as typing a repeated character. */
   readonly at?: number | undefined
-  /** Whether the editor knows a type. What it cannot show is kept, although it is missing in the wanted blocks. */
+  /** Whether the editor supports a type. Unsupported types are preserved even if the new blocks omit them. */
   readonly knows?: Knows
 }
 
 export interface PlannedWrite extends WriteOptions {
-  /** What differs, from a writer who knows which block became which. Otherwise their texts are compared. */
+  /** A precomputed diff, from a caller that can match old and new blocks. By default their texts are compared. */
   readonly plan?: Plan
-  /** Whether each container that stays is named by its id. Otherwise new ones are matched with those that are there. */
+  /** Whether all retained containers are given by id. Otherwise new containers are matched with existing ones. */
   readonly namesContainers?: boolean
 }
 
 interface Surroundings {
-  /** The block before those that are written. */
+  /** The block before the written range. */
   readonly former: StoredBlock | undefined
-  /** The block behind them. */
+  /** The block after the written range. */
   readonly following: StoredBlock | undefined
   readonly at: number | undefined
 }
 
-/** A change of the text from a position on. */
+/** A deferred text edit at a position. */
 interface Edit {
   readonly at: number
-  /** How many units it deletes. */
+  /** The number of code units that the edit deletes. */
   readonly count: number
   readonly run: () => void
 }
@@ -64,9 +62,7 @@ export class BlockWriter {
     this.#formats = formats
   }
 
-  /**
-   * Makes the blocks from one to before another what is wanted, as far as `knows` says that whoever wants it knows the types of nodes and marks.
-   */
+  /** Replaces the blocks `[first, end)` with `wanted`, preserving node and mark types that `knows` rejects. */
   write(
     first: number,
     end: number,
@@ -75,7 +71,7 @@ export class BlockWriter {
   ): void {
     const [top] = end === 0 ? this.#index.blocks(0, 1) : []
     if (top?.from === 0 && top.inside === undefined && !plan?.gaps[0]?.isApart) {
-      // What is written before the first block takes its place, as that has no marker of its own.
+      // The first block has no start marker to insert before, so rewrite it together with the new blocks.
       const { type, attrs, runs } = top
       this.write(0, 1, [...wanted, { type, attrs, runs, inside: [] }], { at, knows, namesContainers })
       return
@@ -99,23 +95,23 @@ export class BlockWriter {
     else {
       this.#storeOrder()
       this.#index.whileTorn(write)
-      // A deleted first block stays behind when the rest of its container moves, which then counts as torn.
+      // A deleted first block does not move with its container, which then looks fragmented and gets reordered.
       if (this.#hasMoves && this.#index.rare.some(deletesFirst))
         this.#restore(this.#index.whileTorn(() => this.#index.order))
     }
   }
 
-  /** Stores as moves the order that keeps containers whole, so that it stays whatever becomes of the containers. */
+  /** Stores as explicit moves the order that keeps containers contiguous, so that it survives container edits. */
   #storeOrder(): void {
     const strays = straysIn(this.#index)
     if (strays.length === 0) return
     const { order } = this.#index
     for (const [block, before] of strays) this.#move([block], before)
-    // A move also passes the lines that share a slot with `before`.
+    // A moved line also jumps over the lines that share a slot with `before`, so correct the order.
     this.#index.whileTorn(() => this.#arrange(order, 0, 0))
   }
 
-  /** Makes ordinary blocks of deleted ones that show, so that an edit of the text neither hides nor splits them. */
+  /** Turns deleted but still visible blocks into normal ones, so that a text edit cannot hide or split them. */
   revive(first: number, end: number): void {
     if (this.#index.blocks(first, end).some(({ isLoose }) => isLoose)) this.keepOrder(() => this.#settle(first, end))
     const blocks = this.#index.blocks(first, end)
@@ -126,7 +122,7 @@ export class BlockWriter {
     }
   }
 
-  /** Runs an edit of the text. The lines that remain keep their order, and new ones follow the one that they were split from. */
+  /** Runs a text edit and preserves the display order. New lines follow the line that they were split from. */
   keepOrder(edit: () => void): void {
     const index = this.#index
     const [{ order }, markers] = [index, index.markers()]
@@ -137,7 +133,7 @@ export class BlockWriter {
     this.#restore([...index.order].sort((a, b) => rankOf(a) - rankOf(b) || a - b))
   }
 
-  /** Gives new lines the place of the line that they were split from. */
+  /** Copies the `PLACE` format to each new line from the line that it was split from. */
   #placeSplits(origins: readonly number[]): void {
     const places: Wanted[] = []
     for (let line = 1, source = 0; line < origins.length; line += 1) {
@@ -150,9 +146,9 @@ export class BlockWriter {
   }
 
   /**
-   * Makes the lines show in an order. A split or join can separate a line from the slots in it, or tear a container,
-   * and then `keepWhole` sorts concurrent lines, even moved ones. Lines that are moved one behind the other are not
-   * concurrent, so each further attempt moves more of those around the first misplaced one.
+   * Moves lines until the display order is `wanted`. A split or join can separate a line from its slots or fragment a
+   * container, after which `keepWhole` reorders concurrent lines, even moved ones. Lines moved in sequence are not
+   * concurrent, so each retry moves a wider range around the first misplaced line.
    */
   #restore(wanted: readonly number[]): void {
     for (let reach = 0; reach < 2 * wanted.length; reach = 2 * reach || 1) {
@@ -162,7 +158,7 @@ export class BlockWriter {
     }
   }
 
-  /** Moves the wanted lines from one to before another, and each that shows before the one that it should follow. */
+  /** Moves each line in `wanted[first..end)`, and any other out-of-order line, after its wanted predecessor. */
   #arrange(wanted: readonly number[], first: number, end: number): void {
     let ranks = ranksOf(this.#index.order)
     for (const [i, line] of wanted.entries()) {
@@ -179,24 +175,24 @@ export class BlockWriter {
     return this.#index.blocksOf([line])[0] as StoredBlock
   }
 
-  /** Whether blocks and containers stay as they are. */
+  /** Whether a write replaces exactly one block and keeps its nesting depth. */
   #isTyping(first: number, end: number, wanted: readonly Block[]): boolean {
     const [block] = end - first === 1 && wanted.length === 1 ? this.#index.blocks(first, end) : []
     return block !== undefined && this.#index.containers.around(block.inside).length === wanted[0]?.inside.length
   }
 
-  /** A deleted first block that others have written in would be hidden again as soon as it is emptied. */
+  /** Undeletes a first block that others have typed in, which would otherwise be hidden again once it is emptied. */
   #reviveFirst(): void {
     for (const format of this.#index.rare.filter(deletesFirst)) this.#formats.remove(format)
   }
 
-  /** Gives back the marker to blocks that others have written in after they were deleted. */
+  /** Restores the start markers of deleted blocks that others have typed in. */
   #settle(first: number, end: number): void {
     const loose = this.#index.blocks(first, end).filter(({ isLoose }) => isLoose)
     for (const { from, to, inside = null } of loose.sort((a, b) => b.from - a.from)) {
       const deletions = this.#index.rare.filter((each) => each.name === REMOVED && each.from === from && each.to > from)
       insertBeforeUnit(this.#text, from, MARKER)
-      // More text may arrive in the deleted blocks before the marker.
+      // Shorten the deletions instead of removing them: text may still arrive in deleted blocks before the marker.
       for (const format of deletions.sort(byAge)) this.#formats.shorten(format, from)
       this.#formats.write({ name: INSIDE, value: inside, from, to: to + 1 })
     }
@@ -211,14 +207,14 @@ export class BlockWriter {
         gapsBetween(units, wanted).map((gap) => ({ ...gap, isRewritten })),
         units,
       )
-    // These change no position.
+    // Moves do not change stored positions.
     if (moves.length > 0) this.#moveAll(moves, present, around.former)
     const edits = gaps.flatMap((gap) => this.#editsFor(gap, present, around))
-    // From the end on, so that the places before stay. Of two edits at one place, the deletion is first.
+    // Apply edits from last to first, so that positions stay valid. At equal positions, delete first.
     for (const { run } of edits.sort((a, b) => b.at - a.at || b.count - a.count)) run()
   }
 
-  /** A move passes the lines that share a slot with the one that it goes behind, so the order is checked afterwards. */
+  /** Applies moves, then corrects the order, as a move also jumps over lines that share its predecessor's slot. */
   #moveAll(moves: Plan['moves'], present: readonly StoredBlock[], former: StoredBlock | undefined): void {
     const lineOf = ({ from }: StoredBlock): number => this.#index.lines.at(from).index
     let wanted = this.#hasMoves ? this.#index.order : undefined
@@ -240,7 +236,7 @@ export class BlockWriter {
     if (old.every(({ from, place }, i) => i === 0 || (from - 1 === old[i - 1]?.to && place === old[i - 1]?.place))) {
       return this.#replace(old, wanted.join(MARKER), at, gap)
     }
-    // What shows together but stands apart is changed block by block.
+    // Blocks that are displayed together but stored apart are edited one by one.
     const pairs = Math.min(old.length, wanted.length)
     const changed = old.slice(0, pairs).flatMap((block, i) => {
       return this.#replace([block], wanted.slice(i, i === pairs - 1 ? undefined : i + 1).join(MARKER), at, {
@@ -254,10 +250,10 @@ export class BlockWriter {
     const beside = (before ?? behind) as StoredBlock
     const position = before?.to ?? beside.from - 1
     const units = wanted.join(MARKER)
-    // What goes before all is written last, also after what goes behind an empty first block.
+    // Position -1 makes this insertion run last, even after an insertion that follows an empty first block.
     if (position < 0 && beside.inside === undefined && beside.place === undefined && !isApart)
       return { at: position, count: 0, run: () => this.#insertFirst(units + MARKER) }
-    // The first block stays where it is if it begins a list or a table and has no marker of its own, or if it was moved: what goes before it is moved there.
+    // If the first block is moved, or starts a container without a marker, insert after it and move to the front.
     const isMoved = !before && (position < 0 || beside.place !== undefined)
     const run = (): void => {
       // Other edits have changed the first line by now.
@@ -278,8 +274,8 @@ export class BlockWriter {
   }
 
   /**
-   * Text typed concurrently at the end of a block without a hidden end can land behind new blocks. A deleted block
-   * there makes it a paragraph of its own, in the container that it was typed in.
+   * If a block has no closing tombstone, text typed concurrently at its end can land after the new blocks. Adding a
+   * deleted block there turns such text into a separate paragraph in its original container.
    */
   #keepOut(position: number, { inside = '' }: StoredBlock): void {
     addHidden(this.#text, undefined, position, (from) =>
@@ -287,7 +283,7 @@ export class BlockWriter {
     )
   }
 
-  /** A new marker can separate a line from the slots in it, which would move the blocks that show there. */
+  /** Wraps an edit to preserve block order, because a new marker can separate a line from its move slots. */
   #splitting(edit: () => void): () => void {
     return this.#hasMoves ? () => this.keepOrder(edit) : edit
   }
@@ -296,22 +292,22 @@ export class BlockWriter {
     return this.#index.rare.some(({ name }) => name === PLACE)
   }
 
-  /** New blocks show beside one that was moved, and not with another moved block whose place reaches over them. */
+  /** Gives new blocks their neighbour's `PLACE` format, overriding that of any moved block that spans them. */
   #placeBeside(place: JsonValue | undefined, from: number, to: number): void {
     this.#formats.write({ name: PLACE, value: place ?? null, from, to })
   }
 
-  /** Deletes whole blocks. What others write in them at the same time shows in blocks of its own. */
+  /** Deletes whole blocks. Text typed in them concurrently appears in separate blocks. */
   #removeBlocks(blocks: readonly StoredBlock[], value: JsonValue = true): Edit[] {
     return blocks.map(({ from: start, to, inside = '' }) => {
       const from = Math.max(0, start - 1)
       const run = (): void => {
         const format = { name: REMOVED, value, from: start - 1, to }
-        // Deletions that name containers differ, so one does not replace another.
+        // Deletions that specify a container can have different values, so they must not replace each other.
         if (value === true) this.#formats.write(format)
         else this.#formats.add(format)
         this.#text.delete(from, to - from)
-        // The first block is only hidden, and returns in its own container.
+        // The first block is only hidden, and would reappear in its old container unless that is updated.
         if (start === 0 && value !== true && value !== inside)
           this.#formats.write({ name: INSIDE, value: value || null, from: -1, to: 0 })
       }
@@ -319,7 +315,7 @@ export class BlockWriter {
     })
   }
 
-  /** Shows blocks behind another one, or before all. */
+  /** Moves blocks so that they follow the block `before`, or to the start if it is undefined. */
   #move(blocks: readonly StoredBlock[], before: StoredBlock | undefined): void {
     for (const [i, { from, to }] of blocks.entries()) {
       this.#formats.write({ name: PLACE, value: addSlot(this.#index, blocks[i - 1] ?? before), from: from - 1, to })
@@ -347,7 +343,7 @@ export class BlockWriter {
 
   #edit({ from, place }: StoredBlock, change: TextChange): Edit {
     let { at, count, inserted } = change
-    // A marker before the text of a block goes before its own, so that the text keeps that. Moved blocks could show between the two.
+    // Insert before the block's own marker, so that its text keeps that marker. Unsafe if blocks were moved.
     while (
       count === 0 &&
       at >= from &&
@@ -358,7 +354,7 @@ export class BlockWriter {
       inserted = MARKER + inserted.slice(0, -1)
       at -= 1
     }
-    // A converted line break goes behind the former one, so that concurrent typing at the end of the line stays in it.
+    // Insert a converted line break after the old one, so that text typed concurrently at the line's end stays there.
     const skipped = count === 1 && areBreaks(this.#text.slice(at, at + 1), inserted) ? 1 : 0
     const run = (): void => {
       if (count > skipped) this.#text.delete(at, count)
@@ -381,7 +377,7 @@ export class BlockWriter {
     const match = new ContainerMatch(containers)
     match.keep(wanted.flatMap(({ inside }) => inside))
     for (const other of others) match.leave(containers.around(other?.inside))
-    // Blocks that are only inserted may stand in the range of any container, and have nothing to do with it.
+    // Skip matching for pure insertions, which may land in the range of an unrelated container.
     if (replaces)
       for (const [i, { inside }] of present.entries())
         match.match(containers.around(inside), (wanted[i] as Block).inside)
@@ -397,7 +393,7 @@ export class BlockWriter {
 
 type Stray = readonly [block: StoredBlock, before: StoredBlock | undefined]
 
-/** Blocks that show before others only to keep containers whole, each with the one that shows before it. */
+/** Returns the blocks that are displayed early only to keep containers contiguous, each with its predecessor. */
 function straysIn(index: RichIndex): Stray[] {
   const strays: Stray[] = []
   if (index.isAsStored || index.containers.isEmpty) return strays

@@ -1,13 +1,13 @@
-/** What a rich text consists of, as plain data: blocks in a row, each with its formatted text and the containers around it. */
+/** The plain data model of rich text: a sequence of blocks, each with formatted text and enclosing containers. */
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 
 export type Attributes = Readonly<Record<string, JsonValue>>
 
-/** The formatting of a stretch of text: `true`, or what it needs, such as the address of a link. */
+/** Inline formatting by mark name. A value is `true` or the mark's data, such as the URL of a link. */
 export type Marks = Readonly<Record<string, JsonValue>>
 
-/** The type of a block, a container or an embed, and what else it needs, such as the level of a heading. */
+/** The type and attributes of a block, container or embed, such as a heading and its level. */
 export interface NodeHead {
   readonly type: string
   readonly attrs?: Attributes
@@ -15,49 +15,49 @@ export interface NodeHead {
 
 /** Text with the same formatting, or one embed. */
 export interface Run {
-  /** Of an embed one U+FFFC. */
+  /** The text of the run; a single U+FFFC for an embed. */
   readonly text: string
   readonly marks: Marks
   /** An object within the text, such as an image. */
   readonly embed?: NodeHead
 }
 
-/** A list, a quote or the like, that holds blocks. */
+/** A container of blocks, such as a list or quote. */
 export interface Wrapper extends NodeHead {
-  /** The same for all blocks in it. Of containers that are there it is their id. */
+  /** Identifies the container across its blocks. For an existing container, this is its id. */
   readonly ref: unknown
 }
 
 export interface Block extends NodeHead {
-  /** The containers around it, the outermost first. */
+  /** The enclosing containers, outermost first. */
   readonly inside: readonly Wrapper[]
   readonly runs: readonly Run[]
 }
 
-/** The type of a block that says nothing else. */
+/** The default block type. */
 export const PARAGRAPH = 'paragraph'
 /**
- * Precedes the type of a block that stands for a container without children. Editors of earlier releases would miscount
- * such a container, but show an unknown type as a paragraph.
+ * The type prefix of a block that represents an empty container. Older editors would miscount such a container, but
+ * they display an unknown type as a paragraph.
  */
 export const EMPTY_CONTAINER = '/'
 /** Begins a block in the stored text. */
 export const MARKER = '\n'
 /** An embed in the stored text. */
 export const EMBED = '\uFFFC'
-/** Where formats end that cover only the marker which the first block does not have. */
+/** The end anchor of a format that covers only the first block's implicit start marker. */
 export const MARKER_BEFORE = '^'
-/** A line break inside a block, as code has them. */
+/** A line break within a block, such as a code block. */
 const BREAK = '\u2028'
 
-/** Text as it is stored, and back. */
+/** Convert line breaks to and from their stored form. */
 export const toUnits = (text: string): string => text.replaceAll('\n', BREAK)
 export const fromUnits = (units: string): string => units.replaceAll(BREAK, '\n')
 
-/** Whether two stored texts are the two forms of a line break: that of code, and an embed. */
+/** Whether one string is a code block's line break and the other is an embed, the form of a hard break. */
 export const areBreaks = (a: string, b: string): boolean => (a === BREAK && b === EMBED) || (a === EMBED && b === BREAK)
 
-/** Reads a head that anybody may have written; undefined for what is none. */
+/** Parses a node's type and attributes from untrusted data. Returns undefined if they are malformed. */
 export function readHead(value: JsonValue | undefined): Required<NodeHead> | undefined {
   const { type, attrs } = (value ?? {}) as { readonly type?: unknown; readonly attrs?: unknown }
   if (typeof type !== 'string') return undefined
@@ -65,14 +65,14 @@ export function readHead(value: JsonValue | undefined): Required<NodeHead> | und
   return Object.freeze({ type, attrs: isObject ? (attrs as Attributes) : Object.freeze({}) })
 }
 
-/** Also reads the content of an inline node, such as a footnote. */
+/** Like `readHead`, but also reads the content of an inline node, such as a footnote. */
 export function readEmbed(value: JsonValue): NodeHead | undefined {
   const head = readHead(value)
   const content = head && (value as Attributes).content
   return head && Array.isArray(content) ? Object.freeze({ ...head, content }) : head
 }
 
-/** Only the type, and the attributes if there are any. */
+/** Returns just a node's type and, if it has any, its attributes. */
 export const headOf = ({ type, attrs = {} }: NodeHead): NodeHead =>
   Object.keys(attrs).length === 0 ? { type } : { type, attrs }
 

@@ -1,4 +1,4 @@
-/** Lists, quotes and other containers by their ids: type and attributes under the id, and under `id/in` the container around it. */
+/** Stores lists, quotes and other containers in a map: type and attributes under `id`, the parent under `id/in`. */
 
 import { isSameJson } from '../codec/difference.ts'
 import { unrecorded } from '../kernel/container.ts'
@@ -11,12 +11,12 @@ import { isReproducible } from './units.ts'
 const AROUND = '/in'
 const NONE: readonly Container[] = Object.freeze([])
 
-/** Precedes the name of an attribute of the top node. No id begins with it. */
+/** The key prefix for attributes of the root node. No container id starts with it. */
 const DOCUMENT = ':'
 
 export const documentAttributeKey = (name: string): string => DOCUMENT + name
 
-/** A container that is there. */
+/** A stored container, identified by its id. */
 export interface Container extends Wrapper {
   readonly ref: string
 }
@@ -24,10 +24,10 @@ export interface Container extends Wrapper {
 export class Containers {
   readonly #map: OrMap
   readonly newId: () => string
-  /** What was read, by the innermost container. */
+  /** Cached container paths, keyed by the innermost container. */
   readonly #known = new Map<string, readonly Container[]>()
   readonly #read = new Set<string>()
-  /** Another object after each change of a container that was read. */
+  /** Replaced with a new object whenever a cached container changes. */
   version: object = {}
   /** Counts the changes of all keys, including the labels of tables. */
   revision = 0
@@ -49,7 +49,7 @@ export class Containers {
     }
   }
 
-  /** The containers around a block, the outermost first. Of a circle, which concurrent edits can make, each is there once. */
+  /** Returns a block's containers, outermost first. If concurrent edits formed a cycle, each is listed once. */
   around(innermost: string | undefined): readonly Container[] {
     if (innermost === undefined) return NONE
     let around = this.#known.get(innermost)
@@ -73,13 +73,13 @@ export class Containers {
     )
   }
 
-  /** The attributes of the top node. */
+  /** Returns the attributes of the root node. */
   documentAttributes(): Attributes {
     const keys = [...this.#map.keys()].filter((key) => key.startsWith(DOCUMENT))
     return Object.fromEntries(keys.map((key) => [key.slice(DOCUMENT.length), this.#map.getLww(key) ?? null]))
   }
 
-  /** Writes those that differ, and keeps the others. */
+  /** Writes the root attributes that have changed, and keeps all others. */
   setDocumentAttributes(attrs: Attributes): void {
     for (const [name, value] of Object.entries(attrs)) {
       const key = documentAttributeKey(name)
@@ -100,10 +100,10 @@ export class Containers {
     return typeof around === 'string' ? around : undefined
   }
 
-  /** Writes what differs. */
+  /** Updates a container's type, attributes and parent, writing only what has changed. */
   update(id: string, head: NodeHead, around: string | undefined): void {
     const write = (): void => this.#update(id, head, around)
-    // Undo leaves a new table or row, because others may have added cells to it. Without blocks it does not show.
+    // Undo keeps a new table or row, because others may have added cells to it. It is invisible while empty.
     if (head.type.startsWith('table') && !this.has(id)) unrecorded(this.#map, write)
     else write()
   }
@@ -119,8 +119,8 @@ export class Containers {
 }
 
 /**
- * Finds out which of the containers that a text has are meant by new ones, so that a list stays the same list when an item is added, and an item the same
- * when it is indented.
+ * Matches the containers in an edit with the stored ones, so that a list keeps its identity when an item is added, and
+ * an item keeps its identity when it is indented.
  */
 export class ContainerMatch {
   readonly #ids = new Map<unknown, string>()
@@ -131,17 +131,17 @@ export class ContainerMatch {
     this.#containers = containers
   }
 
-  /** Containers that are named by their ids stay themselves. Call it with those of all blocks first, so that no other one takes their place. */
+  /** Reserves containers that are given by id. Call this first for all blocks, so that nothing else matches them. */
   keep(wanted: readonly Wrapper[]): void {
     for (const { ref } of wanted) if (typeof ref === 'string' && this.#containers.has(ref)) this.#take(ref, ref)
   }
 
-  /** Containers with other blocks, too, are no new ones. */
+  /** Excludes from matching the containers that also hold blocks outside the edit. */
   leave(containers: readonly Container[]): void {
     for (const { ref } of containers) this.#taken.add(ref)
   }
 
-  /** Makes the containers around one block what they shall be. Answers the innermost. Call it when those around all blocks are matched. */
+  /** Writes one block's containers and returns the innermost id. Call only after all blocks have been matched. */
   apply(wanted: readonly Wrapper[]): string | undefined {
     let around: string | undefined
     for (const wrapper of wanted) {
@@ -159,8 +159,8 @@ export class ContainerMatch {
   }
 
   /**
-   * Finds the containers that are meant around one block: from the innermost on, the next of the same type; if there are as many as before, the others by their
-   * depth.
+   * Matches one block's containers by type, from the innermost outwards. If the nesting depth is unchanged, the
+   * remaining ones are matched by depth.
    */
   match(present: readonly Container[], wanted: readonly Wrapper[]): void {
     let end = present.length

@@ -1,6 +1,6 @@
 /**
- * Formats name units of the text by their ids. When undo restores a list element, a rich text in it is a new text with
- * other ids, so its formats, and those in older undo steps, are rewritten to name the copies of their units.
+ * Formats are anchored to character ids. When undo restores a list element, any rich text in it gets new ids, so its
+ * formats, including those in older undo steps, are re-anchored to the copied characters.
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -26,7 +26,7 @@ export const anchoring: Anchoring = {
       const { value = null, timeMicros = 0 } = formats.writes(key)[0] ?? {}
       const now = rewritten(text as Text, key, value)
       if (now === value) continue
-      // It keeps its time, which decides between overlapping formats. A write of the same time may not replace it.
+      // Keep the timestamp, which orders overlapping formats. Remove first, as an equal timestamp might not win.
       formats.remove(key)
       formats.setLww(key, now, { timeMicros })
     }
@@ -48,13 +48,13 @@ export const anchoring: Anchoring = {
   transfer: (transfer, value) => withAnchors(value, (anchor) => transferred(transfer, anchor)),
 }
 
-/** The text that a map has the formats of; undefined for other containers. */
+/** Returns the text that a `formats` map belongs to, or undefined for other containers. */
 function textOf(formats: Container | undefined): Text | undefined {
   const place = formats?.[$.place]
   return place?.step === 'formats' ? (place.parent?.[$.find]?.('text', tags.text) as Text | undefined) : undefined
 }
 
-/** The same format, with the ids that its units have in this text. Returns its argument if nothing differs. */
+/** Re-anchors a format to the character ids of this text. Returns the same object if nothing changes. */
 function rewritten(text: Text, key: string, format: JsonValue): JsonValue {
   return withAnchors(format, (anchor) => anchorOfCopy(text, key, anchor))
 }
@@ -85,7 +85,7 @@ function anchorOfCopy(text: Text, key: string, written: JsonValue): string | und
     : anchors.name(unit, anchor.isEnd)
 }
 
-/** The anchor at the same unit in the other text, or else at the next one on its side; undefined if it can stay. */
+/** Maps an anchor to the same or the nearest character of the target text. Undefined if no change is needed. */
 function transferred({ from, to, key, locate }: Transfer, written: JsonValue): string | undefined {
   const [source, target] = [textOf(from), textOf(to)]
   if (source === undefined || !target?.length) return undefined

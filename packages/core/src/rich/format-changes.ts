@@ -8,7 +8,7 @@ import type { StoredBlock } from './stored-blocks.ts'
 
 export type Knows = (type: string) => boolean
 
-/** The formats that give blocks the wanted types, marks and embeds, as far as `knows` says that the writer knows them. */
+/** Returns the formats that give blocks their wanted types, marks and embeds. Skips types that `knows` rejects. */
 export function formatChanges(present: readonly StoredBlock[], wanted: readonly Block[], knows: Knows): Wanted[] {
   return present.flatMap((block, i) => {
     const shall = wanted[i] as Block
@@ -17,7 +17,7 @@ export function formatChanges(present: readonly StoredBlock[], wanted: readonly 
   })
 }
 
-/** Type and attributes are written over the whole block, so that both parts have them if others split it. */
+/** Type and attribute formats span the whole block, so that both halves keep them after a concurrent split. */
 function headChanges(present: StoredBlock, wanted: Block): Wanted[] {
   const [before, after] = [present, wanted].map(({ type, attrs = {} }) => {
     const attributes = Object.entries(attrs).map(([name, value]) => [name === MARKS ? name : BLOCK + name, value])
@@ -37,7 +37,7 @@ function valueChanges(
     .map((name) => ({ name, value: after[name] ?? null, ...range }))
 }
 
-/** Compares the formatting of a text, which is the same on both sides. */
+/** Diffs the inline formatting of two versions of a block that have the same text. */
 function runChanges({ from, runs: present }: StoredBlock, wanted: readonly Run[]): Wanted[] {
   const changes: Wanted[] = []
   const [a, b] = [lengthsOf(present), lengthsOf(wanted)]
@@ -53,7 +53,7 @@ function runChanges({ from, runs: present }: StoredBlock, wanted: readonly Run[]
   return changes
 }
 
-/** Whether a change of a mark or embed is meant by somebody who knows some types only. */
+/** Whether the editor supports the affected mark or embed type, so that the change is intentional. */
 function isKnown({ name, from }: Wanted, { from: start, runs }: StoredBlock, knows: Knows): boolean {
   if (name !== EMBEDDED) return knows(name.split('/')[0] as string)
   const present = lengthsOf(runs).find(({ end }) => end > from - start)?.run.embed
@@ -73,6 +73,6 @@ function lengthsOf(runs: readonly Run[]): Measured[] {
   })
 }
 
-/** An object without attributes is the same as one with none set. */
+/** Returns a run's formats by name. An embed's missing `attrs` is normalized to `{}`. */
 const valuesOf = ({ marks, embed }: Run): Record<string, JsonValue> =>
   embed === undefined ? marks : { ...marks, [EMBEDDED]: { attrs: {}, ...embed } as JsonValue }

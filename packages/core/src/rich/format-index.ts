@@ -1,4 +1,4 @@
-/** The lines and formats of a rich text at their present places. Edits move them, at the cost of a step per format. */
+/** Indexes the current positions of a rich text's lines and formats. Each text edit costs O(formats). */
 
 import type { OrMap } from '../types/or-map.ts'
 import type { Text } from '../types/text.ts'
@@ -7,11 +7,11 @@ import { Anchors, type Format, place, readFormat } from './formats.ts'
 import { Lines } from './lines.ts'
 import { INSIDE, isSuggestion, PLACE, REMOVED } from './names.ts'
 
-/** Names of formats that say where blocks show. */
+/** The names of the formats that determine where blocks are displayed. */
 const LAYOUT: ReadonlySet<string> = new Set([INSIDE, PLACE, REMOVED])
-/** After more edits of the text than this, everything is read again. */
+/** With more pending text edits than this, the index is rebuilt instead of updated. */
 const EDITS_MAX = 64
-/** The same of formats. */
+/** With more pending format changes than this, the index is rebuilt instead of updated. */
 const CHANGES_MAX = 1_000
 
 export class FormatIndex {
@@ -20,17 +20,17 @@ export class FormatIndex {
   readonly #map: OrMap
   readonly #lines = new Lines()
   readonly #formats = new FormatTable()
-  /** The keys of formats that say which blocks show, and where. */
+  /** The keys of the formats that move or delete blocks. */
   readonly #rare = new Set<string>()
-  /** Those formats, until the next change. */
+  /** The formats in `#rare`, cached until the next change. */
   #rareFormats: readonly Format[] | undefined
   readonly #suggested = new Set<string>()
-  /** Which pairs of units were inserted at one place at the same time. That never changes, and may take long to find out. */
+  /** Caches whether two characters were inserted concurrently at one position, which is slow to compute. */
   readonly concurrent: Map<string, boolean> = new Map()
   #edits: Edit[] = []
   readonly #changed = new Set<string>()
   #isOld = true
-  /** Another number after each change of what says which blocks there are, and where they show. */
+  /** Incremented whenever blocks are added, deleted, moved or put into other containers. */
   #layout = 0
   #hasCopies = false
 
@@ -69,20 +69,20 @@ export class FormatIndex {
     this.#edits.push({ at, count })
   }
 
-  /** The formats at their present places. */
+  /** All formats, with up-to-date positions. */
   get formats(): FormatTable {
     this.#refresh()
     return this.#formats
   }
 
-  /** Those that say which blocks show, and where. */
+  /** The formats that move or delete blocks. */
   get rare(): readonly Format[] {
     this.#refresh()
     this.#rareFormats ??= this.#those(this.#rare)
     return this.#rareFormats
   }
 
-  /** Those that are suggestions. */
+  /** The formats that represent suggestions. */
   get suggested(): readonly Format[] {
     return this.#those(this.#suggested)
   }
@@ -140,7 +140,7 @@ export class FormatIndex {
   #move(): void {
     const beside = new Set<Format>()
     for (const edit of this.#edits) for (const format of this.#formats.shift(edit)) beside.add(format)
-    // A format that follows a copy may jump over lines, which then have to be read again.
+    // A format anchored to restored text may jump across lines, which must then be invalidated.
     if (this.#hasCopies) for (const format of this.#formats.all()) this.#placeAgain(format)
     for (const format of beside) {
       place(format, this.text)

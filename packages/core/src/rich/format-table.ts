@@ -1,6 +1,4 @@
-/**
- * Formats with their present places in arrays of numbers: every edit of the text moves them, and of the thousands that a long text has, few are looked at.
- */
+/** Keeps format positions in numeric arrays, because each text edit shifts thousands of formats but reads few. */
 import type { Format } from './formats.ts'
 
 /** An insertion, or a deletion with a negative count. */
@@ -20,7 +18,7 @@ export class FormatTable {
     return row === undefined ? undefined : this.#at(row)
   }
 
-  /** The format of a row, which knows its place until the next edit. */
+  /** Returns the format in a row. Its `from` and `to` are valid until the next edit. */
   #at(row: number): Format {
     const format = this.#formats[row] as Format
     format.from = this.#from[row] as number
@@ -28,7 +26,7 @@ export class FormatTable {
     return format
   }
 
-  /** Adds a format, or takes its new place. */
+  /** Adds a format, or updates its position. */
   set(format: Format): void {
     const row = this.#rows.get(format.key) ?? this.#formats.length
     this.#rows.set(format.key, row)
@@ -40,7 +38,7 @@ export class FormatTable {
   delete(key: string): void {
     const row = this.#rows.get(key)
     if (row === undefined) return
-    // The last format takes its row.
+    // Move the last format into the freed row.
     const moved = this.#at(this.#formats.length - 1)
     this.#rows.set(moved.key, row)
     this.set(moved)
@@ -57,7 +55,7 @@ export class FormatTable {
     return this.#formats.map((_, row) => this.#at(row))
   }
 
-  /** Those that begin before the end of a range, and end behind its start. */
+  /** Returns the formats that overlap or touch a range. */
   over(start: number, end: number): Format[] {
     const found: Format[] = []
     const [from, to] = [this.#from, this.#to]
@@ -67,7 +65,7 @@ export class FormatTable {
     return found
   }
 
-  /** Moves all with the text. Answers those right beside an insertion, which have to be looked up. */
+  /** Shifts all formats for a text edit. Returns those adjacent to an insertion, whose anchors must be resolved. */
   shift({ at, count }: Edit): Format[] {
     const beside: Format[] = []
     const [from, to] = [this.#from, this.#to]

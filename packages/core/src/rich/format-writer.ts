@@ -19,13 +19,13 @@ import { coveredBy } from './runs.ts'
 import { tableHistory } from './tables/in-table.ts'
 import { isReproducible } from './units.ts'
 
-/** A value that a range shall have. */
+/** A format value to apply to a range. */
 export interface Wanted extends Value {
-  /** The first unit; -1 for the marker that the first block does not have. */
+  /** The start index; -1 includes the first block's implicit start marker. */
   readonly from: number
-  /** The unit behind the last one. */
+  /** The end index, exclusive. */
   readonly to: number
-  /** Whether it is backdated where possible, so that a format which undo restores shows instead. */
+  /** Whether to backdate the write where possible, so that a format restored by undo wins over it. */
   readonly yields?: boolean | undefined
 }
 
@@ -45,7 +45,7 @@ export class FormatWriter {
     this.#grows = grows
   }
 
-  /** Writes several values, in order. Neighbours with the same one are written as one range. */
+  /** Writes several formats in order, merging adjacent ranges that have the same value. */
   writeAll(wanted: readonly Wanted[]): void {
     if (wanted.length === 0) return
     const byName = new Map<string, Wanted[]>()
@@ -53,7 +53,7 @@ export class FormatWriter {
     const present = new Map<string, Format[]>()
     const first = wanted.reduce((begin, { from }) => Math.min(begin, from), Number.POSITIVE_INFINITY)
     const last = wanted.reduce((end, { to }) => Math.max(end, to), 0)
-    // Not those that begin at the end: the formats of all blocks that were deleted behind the range are there.
+    // Exclude formats that start at the end of the range, where those of deleted following blocks accumulate.
     for (const format of this.#index.formats.over(first, last - 1)) pushTo(present, format.name, format)
     for (const [name, values] of byName) {
       values.sort((a, b) => a.from - b.from)
@@ -68,7 +68,7 @@ export class FormatWriter {
     this.writeAll([wanted])
   }
 
-  /** @param present formats of the same name there: those that are wholly covered are replaced. */
+  /** @param present existing formats of the same name in the range. Fully covered ones are replaced. */
   #write(wanted: Wanted, present: readonly Format[]): void {
     const { name, value, from, to } = wanted
     const { site } = this.#formats[$.place]
@@ -84,7 +84,7 @@ export class FormatWriter {
       else {
         isNeeded = true
         const { write } = format
-        // A migration has the earliest time there is, and must still show above the formats that it has seen.
+        // A migration has the earliest possible timestamp, but must still win over the formats that it has seen.
         if (site.migration && (write.timeMicros > site.time() || write.dot.actor > site.actors.id(SELF))) {
           timeMicros = Math.max(timeMicros, after(write.timeMicros))
         }
@@ -104,7 +104,7 @@ export class FormatWriter {
     return tableHistory(this.#index.containers.around(wanted.value?.toString()), overwritten)
   }
 
-  /** Gives a format an earlier end. It keeps its age. */
+  /** Moves the end of a format back to `to`, keeping its timestamp. */
   shorten(format: Format, to: number): void {
     const { key, write } = format
     const value = (write.value as readonly JsonValue[]).with(3, this.#end({ ...format, to }, authorOf(key)))
@@ -116,7 +116,7 @@ export class FormatWriter {
     this.#formats.remove(key)
   }
 
-  /** Adds a value to those that are there, or replaces the one under a key. */
+  /** Adds a format without removing overlapping ones, or replaces the format under `key`. */
   add(wanted: Wanted, key: string = this.#newId(), stamp?: Stamp): void {
     const author = authorOf(key)
     const { name, value, from, history } = wanted
@@ -124,7 +124,7 @@ export class FormatWriter {
     this.#formats.setLww(key, history ? [...format, history] : format, stamp)
   }
 
-  /** Leaves a format only in the undo step, so that undo adds it and redo removes it. @param last may be hidden. */
+  /** Records a format only in the undo step: undo adds it and redo removes it. @param last may be a tombstone. */
   addOnUndo({ name, value, from }: Omit<Wanted, 'to'>, last: number): void {
     const key = this.#newId()
     const author = authorOf(key)
@@ -145,7 +145,7 @@ export class FormatWriter {
     return [...done, ...last.values()]
   }
 
-  /** Whether nothing is between two ranges; of marks, which the markers of blocks do not need, also a marker. */
+  /** Whether two ranges are adjacent. For inline marks, a block marker between them is ignored. */
   #isBeside({ name, to }: Wanted, { from }: Wanted): boolean {
     return from === to || (isMark(name) && from === to + 1 && this.#index.text.slice(to, from) === MARKER)
   }
@@ -157,7 +157,7 @@ export class FormatWriter {
   #end({ name, from, to }: Wanted, author: string): string {
     const { anchors, text } = this.#index
     if (this.#grows(name)) return to >= text.length ? '' : anchors.write(to, false, author)
-    // The first block has no marker: nothing to refer to while it is empty.
+    // An empty first block has no character to anchor to, because it has no start marker.
     return from < 0 && to === 0 ? MARKER_BEFORE : anchors.write(to - 1, true, author)
   }
 }

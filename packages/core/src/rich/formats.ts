@@ -1,6 +1,6 @@
 /**
- * The formatting of a rich text: writes over ranges. Each is a plain value in a map, `[name, value, begin, end]`, under a key that says who wrote it.
- * Begin and end are units of the text, so nothing is put into the text itself.
+ * Rich text formatting is a set of values applied to ranges. Each is a map entry `[name, value, begin, end]` whose key
+ * identifies its author. `begin` and `end` refer to character ids, so the text itself contains no markup.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { nameWhenWriting } from '../causality/reserved-actors.ts'
@@ -14,32 +14,32 @@ import type { Text } from '../types/text.ts'
 import { type Attributes, MARKER_BEFORE } from './blocks.ts'
 import { sideOf, unitAt } from './units.ts'
 
-/** A place beside a unit, which moves with it. */
+/** A position just before or after a character, which moves with that character. */
 export interface Anchor {
   readonly unit: number
   readonly isEnd: boolean
 }
 
-/** A write over a range, with its present place. */
+/** A value applied to a range of text, with its current position. */
 export interface Format {
   readonly key: string
   readonly name: string
   readonly value: JsonValue
-  /** What lets concurrent values merge, stored as a fifth element. See `merge/values.ts`. */
+  /** Metadata for merging concurrent values, stored as a fifth element. See `merge/values.ts`. */
   readonly history?: Attributes | undefined
   readonly begin: Anchor | 'start'
   readonly end: Anchor | 'end' | 'start'
   readonly write: KeyWrite
-  /** The first unit that it covers; -1 where it begins before the text, and so covers the first block. */
+  /** The start index; -1 if the format starts before the text, and so applies to the first block. */
   from: number
-  /** The unit behind the last one. */
+  /** The end index, exclusive. */
   to: number
 }
 
-/** The text begins or ends there. */
+/** The anchor for the start or end of the whole text. */
 const OUTSIDE = ''
 
-/** Anchors as text: `>` before a unit, `<` behind it, its counter, and the name of its author where the key has another. */
+/** Encodes anchors as `>` (before) or `<` (after), the character's counter, and its author if not the format's. */
 export class Anchors {
   readonly #text: Text
   readonly #authors = new Map<string, number[]>()
@@ -49,7 +49,7 @@ export class Anchors {
     this.#text = text
   }
 
-  /** @param author the short name of the author in the key. */
+  /** @param author the short name of the format's author, from its key. */
   write(position: number, isEnd: boolean, author: string): string {
     return this.name(unitAt(this.#text, position), isEnd, author)
   }
@@ -59,20 +59,20 @@ export class Anchors {
     return `${isEnd ? '<' : '>'}${dotCounter(unit).toString(36)}${name === author ? '' : `.${name}`}`
   }
 
-  /** Undefined for what is no anchor here: the unit may not have arrived, or somebody has written something else. */
+  /** Parses an anchor. Returns undefined if it is malformed or its author is not known yet. */
   read(anchor: unknown, key: string): Anchor | undefined {
     const [, side, counter, name = key.split('.')[1]] =
       (typeof anchor === 'string' && /^([<>])([0-9a-z]{1,7})(?:\.([0-9a-z]+))?$/.exec(anchor)) || []
     if (name === undefined || counter === undefined) return undefined
     const number = Number.parseInt(counter, 36)
     const authors = this.#named(name)
-    // All seeds have the same name: it means the one that has written in this text.
+    // All seeds share one short name, so pick the seed that wrote this character.
     const author =
       (authors.length > 1 ? authors.find((each) => this.#text[$.sequence].has(each, number)) : undefined) ?? authors[0]
     return author === undefined ? undefined : { unit: packDot(author, number), isEnd: side === '<' }
   }
 
-  /** The actors with a name, in the order of their ids. */
+  /** Returns the actors with a given short name, sorted by id. */
   #named(name: string): readonly number[] {
     const { actors } = this.#text[$.place].site
     if (actors.ids.length < this.#known) {
@@ -87,7 +87,7 @@ export class Anchors {
   }
 }
 
-/** Reads a write; undefined for what is none. */
+/** Parses the format under a key. Returns undefined if it is missing or malformed. */
 export function readFormat(formats: OrMap, key: string, anchors: Anchors): Format | undefined {
   const [write] = formats.writes(key)
   if (write === undefined || !Array.isArray(write.value)) return undefined
@@ -98,7 +98,7 @@ export function readFormat(formats: OrMap, key: string, anchors: Anchors): Forma
   return { key, name, value, history: isObject(history) ? history : undefined, begin, end, write, from: 0, to: 0 }
 }
 
-/** Finds the present place of a write. */
+/** Resolves a format's anchors and updates its `from` and `to`. */
 export function place(format: Format, text: Text): void {
   const { begin, end } = format
   format.from = begin === 'start' ? -1 : (sideOf(text, begin.unit, begin.isEnd) ?? 0)
@@ -106,7 +106,7 @@ export function place(format: Format, text: Text): void {
   else format.to = end === 'end' ? Number.POSITIVE_INFINITY : (sideOf(text, end.unit, end.isEnd) ?? 0)
 }
 
-/** The youngest last: of writes of one name over one unit that one shows. Those of one change are in the order of the counters in their keys. */
+/** Sorts formats oldest first; the newest wins. Formats from one change are ordered by the counter in their key. */
 export function byAge({ key: a, write: one }: Format, { key: b, write: other }: Format): number {
   const order = one.timeMicros - other.timeMicros || compareUtf8(one.dot.actor, other.dot.actor)
   return order || one.dot.counter - other.dot.counter || a.length - b.length || compareUtf8(a, b)

@@ -1,41 +1,41 @@
-/** Compares the blocks that a text has with those that it shall have. */
+/** Diffs the current blocks of a text against the wanted blocks. */
 import { type Difference, difference } from '../codec/difference.ts'
 import { pushTo } from '../lists.ts'
 import { firstWhere } from '../search.ts'
 import type { Block } from './blocks.ts'
 
-/** More pairs of blocks than this are not compared one by one. */
+/** The maximum number of block pairs that are compared individually. */
 export const PAIRS_MAX = 250_000
 
-/** Blocks that are replaced by others: from the first to before `end`. */
+/** Replaces the blocks `[first, end)` with `wanted`. */
 export interface Gap {
   readonly first: number
   readonly end: number
   readonly wanted: readonly string[]
-  /** If they are deleted: the id of the container in which text shows that others write there; empty for none. */
+  /** For a deletion: the id of the container that receives concurrently typed text; empty for the top level. */
   readonly home?: string | undefined
-  /** If they are edited: how many units stay at each end. By default, all that are alike. */
+  /** For an edit: how many code units to keep at each end. Defaults to the common prefix and suffix. */
   readonly kept?: Difference
-  /** If they are edited: whether the writer has only their new text, which may differ in several places. */
+  /** For an edit: whether the caller knows only the new text, which may differ in several places. */
   readonly isRewritten?: boolean
-  /** If they are new: whether they must not take the text or the line of a neighbour, as images and cells. */
+  /** For an insertion: whether the blocks, such as images or cells, must not absorb a neighbour's text or line. */
   readonly isApart?: boolean
 }
 
-/** Blocks that shall show before another one. */
+/** Moves `blocks` in front of the block at index `first`. */
 interface Move {
   readonly first: number
   readonly blocks: readonly number[]
 }
 
 export interface Plan {
-  /** Moves that are made first. The other members count the blocks in the resulting order. */
+  /** Moves to apply first. The block indices in `gaps` and `moves` refer to the resulting order. */
   readonly reorder?: readonly Move[]
   readonly gaps: readonly Gap[]
   readonly moves: readonly Move[]
 }
 
-/** Text that others type in a deleted block stays in its container. */
+/** Returns the id of a block's innermost container, where concurrently typed text goes if the block is deleted. */
 export const homeOf = ({ inside }: Block): string => `${inside.at(-1)?.ref ?? ''}`
 
 export const removalOf = (block: Block, first: number): Gap => ({
@@ -45,7 +45,7 @@ export const removalOf = (block: Block, first: number): Gap => ({
   home: homeOf(block),
 })
 
-/** What differs between two rows of blocks. */
+/** Returns the ranges in which two sequences of blocks differ. */
 export function gapsBetween(present: readonly string[], wanted: readonly string[]): Gap[] {
   const { start, end } = difference(present, wanted, (a, b) => a === b)
   const [old, fresh] = [present.slice(start, present.length - end), wanted.slice(start, wanted.length - end)]
@@ -60,14 +60,14 @@ export function gapsBetween(present: readonly string[], wanted: readonly string[
   return gaps
 }
 
-/** The longest row of blocks that both have in the same order, as pairs of places. */
+/** Returns the longest common subsequence of two block lists, as pairs of indices. */
 function commonBlocks(a: readonly string[], b: readonly string[]): (readonly [number, number])[] {
   const width = b.length + 1
   const lengths = new Uint32Array((a.length + 1) * width)
   for (let i = a.length - 1; i >= 0; i -= 1) {
     for (let k = b.length - 1; k >= 0; k -= 1) {
       const here = i * width + k
-      // Empty blocks say nothing about what belongs together.
+      // Do not match empty blocks: they all look alike.
       lengths[here] =
         a[i] === b[k] && a[i] !== ''
           ? (lengths[here + width + 1] as number) + 1
@@ -84,7 +84,7 @@ function commonBlocks(a: readonly string[], b: readonly string[]): (readonly [nu
   return pairs
 }
 
-/** Finds blocks that are taken away in one place and wanted in another. */
+/** Turns a deletion and an insertion of the same blocks into a move. */
 export function withMoves(gaps: readonly Gap[], present: readonly string[]): Plan {
   const moves: Move[] = []
   const free = new Map<string, number[]>()
@@ -124,7 +124,7 @@ export function ascending(numbers: readonly number[]): Set<number> {
   return found
 }
 
-/** The moves that put blocks into an order, which may leave some out, and the resulting order of all. */
+/** Returns the moves that produce the order `wanted`, which may omit blocks, and the resulting order of all. */
 export function reordering(
   count: number,
   wanted: readonly number[],

@@ -1,7 +1,7 @@
 /**
- * A join deletes a marker. If another person inserts an image or a table before that marker, the text would join the
- * image or the last cell. The editor that made the join then restores the marker as undo does, so that it is there once
- * if several editors do.
+ * Joining two blocks deletes a marker. If another user concurrently inserts an image or table before that marker, the
+ * text would join the image or the last cell. The editor that made the join then restores the marker through the undo
+ * mechanism, which avoids duplicates if several editors do so.
  */
 import * as $ from '../kernel/members.ts'
 import { MARKER } from './blocks.ts'
@@ -12,20 +12,20 @@ import { cellsAround } from './tables/grid.ts'
 const REMEMBERED_MAX = 200
 
 interface Join {
-  /** The ids of the joined block's marker and of its last unit. */
+  /** The ids of the joined block's start marker and last character. */
   readonly marker: string
   readonly last: string
-  /** The number of cells around the result. */
+  /** The number of table cells that enclose the joined block. */
   readonly depth: number
 }
 
-/** All texts are stored views. */
+/** Tracks recent block joins. Every `text` argument must be a `storedView()`. */
 export class Joins {
   #joins: Join[] = []
   /** The layout at the last check. */
   #checked = -1
 
-  /** Call it before some blocks are replaced, and its result afterwards. */
+  /** Call this before replacing blocks, and call the returned function afterwards to record any joins. */
   watch(text: RichText, present: readonly PlacedBlock[]): () => void {
     const units = text.parts.text
     const hasMarker = ({ from, to }: PlacedBlock): boolean => from < to && units.slice(from - 1, from) === MARKER

@@ -1,14 +1,14 @@
-/** The lines of a text by their lengths, kept up to date with its edits. A line that is the same object as before has the same content. */
+/** Tracks line lengths as a text is edited. A `Line` object is replaced whenever its content changes. */
 
 import { firstWhere } from '../search.ts'
 import type { Content } from './stored-blocks.ts'
 
 export class Line {
-  /** Number of units, without the marker before them. */
+  /** The length in code units, excluding the start marker. */
   readonly length: number
-  /** Its blocks, once they were read. */
+  /** The line's blocks, cached on first use. */
   content: Content | undefined = undefined
-  /** The unit before it, once that was looked up. */
+  /** The id of the line's start marker, cached on first use. */
   marker: number | undefined = undefined
 
   constructor(length: number) {
@@ -16,7 +16,7 @@ export class Line {
   }
 }
 
-/** A line, and where its first unit is. */
+/** A line's index and start position. */
 export interface Placed {
   readonly index: number
   readonly start: number
@@ -26,7 +26,7 @@ export class Lines {
   #lines: Line[] = []
   /** Whether a caller of `share` still holds the array, so that it must be copied before a change. */
   #isShared = false
-  /** Where lines begin, valid up to the line `#known`. An edit invalidates only those behind it. */
+  /** The start position of each line, valid up to line `#known`. An edit invalidates only later lines. */
   readonly #starts = [0]
   #known = 0
 
@@ -40,20 +40,20 @@ export class Lines {
     return this.#lines
   }
 
-  /** The lines as they are now, in an array that does not change. */
+  /** Returns an immutable snapshot of the lines. */
   share(): readonly Line[] {
     this.#isShared = true
     return this.#lines
   }
 
-  /** The lines, to be changed. */
+  /** Returns the lines for modification, copying the array first if it is shared. */
   #own(): Line[] {
     if (this.#isShared) this.#lines = this.#lines.slice()
     this.#isShared = false
     return this.#lines
   }
 
-  /** Where the first unit of a line is. */
+  /** Returns the start position of a line. */
   startOf(line: number): number {
     const starts = this.#starts
     for (let i = this.#known; i < line; i += 1) starts[i + 1] = (starts[i] as number) + this.#at(i).length + 1
@@ -61,14 +61,14 @@ export class Lines {
     return starts[line] as number
   }
 
-  /** The line with a position, which may be its end. */
+  /** Returns the line that contains or ends at a position. */
   at(position: number): Placed {
     let index = firstWhere(this.#known, (i) => this.startOf(i + 1) > position)
     while (index + 1 < this.#lines.length && this.startOf(index + 1) <= position) index += 1
     return { index, start: this.startOf(index) }
   }
 
-  /** The lines whose markers are in a range, by their numbers. The marker of the first line is at -1. */
+  /** Returns the indices of the lines whose start markers are in a range. The first line's marker is at -1. */
   within(from: number, to: number): number[] {
     const { index, start } = this.at(Math.max(0, from))
     const found: number[] = []
@@ -106,7 +106,7 @@ export class Lines {
     this.#put(index, lines, [end - start - count])
   }
 
-  /** Makes new objects of the lines that a range touches. */
+  /** Invalidates the lines that a range touches by replacing their objects. */
   touch(from: number, to: number): void {
     const first = this.at(Math.max(0, from)).index
     const last = this.at(to).index

@@ -1,4 +1,4 @@
-/** The order in which the lines of a rich text show. */
+/** Computes the display order of a rich text's lines. */
 import { difference } from '../codec/difference.ts'
 import type { FormatIndex } from './format-index.ts'
 import { movedOrder, slotsOf } from './places.ts'
@@ -6,8 +6,8 @@ import { areConcurrent, unitAt } from './units.ts'
 import { keepWhole, type Row } from './whole.ts'
 
 /**
- * The lines by their numbers; undefined where they show as the text has them.
- * @param around answers the containers around a line, the outermost first; undefined where there are none, or while they are written.
+ * Returns the line indices in display order, or undefined if that equals the stored order.
+ * @param around returns a line's containers, outermost first. Undefined if there are none, or during a write.
  */
 export function shownOrder(index: FormatIndex, around: Row['around'] | undefined): readonly number[] | undefined {
   const { text, lines } = index
@@ -31,14 +31,14 @@ export function shownOrder(index: FormatIndex, around: Row['around'] | undefined
   return whole ?? moved
 }
 
-/** The index of each line in an order. A hidden first line has 0. */
+/** Returns each line's index in `order`. A hidden first line gets 0. */
 export function ranksOf(order: readonly number[]): Uint32Array {
   const ranks = new Uint32Array(order.length + 1)
   for (let rank = 0; rank < order.length; rank += 1) ranks[order[rank] as number] = rank
   return ranks
 }
 
-/** From the markers before and after an edit: the former number of each line, or of the one that it was split from. */
+/** Maps each line to its index before an edit, by comparing markers. A new line maps to the line it split from. */
 export function originsOf(before: readonly number[], after: readonly number[]): number[] {
   const { start, end } = difference(before, after, (a, b) => a === b)
   const between = new Map(before.slice(start, before.length - end).map((marker, i) => [marker, start + i]))
@@ -51,7 +51,7 @@ export function originsOf(before: readonly number[], after: readonly number[]): 
   })
 }
 
-/** An order with some lines behind another one, or at the start. */
+/** Returns `order` with the `moved` lines placed after the line `before`, or at the start. */
 export function movedBehind(
   order: readonly number[],
   moved: ReadonlySet<number>,

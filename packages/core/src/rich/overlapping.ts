@@ -1,4 +1,4 @@
-/** Marks that may overlap, such as comments, are stored as `type/id`. `mark()` also takes their bare type. */
+/** Marks that may overlap, such as comments, are stored as `type/id`. `mark()` also accepts the type alone. */
 import type { JsonValue } from '../codec/json.ts'
 import { isObject } from '../codec/json-shapes.ts'
 import type { Format } from './formats.ts'
@@ -6,8 +6,8 @@ import type { Format } from './formats.ts'
 const idOf = (value: JsonValue): JsonValue | undefined => (isObject(value) ? value.id : undefined)
 
 /**
- * The names under which to write a mark. Programs read it under its bare type, so that is used unless it would replace
- * another mark. Null removes all marks of the type.
+ * Returns the format names under which to write a mark. The plain type name, which applications read, is used unless
+ * that would replace another mark. A null value removes all marks of the type.
  */
 export function overlappingNames(type: string, value: JsonValue, present: readonly Format[]): Iterable<string> {
   if (value === null)

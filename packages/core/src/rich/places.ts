@@ -1,6 +1,6 @@
 /**
- * Blocks that were moved. Their text stays where it is, so that what others write in them comes along; they show beside a slot, which is a deleted unit of the
- * text. Slots do not move with the block around them, so no block moves because another one did.
+ * Block moves. A moved block's text stays in place, which preserves concurrent edits, but is displayed at a slot: a
+ * tombstone in the text. Slots do not move with their enclosing block, so moving one block never moves another.
  */
 
 import { pushTo } from '../lists.ts'
@@ -10,7 +10,7 @@ import { type Anchor, byAge, type Format } from './formats.ts'
 import { PLACE } from './names.ts'
 import { inOrder, sideOf } from './units.ts'
 
-/** A slot: blocks show behind the one that it stands in, or with `isEnd` before that. */
+/** A move target. Blocks are displayed after the line that contains the slot, or before it if `isEnd` is set. */
 export type Slot = Anchor
 
 /** The slots of moved lines, by line number. */
@@ -26,7 +26,7 @@ export function slotsOf(index: FormatIndex): ReadonlyMap<number, Slot> {
   return slots
 }
 
-/** All lines after these moves. */
+/** Returns the order of all lines after the moves in `slots`. */
 export function movedOrder({ text, lines }: FormatIndex, slots: ReadonlyMap<number, Slot>): readonly number[] {
   const moved = new Map<number, number[]>()
   for (const line of [...slots.keys()].sort((a, b) => a - b)) pushTo(moved, (slots.get(line) as Slot).unit, line)
@@ -48,7 +48,7 @@ function placesIn(index: FormatIndex): Format[] {
   return index.rare.filter(({ name }) => name === PLACE).sort(byAge)
 }
 
-/** Undefined where a place says nothing, or its slot has not arrived. */
+/** Returns the slot of a `PLACE` format, or undefined if it has none or the slot has not arrived yet. */
 function readSlot({ anchors, text }: FormatIndex, { value, key }: Format): Slot | undefined {
   const slot = anchors.read(value, key)
   return !slot || sideOf(text, slot.unit, false) === undefined ? undefined : slot
@@ -59,7 +59,7 @@ interface Neighbour {
   readonly to: number
 }
 
-/** Makes a slot behind a block, or before the first one. Answers it as the value of a place. */
+/** Creates a slot after a block, or before the first block. Returns it as the value for a `PLACE` format. */
 export function addSlot(index: FormatIndex, before: Neighbour | undefined): string {
   const marker = (before?.from ?? 0) - 1
   const place = before && placesIn(index).findLast(({ from, to }) => from <= marker && to > marker)

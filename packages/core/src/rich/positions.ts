@@ -1,6 +1,6 @@
 /**
- * Positions count through the blocks in the order in which they show. The stored text can have another order, and
- * borders that do not show or are missing (see `places.ts`, `whole.ts` and `stored-blocks.ts`).
+ * Maps between public positions, which follow the display order, and indices in the stored text, which can have a
+ * different order and hidden or missing block boundaries (see `places.ts`, `whole.ts` and `stored-blocks.ts`).
  */
 import { refuse } from '../errors.ts'
 import type { BlockWriter } from './block-writer.ts'
@@ -10,7 +10,7 @@ import type { Range } from './runs.ts'
 import type { StoredBlock } from './stored-blocks.ts'
 import { joinRanges } from './suggested.ts'
 
-/** Stored units, and the position of the first. */
+/** A range `from..to` of the stored text, displayed at position `at`. */
 export interface Span {
   readonly from: number
   readonly to: number
@@ -19,7 +19,7 @@ export interface Span {
 
 export class Positions {
   readonly #index: RichIndex
-  /** Undefined for the engine, whose positions are the indices of the stored text. */
+  /** Undefined for a stored view, whose positions are the indices of the stored text. */
   readonly #writer: BlockWriter | undefined
   #known: readonly [lines: object, containers: object, spans: readonly Span[] | undefined] | undefined
 
@@ -32,7 +32,7 @@ export class Positions {
     return !this.#writer || this.#index.isAsStored
   }
 
-  /** A span for each block; undefined where positions are the indices of the stored text. O(blocks) after a change. */
+  /** Returns a span per block, or undefined if positions equal stored indices. O(blocks) after a change. */
   blocks(): readonly Span[] | undefined {
     if (this.#isAsStored) return undefined
     const [lines, containers] = [this.#index.lines.share(), this.#index.containers.version]
@@ -40,14 +40,14 @@ export class Positions {
     return this.#known[2]
   }
 
-  /** The same for some blocks, without reading the others. */
+  /** Like `blocks`, but reads only the blocks `[first, end)`. */
   slice(first: number, end?: number): Span[] | undefined {
     if (this.#isAsStored) return undefined
     const [, block, position] = this.#index.seek((_, each) => each <= first)
     return spansOf(this.#index.blocks(block, end), position).slice(first - block)
   }
 
-  /** The number and the span of the block that has a position, or is nearest to it. */
+  /** Returns the index and span of the block at or nearest to a position. */
   #find(position: number): [number, Span] {
     const { order } = this.#index
     const [rank, first, start] = this.#index.seek((each, _, at) => at <= position && each < order.length)
@@ -56,7 +56,7 @@ export class Positions {
     return [first + found, spans[found] as Span]
   }
 
-  /** All that shows, in order, with a border between every two spans. */
+  /** Returns all visible spans in display order. Consecutive spans are separated by one block boundary. */
   spans(): readonly Span[] {
     return this.blocks() ?? [{ from: 0, to: this.#index.text.length, at: 0 }]
   }
@@ -72,19 +72,19 @@ export class Positions {
     }
   }
 
-  /** The number of the block that has a position. */
+  /** Returns the index of the block that contains a position. */
   blockAt(position: number): number {
     return this.#isAsStored ? this.#index.blockAt(position) : this.#find(position)[0]
   }
 
-  /** The index in the stored text of a position. */
+  /** Converts a display position to an index in the stored text. */
   stored(position: number): number {
     if (this.#isAsStored || position < 0) return position
     const [, { from, at }] = this.#find(position)
     return position - at + from
   }
 
-  /** The position of an index in the stored text. */
+  /** Converts an index in the stored text to a display position. */
   shown(index: number): number {
     if (this.#isAsStored) return index
     const block = this.#index.blockAt(index)
@@ -92,7 +92,7 @@ export class Positions {
     return Math.max(0, index - from + at)
   }
 
-  /** The stored text between two positions, ascending, without the borders between blocks that are stored apart. */
+  /** Returns the sorted stored ranges between two positions. Omits boundaries between blocks stored apart. */
   ranges(first: number, last: number): Range[] {
     const spans = this.#isAsStored ? this.spans() : (this.slice(this.blockAt(first), this.blockAt(last) + 1) as Span[])
     const ranges = spans.flatMap(({ from, to, at }, i) => {
@@ -103,7 +103,7 @@ export class Positions {
     return joinRanges(ranges)
   }
 
-  /** Runs an edit of the stored text between two positions. Blocks that it splits or joins stay where they show. */
+  /** Runs an edit of the stored text between two positions. Split or joined blocks keep their display order. */
   edit(from: number, to: number, inserted: string, edit: (start: number) => void): void {
     const run = (): void => edit(this.stored(from))
     const writer = this.#writer
@@ -113,14 +113,14 @@ export class Positions {
     }
     const first = this.blockAt(from)
     const last = from === to ? first : this.blockAt(to)
-    // A block without a border of its own depends on the one before it.
+    // Include the next block: if it has no start marker, it depends on the block before it.
     writer.revive(first, last + 2)
     if (first < last || inserted.includes(MARKER)) writer.keepOrder(run)
     else run()
   }
 }
 
-/** The spans of blocks that show one after the other, from a position on. */
+/** Returns the spans of consecutively displayed blocks, starting at `position`. */
 function spansOf(blocks: readonly StoredBlock[], position: number): Span[] {
   let next = position
   return blocks.map(({ from, to }) => {

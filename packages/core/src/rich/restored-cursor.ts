@@ -3,7 +3,7 @@ import * as $ from '../kernel/members.ts'
 import type { RichText } from './rich-text.ts'
 import { sideOf } from './units.ts'
 
-/** Like `resolveCursor`, but follows a deleted unit to the copy that undo has made of it, as marks do. */
+/** Like `resolveCursor`, but follows a deleted character to the copy that undo restored, as marks do. */
 export function resolveRestored(rich: RichText, cursor: string): number {
   const { text } = rich.parts
   const [, side, id] = /^([<>])(.+)/.exec(cursor) ?? []

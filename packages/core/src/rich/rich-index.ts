@@ -1,4 +1,4 @@
-/** What a rich text shows, block by block. Only the blocks that an edit touches are read again. */
+/** Caches the visible blocks of a rich text. Only the blocks that an edit touches are recomputed. */
 import { firstWhere } from '../search.ts'
 import type { OrMap } from '../types/or-map.ts'
 import type { Text } from '../types/text.ts'
@@ -13,7 +13,7 @@ import { coveredBy, type Range } from './runs.ts'
 import { type Content, deletesFirst, readLine, type StoredBlock } from './stored-blocks.ts'
 import { unitAt } from './units.ts'
 
-/** What a rich text is stored as. */
+/** The containers that store a rich text. */
 export interface RichParts {
   readonly text: Text
   readonly formats: OrMap
@@ -21,7 +21,7 @@ export interface RichParts {
   readonly newId: () => string
 }
 
-/** The order in which lines show, by their numbers; undefined where that is the order of the text. */
+/** The cached display order of lines. `lines` is undefined if it equals the stored order. */
 interface Order {
   readonly layout: number
   readonly containers: object
@@ -34,11 +34,11 @@ interface Versions {
   readonly lines: readonly Line[]
   readonly shown: Order['lines']
   readonly blocks: readonly object[]
-  /** The number of the first block of each line that shows, if some have several. */
+  /** The index of each visible line's first block. Set only if some line has several blocks. */
   readonly firsts?: Uint32Array
 }
 
-/** Where a line shows: its index in the order, the number of its first block, and its position. */
+/** A line's display location: its rank in the order, the index of its first block, and its start position. */
 type Row = [rank: number, block: number, position: number]
 
 export class RichIndex extends FormatIndex {
@@ -59,7 +59,7 @@ export class RichIndex extends FormatIndex {
     this.containers = new Containers(containers, newId)
   }
 
-  /** An object for each block that shows, which stays the same as long as the content of the block does. */
+  /** Returns one object per visible block, whose identity changes only when the block's content does. */
   versions(): readonly object[] {
     return this.#listed().blocks
   }
@@ -75,7 +75,7 @@ export class RichIndex extends FormatIndex {
     return this.#versions
   }
 
-  /** Runs at every key, where `flatMap` would cost several times as much. */
+  /** Runs on every keystroke, so it avoids `flatMap`, which is several times slower. */
   #contents(): Pick<Versions, 'blocks' | 'firsts'> {
     const [{ order }, { all }] = [this, this.lines]
     const blocks = new Array<StoredBlock>(order.length + this.rare.length)
@@ -95,12 +95,12 @@ export class RichIndex extends FormatIndex {
     return this.#hasLoose() ? this.versions().length : (this.#shown() ?? this.lines.all).length
   }
 
-  /** Whether the blocks are the lines of the text, in their order. */
+  /** Whether each stored line is exactly one block, displayed in stored order. */
   get isAsStored(): boolean {
     return !this.#hasLoose() && !this.#shown()
   }
 
-  /** Whether somebody has written in a deleted block, so that some line has several. */
+  /** Whether a deleted block contains concurrently typed text, so that a line holds several blocks. */
   #hasLoose(): boolean {
     return this.rare.some(
       ({ name, from, to }) =>
@@ -108,12 +108,12 @@ export class RichIndex extends FormatIndex {
     )
   }
 
-  /** The numbers of the lines that show, in their order. */
+  /** The indices of the visible lines, in display order. */
   get order(): readonly number[] {
     return this.#shown() ?? this.lines.all.map((_, line) => line)
   }
 
-  /** The last row for which a condition holds, which may be the one behind all lines. Only adds up lengths. */
+  /** Returns the last row that satisfies a predicate, which may be one past the last line. Only sums lengths. */
   seek(holds: (...row: Row) => boolean): Row {
     const [{ order }, { all }, hasLoose] = [this, this.lines, this.#hasLoose()]
     let rank = 0
@@ -130,7 +130,7 @@ export class RichIndex extends FormatIndex {
     return [rank, block, position]
   }
 
-  /** For each line, the unit that identifies it across edits; -1 for the first. */
+  /** Returns the id of each line's start marker, which is stable across edits; -1 for the first line. */
   markers(): number[] {
     const { lines } = this
     return lines.all.map((line, i) => {
@@ -139,7 +139,7 @@ export class RichIndex extends FormatIndex {
     })
   }
 
-  /** Runs what first adds blocks and then puts them into their containers. */
+  /** Runs a function with container-based reordering off, so that it can add blocks before assigning containers. */
   whileTorn<R>(run: () => R): R {
     this.#order = undefined
     const wasTorn = this.#isTorn
@@ -152,7 +152,7 @@ export class RichIndex extends FormatIndex {
     }
   }
 
-  /** The lines that show, in their order; undefined where these are all lines in the order of the text. */
+  /** Returns the visible lines in display order, or undefined if all lines are displayed in stored order. */
   #shown(): readonly number[] | undefined {
     const { layout, containers } = this
     const [known, hidesFirst] = [this.#order, this.#hidesFirst()]
@@ -170,14 +170,14 @@ export class RichIndex extends FormatIndex {
     return lines
   }
 
-  /** The first block has no marker that could be deleted, so it is hidden when it was deleted, as long as it is empty. */
+  /** Whether the first block is deleted and empty. It has no marker to delete, so it must be hidden instead. */
   #hidesFirst(): boolean {
     const [first, second] = this.lines.all
     if (first?.length !== 0 || !second) return false
     return this.rare.some(deletesFirst)
   }
 
-  /** The number of the block that has a position. */
+  /** Returns the index of the block that contains a position. */
   blockAt(position: number): number {
     const { index } = this.lines.at(position)
     const rank = Math.max(0, this.#shown()?.indexOf(index) ?? index)
@@ -186,7 +186,7 @@ export class RichIndex extends FormatIndex {
     return first + this.blocksOf([index]).findLastIndex(({ from }) => from <= position)
   }
 
-  /** Some of the blocks, as they show. */
+  /** Returns the blocks `[first, end)` in display order. */
   blocks(first = 0, end: number = this.size): StoredBlock[] {
     const firsts = this.#hasLoose() ? this.#listed().firsts : undefined
     const rank = firsts ? firstWhere(firsts.length - 1, (i) => (firsts[i + 1] as number) > first) : first
@@ -196,7 +196,7 @@ export class RichIndex extends FormatIndex {
     return this.blocksOf(lines).slice(first - block, end - block)
   }
 
-  /** The blocks of some lines. */
+  /** Returns the blocks of the given lines. */
   blocksOf(numbers: readonly number[]): StoredBlock[] {
     const { lines } = this
     this.#readMissing(numbers)
@@ -207,7 +207,7 @@ export class RichIndex extends FormatIndex {
     })
   }
 
-  /** Reads what is not known of some lines. */
+  /** Computes the blocks of the given lines, unless they are cached. */
   #readMissing(numbers: readonly number[]): void {
     const { lines } = this
     const missing = numbers

@@ -1,12 +1,11 @@
 /**
- * Rich text: blocks of formatted text, in lists, quotes and other containers. It is stored as a text, a map of formats and a map of containers, so every tool
- * that reads these types keeps it.
+ * Rich text: blocks of formatted text, nested in lists, quotes and other containers. It is stored as a text, a map of
+ * formats and a map of containers, so generic tools preserve it. Each format uses about 60 bytes.
  *
- * For users: positions are the indices of `toString()`, except that they also count embeds and suggested text.
+ * Positions are indices into `toString()`, except that they also count embeds and suggested text.
  *
- * Conflicts: what several people type is all kept. Of two formats over the same text the later one shows, where they overlap; text that somebody types inside
- * a format has it. Blocks that somebody splits keep their type on both sides. If somebody writes in a block that others delete, that text stays. Space: some
- * 60 bytes per format.
+ * Conflicts: all concurrent typing is kept, even in a concurrently deleted block. Where formats overlap, the later one
+ * wins. Text typed inside a formatted range gets that format. Both halves of a split block keep its type.
  */
 
 import { isSameJson } from '../codec/difference.ts'
@@ -33,16 +32,16 @@ import { fromTree, type RichNode, toTree } from './tree.ts'
 import { typeAt } from './type-at.ts'
 import { isReproducible } from './units.ts'
 
-/** How a mark behaves where text is typed at its end, or where it meets another one. */
+/** How a mark behaves when text is typed at its end, or when it overlaps another mark of the same type. */
 export type MarkKind = 'grows' | 'ends' | 'overlaps'
 
 export interface RichTextOptions {
   /**
-   * Marks that are no usual ones: `grows` (the default) takes in text typed at its end, as bold does; `ends` does not, as links; of those that may overlap, such as
-   * comments, each has attributes with an `id` of its own.
+   * The behaviour of each mark type. `grows` (the default) extends over text typed at its end, like bold. `ends` does
+   * not, like links. `overlaps` allows overlapping marks, like comments; each needs a unique `id` attribute.
    */
   readonly marks?: Readonly<Record<string, MarkKind>>
-  /** Nodes that stand within text. */
+  /** Additional inline node types. */
   readonly inline?: readonly string[]
 }
 
@@ -53,7 +52,7 @@ export interface PlacedBlock extends Block {
 }
 
 interface StoredParts extends RichParts {
-  /** The same rich text, with the indices of the stored text as its positions. A move of a block does not change those. */
+  /** Returns a view whose positions are indices in the stored text, which block moves do not affect. */
   storedView(): RichText
 }
 
@@ -71,7 +70,7 @@ export class RichText extends Handle {
   readonly #positions: Positions
   readonly #options: RichTextOptions
 
-  /** Schemas make it. @internal */
+  /** Called by the `richText` spec. @internal */
   constructor(parts: RichParts, options: RichTextOptions = {}, isStored = false) {
     super()
     const { text, formats, newId } = parts
@@ -79,7 +78,7 @@ export class RichText extends Handle {
     this.#parts = { ...parts, storedView: () => new RichText(parts, options, true) }
     this.#options = options
     this.#index = RichIndex.of(parts)
-    // What others write at the end of a deleted block belongs to it.
+    // A block deletion grows, so that text typed concurrently at the block's end belongs to that block.
     const grows = (name: string): boolean => name === REMOVED || (isMark(name) && this.#kindOf(name) === 'grows')
     this.#formats = new FormatWriter(this.#index, formats, newId, grows)
     this.#blocks = new BlockWriter(this.#index, this.#formats)
@@ -91,7 +90,7 @@ export class RichText extends Handle {
     return this.#positions
   }
 
-  /** What it is stored as. @deprecated Not part of the public API. */
+  /** The underlying containers. @deprecated Not part of the public API. */
   get parts(): StoredParts {
     return this.#parts
   }
@@ -101,14 +100,12 @@ export class RichText extends Handle {
     return this.#options.marks?.[type] ?? MARKS[type] ?? 'grows'
   }
 
-  /** Number of units, and borders between blocks. */
+  /** The length in UTF-16 code units, counting one for each boundary between blocks. */
   get length(): number {
     return this.#positions.length
   }
 
-  /**
-   * The plain text, a line for each block. Embeds are left out, and so are suggestions until they are accepted, although both have positions.
-   */
+  /** Returns the plain text, one line per block. Omits embeds and pending suggestions, which do have positions. */
   override toString(): string {
     const [blocks, ranges, cells] = this.#withSuggested()
     return leaveOut(this.#index, blocks, ranges, cells)
@@ -116,21 +113,18 @@ export class RichText extends Handle {
       .join('\n')
   }
 
-  /**
-   * The blocks in the order in which they show, each with its formatted text and its positions.
-   * Text that somebody suggests to insert is there, too.
-   */
+  /** Returns the blocks in display order, with their formatted text and positions. Includes suggested insertions. */
   blocks(): PlacedBlock[] {
     return this.slice(0, this.#index.size)
   }
 
-  /** A tree of nodes, as ProseMirror and its relatives have them. Suggestions are left out until they are accepted. */
+  /** Returns a node tree in ProseMirror's JSON format. Suggestions are omitted until they are accepted. */
   toJSON(): RichDocument {
     const head = headOf({ type: 'doc', attrs: this.#index.containers.documentAttributes() })
     return { ...head, type: 'doc', content: toTree(arrangedWithout(this.#parts, ...this.#withSuggested())) }
   }
 
-  /** The blocks, and what is only suggested in them. */
+  /** Returns all blocks, and the ranges and cells that are suggested insertions. */
   #withSuggested(): [blocks: PlacedBlock[], ranges: Range[], cells: SuggestedCells[]] {
     const { suggested } = this.#index
     return [
@@ -141,7 +135,8 @@ export class RichText extends Handle {
   }
 
   /**
-   * Inserts text; each line break in it begins a block. It has the formatting of the text around it, or the given one. Throws `CORE_POSITION_INVALID`.
+   * Inserts text, starting a new block at each line break. The text gets `marks`, or by default the surrounding
+   * formatting. Throws `CORE_POSITION_INVALID`.
    */
   insert(position: number, text: string, marks?: Marks): void {
     this.#positions.check(position, position)
@@ -159,7 +154,7 @@ export class RichText extends Handle {
     this.#format(position, position + 1, EMBEDDED, value)
   }
 
-  /** Deletes text. A border between two blocks joins them. Throws `CORE_POSITION_INVALID`. */
+  /** Deletes text. Deleting a block boundary joins the two blocks. Throws `CORE_POSITION_INVALID`. */
   delete(position: number, count: number): void {
     const [positions, to] = [this.#positions, position + count]
     positions.check(position, to)
@@ -171,14 +166,14 @@ export class RichText extends Handle {
     if (ranges.length > 1) this.#join(this.blockAt(position), ranges.length)
   }
 
-  /** Joins blocks that are stored apart, which takes writing the text of all but one again. */
+  /** Joins blocks that are stored apart, which requires rewriting the text of all but one of them. */
   #join(first: number, count: number): void {
     const blocks = this.slice(first, first + count)
     const joined = { ...(blocks[0] as Block), runs: blocks.flatMap(({ runs }) => runs) }
     this.#blocks.keepOrder(() => this.#blocks.write(first, first + count, [joined]))
   }
 
-  /** Formats the text from a unit to before another; null takes the mark away. Throws `CORE_POSITION_INVALID`. */
+  /** Applies a mark to the range `[from, to)`. A null value removes the mark. Throws `CORE_POSITION_INVALID`. */
   mark(from: number, to: number, name: string, value: JsonValue = true): void {
     this.#positions.check(from, to)
     if (!isMark(name)) refuse('CORE_VALUE_INVALID', 'the name of a mark begins with a letter')
@@ -206,12 +201,12 @@ export class RichText extends Handle {
     this.#formats.writeAll([...names].map((name) => ({ name, value: marks[name] ?? null, from, to })))
   }
 
-  /** Makes the blocks that a range touches of another type. */
+  /** Sets the type and attributes of the blocks that a range touches. */
   setBlocks(from: number, to: number, head: NodeHead): void {
     this.#change(from, to, (blocks) => blocks.map((block) => ({ ...block, attrs: {}, ...head })))
   }
 
-  /** Puts the blocks that a range touches into a container, or several, the outermost first, such as a list and an item. */
+  /** Wraps the blocks that a range touches in containers, given outermost first, such as a list and an item. */
   wrap(from: number, to: number, ...heads: NodeHead[]): void {
     this.#change(from, to, (blocks) => {
       const wrappers = heads.map((head): Wrapper => ({ ...head, ref: head }))
@@ -226,7 +221,7 @@ export class RichText extends Handle {
     )
   }
 
-  /** Deletes the blocks that a range touches. What others write in them at the same time stays. */
+  /** Deletes the blocks that a range touches. Text typed in them concurrently is kept. */
   deleteBlocks(from: number, to: number): void {
     this.#change(from, to, () => [])
   }
@@ -238,8 +233,8 @@ export class RichText extends Handle {
   }
 
   /**
-   * Makes the whole text what a tree of nodes says, and writes only what differs, so that the edits of others stay. If anything differs, text that is only
-   * suggested is taken away.
+   * Replaces the content with a node tree. Only the difference is written, so concurrent edits are kept. If anything
+   * differs, suggested insertions are removed.
    */
   set({
     attrs,
@@ -270,12 +265,12 @@ export class RichText extends Handle {
     overrideLabels(this)
   }
 
-  /** Deletes everything. What others write at the same time stays. */
+  /** Deletes all content. Concurrent insertions are kept. */
   clear(): void {
     this.set({})
   }
 
-  /** The same for some of the blocks, for editors. */
+  /** Replaces the blocks `[first, end)`, writing only the difference. Intended for editor bindings. */
   replace(first: number, end: number, blocks: readonly Block[], options?: WriteOptions): void {
     this.#blocks.write(first, end, blocks, {
       ...options,
@@ -283,27 +278,27 @@ export class RichText extends Handle {
     })
   }
 
-  /** Which marks may overlap, and stand in blocks as `type/id`. */
+  /** Whether marks of a type may overlap. Such marks appear in blocks as `type/id`. */
   isOverlapping(type: string): boolean {
     return this.#kindOf(type) === 'overlaps'
   }
 
-  /** The blocks as objects that stay the same as long as their content does, for editors. */
+  /** One object per block, whose identity changes only when the block does. Lets editors skip unchanged blocks. */
   get versions(): readonly object[] {
     return this.#index.versions()
   }
 
-  /** The same of all containers together. */
+  /** An object whose identity changes when a container changes. */
   get structure(): object {
     return this.#index.containers.version
   }
 
-  /** The number of the block that has a position. */
+  /** Returns the index of the block that contains a position. */
   blockAt(position: number): number {
     return this.#positions.blockAt(position)
   }
 
-  /** Some of the blocks. */
+  /** Returns the blocks `[first, end)`. */
   slice(first: number, end: number): PlacedBlock[] {
     if (first < 0 || end < 0) return this.blocks().slice(first, end)
     const spans = this.#positions.slice(first, end)
@@ -313,7 +308,7 @@ export class RichText extends Handle {
     })
   }
 
-  /** The ids of units from one to before another: they stay the same while others write. The border before the block that is stored first has `''`. */
+  /** Returns the stable ids of the characters in `[from, to)`. The boundary before the first stored block is `''`. */
   idsAt(from: number, to: number): string[] {
     return Array.from({ length: to - from }, (_, i) => {
       const end = this.#positions.stored(from + i + 1)
@@ -321,20 +316,18 @@ export class RichText extends Handle {
     })
   }
 
-  /**
-   * Replaces units by their ids with text behind another one, or at the start: for what was typed while others wrote, too.
-   */
+  /** Deletes characters by id, and inserts text after the id `before` or at the start. Safe across remote edits. */
   replaceIds(before: string | undefined, ids: readonly string[], text: string): void {
     if (text !== '') this.#text.insertAfter((before ?? this.idsAt(-1, 0)[0]) || undefined, text)
     for (const id of ids) if (id !== '') this.#text.deleteById(id)
   }
 
-  /** A position that stays beside its neighbour while the text is edited, as text. See `Text.cursorAt`. */
+  /** Returns a cursor string that stays next to the same character during edits. See `Text.cursorAt`. */
   cursorAt(position: number, stick?: 'following' | 'former'): string {
     return this.#text.cursorAt(this.#positions.stored(position), stick)
   }
 
-  /** The present position of a cursor. */
+  /** Returns the current position of a cursor. */
   resolveCursor(cursor: string): number {
     return this.#positions.shown(this.#text.resolveCursor(cursor))
   }

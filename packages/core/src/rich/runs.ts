@@ -1,4 +1,4 @@
-/** Which formats cover which text. */
+/** Splits text into runs according to the formats that cover it. */
 import { isSameJson, isSecondHalf } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { firstWhere } from '../search.ts'
@@ -13,7 +13,7 @@ export interface Range {
   readonly end: number
 }
 
-/** The formats over each of some ranges and the marker before it, the oldest first. @param ranges in order. */
+/** Returns the formats that cover each range or its start marker, oldest first. @param ranges must be sorted. */
 export function coveredBy(formats: readonly Format[], ranges: readonly Range[]): Format[][] {
   const covering = ranges.map((): Format[] => [])
   for (const format of formats) {
@@ -28,9 +28,9 @@ export function coveredBy(formats: readonly Format[], ranges: readonly Range[]):
 }
 
 /**
- * The text from a unit to before another in runs of equal formatting. They are frozen, because they are both cached and
+ * Splits the text in `[from, to)` into runs of equal formatting. The runs are frozen, because they are both cached and
  * returned to applications.
- * @param formats the oldest first.
+ * @param formats sorted oldest first.
  */
 export function runsOf(text: Text, from: number, to: number, formats: readonly Format[]): readonly Run[] {
   const inline = formats.filter(
@@ -49,7 +49,7 @@ export function runsOf(text: Text, from: number, to: number, formats: readonly F
   return Object.freeze(runs.map((run) => Object.freeze(run)))
 }
 
-/** A border within a text, and never inside a surrogate pair. */
+/** Clamps an offset to the text, and moves it out of a surrogate pair. */
 function outsidePair(units: string, border: number): number {
   const at = Math.max(0, Math.min(border, units.length))
   return isSecondHalf(units, at) ? at - 1 : at
@@ -74,13 +74,13 @@ function shownAt(formats: readonly Format[], unit: number): Shown {
   return { marks: Object.freeze(marks), embed }
 }
 
-/** Text, and the embeds in it. */
+/** Splits equally formatted text into text runs and embed runs. */
 function runsWith(units: string, { marks, embed }: Shown): Run[] {
   const parts = (embed ? units.split(/(\uFFFC)/u) : [units]).filter((part) => part !== '')
   return parts.map((text) => (embed && text === EMBED ? { text, marks, embed } : { text: fromUnits(text), marks }))
 }
 
-/** Adds text, to the last run if that has the same formatting. */
+/** Appends a run, merging it into the last one if their formatting is equal. */
 export function addRun(runs: Run[], run: Run): void {
   const last = runs.at(-1)
   if (last && !last.embed && !run.embed && isSameJson(last.marks, run.marks)) {

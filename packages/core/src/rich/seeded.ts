@@ -2,7 +2,7 @@ import { isSeedActor } from '../causality/reserved-actors.ts'
 import * as $ from '../kernel/members.ts'
 import type { RichText } from './rich-text.ts'
 
-/** Whether the document of a text has a seed and no other change, so that the next change would create it. */
+/** Whether a text's document contains only a seed, so that the next change would create the document. */
 export function hasOnlySeed({ parts }: RichText): boolean {
   const { actors, context } = parts.text[$.place].site
   const hasWritten = (index: number): boolean => (context?.prefix(index) ?? 0) > 0

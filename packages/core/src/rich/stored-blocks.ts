@@ -9,7 +9,7 @@ import { runsOf } from './runs.ts'
 import { yieldsTo } from './tables/in-table.ts'
 import { hiddenAt } from './units.ts'
 
-/** A block as it is stored: between two units of the text. */
+/** A block, with its range in the stored text. */
 export interface StoredBlock {
   readonly from: number
   readonly to: number
@@ -18,13 +18,13 @@ export interface StoredBlock {
   /** The id of the innermost container. */
   readonly inside: string | undefined
   readonly runs: readonly Run[]
-  /** Whether this is text written in a block that others deleted: it has no marker of its own. */
+  /** Whether the block is text typed in a concurrently deleted block, and so has no start marker. */
   readonly isLoose: boolean
-  /** Where it shows, if somebody has moved it. */
+  /** The slot at which the block is displayed, if it was moved. */
   readonly place: JsonValue | undefined
 }
 
-/** What is known of a line, and where it was then. */
+/** A line's cached blocks, and the line's start position when they were computed. */
 export interface Content {
   readonly start: number
   readonly blocks: readonly StoredBlock[]
@@ -32,18 +32,18 @@ export interface Content {
 
 export const deletesFirst = ({ name, from }: Format): boolean => name === REMOVED && from < 0
 
-/** The block of a line, or several where others have written in deleted ones. @param formats the oldest first. */
+/** Returns a line's block, plus one for each deleted block that has new text. @param formats sorted oldest first. */
 export function readLine(text: Text, start: number, end: number, formats: readonly Format[]): StoredBlock[] {
   const deletions = new Map<number, Format>()
   for (const format of formats) {
     const { name, value, from, to } = format
     if (name !== REMOVED || from < start || from >= Math.min(to, end)) continue
-    // Of several deleted neighbours, the text is in the last one that begins before it.
+    // If several adjacent blocks are deleted, the text belongs to the last one that starts before it.
     const other = deletions.get(from)
     if (value === null || !other || hiddenBefore(text, format) > hiddenBefore(text, other)) deletions.set(from, format)
   }
   const cuts = new Map(Array.from(deletions, ([from, { value }]) => [from, value]))
-  // Behind an empty block, only a deletion that names a container says that the text has no marker yet.
+  // Text at the start of a line forms a separate block only if the deletion specifies a container.
   const isFirstDeleted = start === 0 && formats.some(deletesFirst)
   const takesText = start === 0 && !isFirstDeleted && !headAt(-1, formats).inside
   if (typeof cuts.get(start) !== 'string' || takesText) cuts.delete(start)
@@ -58,7 +58,7 @@ export function readLine(text: Text, start: number, end: number, formats: readon
   return cuts.has(0) && isFirstDeleted ? blocks.slice(1) : blocks
 }
 
-/** How many hidden units at its position precede the beginning of a format. */
+/** Counts the tombstones that precede a format's start anchor at the same position; -1 if it is not among them. */
 function hiddenBefore(text: Text, { begin, from }: Format): number {
   let count = 0
   for (const [first, last] of hiddenAt(text, from)) {
@@ -68,7 +68,7 @@ function hiddenBefore(text: Text, { begin, from }: Format): number {
   return -1
 }
 
-/** What a marker says of its block. @param home what its deletion says, which may name another container. */
+/** Reads a block's properties at its marker. @param home its deletion's value, which may override the container. */
 function headAt(
   marker: number,
   formats: readonly Format[],

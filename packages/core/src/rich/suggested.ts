@@ -1,4 +1,4 @@
-/** Where suggestions are. What is only suggested is no part of the text yet. */
+/** Locates suggestions, and computes the text without the suggested content. */
 
 import { isObject } from '../codec/json-shapes.ts'
 import { pushTo } from '../lists.ts'
@@ -12,12 +12,12 @@ import { addRun, type Range } from './runs.ts'
 import { deletesFirst } from './stored-blocks.ts'
 import { type Axis, isTable, readAxis } from './tables/grid.ts'
 
-/** The parts of a text that are suggested for insertion or deletion, in order. @param kind what the names of the formats begin with. */
+/** Returns the sorted ranges of suggested insertions or deletions. @param kind the prefix of the format names. */
 export function suggestedRanges(formats: readonly Format[], kind: string): Range[] {
   return joinRanges(byName(formats, kind).flatMap(rangesOf))
 }
 
-/** The suggested deletions that belong to an open insertion, as the old word of a replacement does. */
+/** Returns the suggested deletions that are paired with a pending insertion, as in a replaced word. */
 export function replacedBySuggestions(formats: readonly Format[]): Format[] {
   const open = byName(formats, INSERTED).filter((group) => rangesOf(group).length > 0)
   const names = new Set(open.flat().map(({ name }) => STRUCK + name.slice(1)))
@@ -30,10 +30,10 @@ function byName(formats: readonly Format[], kind: string): Format[][] {
   return [...groups.values()]
 }
 
-/** An open suggestion of whole cells. */
+/** A pending suggestion to insert or delete whole cells. */
 export interface SuggestedCells {
   readonly ranges: readonly Range[]
-  /** Whether they are rows or columns, if that is stored. */
+  /** Whether the cells form rows or columns, if the suggestion records that. */
   readonly axis: Axis | undefined
 }
 
@@ -46,7 +46,7 @@ export function suggestedCells(formats: readonly Format[], kind: string): Sugges
   })
 }
 
-/** Where formats of one name show. What was cleared stays so, also if somebody extends the suggestion at the same time. */
+/** Returns the ranges covered by formats of one name. Clearing a range wins over concurrently extending it. */
 export function rangesOf(formats: readonly Format[]): Range[] {
   const joined = (isCleared: boolean): Range[] =>
     joinRanges(
@@ -58,7 +58,7 @@ export function rangesOf(formats: readonly Format[]): Range[] {
   return joined(false).flatMap((range) => without(range, cleared))
 }
 
-/** The parts of a range that are in none of others, which are in order and do not overlap. */
+/** Subtracts `others`, which must be sorted and disjoint, from a range. */
 export function without({ start, end }: Range, others: readonly Range[]): Range[] {
   const left: Range[] = []
   let at = start
@@ -70,7 +70,7 @@ export function without({ start, end }: Range, others: readonly Range[]): Range[
   return left
 }
 
-/** The same in order, with those that touch each other as one. */
+/** Sorts ranges, and merges those that overlap or touch. */
 export function joinRanges(ranges: readonly Range[]): Range[] {
   const joined: Range[] = []
   for (const { start, end } of [...ranges].sort((a, b) => a.start - b.start)) {
@@ -84,15 +84,15 @@ export function joinRanges(ranges: readonly Range[]): Range[] {
 export const covers = (ranges: readonly Range[], unit: number): boolean =>
   ranges.some(({ start, end }) => start <= unit && end > unit)
 
-/** A block with the place of its text. */
+/** A block with its range in the stored text. */
 interface Placed extends Block {
   readonly from: number
   readonly to: number
 }
 
 /**
- * The borders within some ranges that stay when these are deleted, because the text behind them would otherwise join
- * an image, a rule or a table. Others may have typed it in a block that was suggested.
+ * Returns the block boundaries that must survive deleting `ranges`, because the text after them would otherwise join an
+ * image, rule or table. This happens when others have typed in a suggested block.
  */
 export function neededBorders(blocks: readonly Placed[], ranges: readonly Range[]): Range[] {
   let before: Placed | undefined
@@ -108,14 +108,14 @@ export function neededBorders(blocks: readonly Placed[], ranges: readonly Range[
     })
 }
 
-/** The text has no schema, so an empty block of any other type than these is taken for an image or a rule. */
+/** Whether text cannot join a block. Without a schema, empty blocks of unfamiliar types count as images or rules. */
 const isClosedTo = ({ type, runs, inside }: Block, block: Block): boolean =>
   (runs.length === 0 && type !== block.type && !/paragraph|heading|code/i.test(type)) ||
   (inside.some(isTable) && !block.inside.some(isTable))
 
 /**
- * The blocks as they would be without some of their text. A block without its marker joins the one stored before it,
- * unless it is in `cells`.
+ * Returns the blocks with the text in `ranges` removed. A block that loses its marker joins the previous stored block,
+ * unless it is in a suggested cell.
  */
 export function leaveOut(
   { rare }: FormatIndex,
@@ -125,13 +125,13 @@ export function leaveOut(
 ): readonly Block[] {
   if (ranges.length === 0) return blocks
   const cells = suggested.flatMap((each) => each.ranges)
-  // Text that somebody has written in a deleted block makes a block by itself, without a border before it.
+  // Text typed in a deleted block forms a separate block, which has no start marker.
   const ends = new Set(blocks.map(({ to }) => to))
   const isLoose = ({ from, to }: Placed): boolean => covers(cells, from - 1) || (from < to && ends.has(from))
   const needed = neededBorders(blocks, ranges)
   const left = new Map<Placed, Block>()
   let into: Placed | undefined
-  // Blocks that were moved show in another order.
+  // Iterate in stored order, which differs from the display order if blocks were moved.
   for (const block of [...blocks].sort((a, b) => a.from - b.from)) {
     const near = ranges.filter(({ start, end }) => start <= block.to && end >= block.from)
     const isOut = (unit: number): boolean => covers(near, unit)

@@ -1,4 +1,4 @@
-/** Rich text as a tree of nodes: the JSON of ProseMirror, which many editors and renderers read. */
+/** Converts rich text to and from ProseMirror's JSON node tree, which many editors and renderers can read. */
 import type { JsonValue } from '../codec/json.ts'
 import {
   type Attributes,
@@ -27,13 +27,13 @@ interface Open extends RichNode {
   readonly content: RichNode[]
 }
 
-/** A stored block or container as a node without content. */
+/** Converts a stored block or container to a node without content. */
 export function nodeOfHead({ type, attrs: { [MARKS]: marks, ...attrs } = {} }: NodeHead): RichNode {
   const head = headOf({ type: type.startsWith(EMPTY_CONTAINER) ? type.slice(1) : type, attrs })
   return Array.isArray(marks) ? { ...head, marks } : head
 }
 
-/** Editors give an attribute without a value as undefined. */
+/** Drops `undefined` values, which editors use for unset attributes. */
 const defined = (attrs: Attributes = {}): Attributes =>
   Object.fromEntries(Object.entries(attrs).filter(([, value]) => value !== undefined))
 
@@ -41,7 +41,7 @@ export function headOfNode({ type, attrs, marks = [] }: RichNode): Required<Node
   return { type, attrs: { ...defined(attrs), ...(marks.length > 0 && { [MARKS]: marks as JsonValue }) } }
 }
 
-/** Neighbours in the same container stand in one node. */
+/** Converts blocks to a node tree. Adjacent blocks in the same container share a parent node. */
 export function toTree(blocks: readonly Block[]): RichNode[] {
   const top: RichNode[] = []
   let open: { readonly ref: unknown; readonly node: Open }[] = []
@@ -56,7 +56,7 @@ export function toTree(blocks: readonly Block[]): RichNode[] {
       open.push({ ref: wrapper.ref, node })
     }
     const content = block.runs.map(inlineNodeOf)
-    // Concurrent edits can leave text in a rule or an empty container. It shows as a paragraph, as in editors.
+    // Concurrent edits can leave text in a rule or an empty container. Render it as a paragraph, as editors do.
     const shown = /^(horizontal_?rule$|\/)/i.test(block.type) ? { type: PARAGRAPH } : nodeOfHead(block)
     add(content.length > 0 ? { ...shown, content } : nodeOfHead(block))
   }
@@ -73,14 +73,14 @@ export function inlineNodeOf({ text, marks, embed }: Run): RichNode {
 }
 
 function markOf(name: string, value: JsonValue): RichMark {
-  // Marks that may overlap have a name of their own each.
+  // Strip the unique suffix from the name of a mark that may overlap (`type/id`).
   const [type] = name.split('/') as [string]
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? { type, attrs: value as Attributes }
     : { type }
 }
 
-/** Which nodes stand within text, as the JSON of an empty one does not say it. */
+/** Whether a node type is inline. This cannot be inferred from the JSON of an empty node. */
 export type IsInline = (type: string) => boolean
 
 /** @param isOverlapping whether marks of a type may overlap each other. */
@@ -118,7 +118,7 @@ function markValue({ attrs }: RichMark): JsonValue {
   return Object.keys(set).length === 0 ? true : set
 }
 
-/** Equal marks over two stretches are one. */
+/** Returns the `type/id` name of a mark that may overlap. Equal marks on separate ranges get the same name. */
 function ownName({ type, attrs = {} }: RichMark): string {
   return `${type}/${attrs.id ?? JSON.stringify(attrs)}`
 }

@@ -1,4 +1,4 @@
-/** Inserts text where somebody types it. */
+/** Inserts typed text so that it inherits the right formats. */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import { formatElementId } from '../kernel/element-id.ts'
 import * as $ from '../kernel/members.ts'
@@ -12,16 +12,16 @@ import type { RichIndex } from './rich-index.ts'
 import { unitAt } from './units.ts'
 
 interface Typing {
-  /** The one that the text belongs to. */
+  /** The format name of the suggestion that the text belongs to. */
   readonly suggestion?: string
   /** Whether the caller writes all formats of new blocks, so that it does not matter which they inherit. */
   readonly isReformatted?: boolean
 }
 
 /**
- * Text typed behind a link does not belong to it, also where the last letters of the link were deleted: then it is inserted behind these, at which the link
- * ends. If several marks end at different ones, or the letters were in a block that was deleted, the marks are taken from the text instead. They are also taken
- * from what is typed within a suggestion, and no part of it.
+ * Inserts text without extending a preceding link or other non-growing mark. If the mark's last characters are deleted,
+ * the text goes after their tombstones. If several marks end at different tombstones, or those are in a deleted block,
+ * the marks are cleared from the new text instead. Other enclosing suggestions are cleared from it too.
  */
 export function typeAt(
   index: RichIndex,
@@ -43,7 +43,7 @@ export function typeAt(
   formats.writeAll(Array.from(left, (name) => ({ name, value: null, from: clearedFrom(here, name, position), to })))
 }
 
-/** Whether it depends on its place among the hidden units at a position that new text has a format. */
+/** Whether a format starts or ends on a tombstone at `position`, so that the exact insertion point matters. */
 function hasHiddenBorder(
   { units: { sequence } }: Text,
   { name, begin, end, from, to }: Format,
@@ -57,7 +57,7 @@ function hasHiddenBorder(
   return name !== REMOVED && from < to && ((from === position && isHidden(begin)) || (to === position && isHidden(end)))
 }
 
-/** Inserts at a position, or behind a hidden unit there. New blocks go behind the hidden end of the one before. */
+/** Inserts at a position, or after the tombstone `behind`. New blocks go after the block's closing tombstone. */
 export function insertUnits(
   index: RichIndex,
   position: number,
@@ -76,13 +76,13 @@ export function insertUnits(
   insert(behind, end === undefined ? units : units.slice(0, border))
 }
 
-/** Typing goes on where the suggestion was cleared: then one range is enough. */
+/** Returns the start of the range to clear. Continued typing in a suggestion extends the previous cleared range. */
 function clearedFrom(here: readonly Format[], name: string, position: number): number {
   const isBefore = (format: Format): boolean => format.name === name && format.value === null && format.to === position
   return isSuggestedText(name) ? (here.find(isBefore)?.from ?? position) : position
 }
 
-/** Whether a mark that does not grow ends at a position, behind units that were deleted. */
+/** Whether a non-growing mark ends on a tombstone at `position`. */
 function endsBefore({ text }: RichIndex, format: Format, position: number): boolean {
   const unit = endUnit(format)
   const isInline = isMark(format.name) || isSuggestedText(format.name)
@@ -90,5 +90,5 @@ function endsBefore({ text }: RichIndex, format: Format, position: number): bool
   return position === 0 || unitAt(text, position - 1) !== unit
 }
 
-/** The last unit of a mark that does not grow. */
+/** Returns the id of the last character of a non-growing mark. */
 const endUnit = ({ end }: Format): number | undefined => (typeof end === 'object' && end.isEnd ? end.unit : undefined)

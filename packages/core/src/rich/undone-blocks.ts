@@ -1,6 +1,6 @@
 /**
- * Undo of new cells, and of blocks behind one of another kind, leaves the same formats as their deletion. So text that
- * others have typed in them keeps its block, instead of joining a cell, an image or code.
+ * Undoing the insertion of cells, or of blocks after a different kind of block, writes the same formats as deleting
+ * them. Text that others typed in them then keeps its own block, instead of joining a cell, image or code block.
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import * as $ from '../kernel/members.ts'
@@ -12,7 +12,7 @@ import type { StoredBlock } from './stored-blocks.ts'
 import { cellsAround } from './tables/grid.ts'
 import { hiddenAt, unitAt } from './units.ts'
 
-/** Call it after the blocks from `first` to before `end` were written. @param former those replaced, and their neighbours. */
+/** Call after writing the blocks `[first, end)`. @param former the replaced blocks and their neighbours. */
 export function deleteBlocksOnUndo(
   index: RichIndex,
   formats: FormatWriter,
@@ -28,7 +28,7 @@ export function deleteBlocksOnUndo(
   const known = new Set([undefined, ...former.map(cellOf)])
   const blocks = index.blocks(Math.max(0, first - 1), end)
   const added = blocks.filter(({ from }) => from > 0 && isNew(unitAt(text, from - 1)))
-  // The rest of a paragraph that a table has split would become part of the last cell.
+  // Skip if a new table split a paragraph: on undo, the paragraph's second half would join the last cell.
   if (added.some((block) => !cellOf(block) && !isNew(unitAt(text, block.to - 1)))) return
   const isAdded = new Set(added)
   let before: StoredBlock | undefined
@@ -39,7 +39,7 @@ export function deleteBlocksOnUndo(
     }
     const cell = cellOf(block)
     if (known.has(cell) && block.type === before?.type && cell === cellOf(before)) continue
-    // The format stops at the hidden end, because the same undo may restore text behind that.
+    // End the format at the closing tombstone, because the same undo may restore text after it.
     const [[last] = []] = hiddenAt(text, block.to)
     if (last !== undefined && isNew(last) && isNew(unitAt(text, block.to - 1)))
       formats.addOnUndo(

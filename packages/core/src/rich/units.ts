@@ -1,4 +1,4 @@
-/** Units of a text by their dots, deleted ones included. */
+/** Looks up the code units of a text, including tombstones, by their dots. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { isReservedActor } from '../causality/reserved-actors.ts'
 import type { Container } from '../kernel/container.ts'
@@ -8,20 +8,20 @@ import { firstWhere } from '../search.ts'
 import { ROOT } from '../sequence/spans.ts'
 import type { Text } from '../types/text.ts'
 
-/** Whether a seed or migration is being written. Those are named by their bytes, which all releases must agree on. */
+/** Whether a seed or migration is being written. They are hashed, so all releases must produce the same bytes. */
 export const isReproducible = (container: Container): boolean =>
   isReservedActor(container[$.place].site.actors.id(SELF))
 
-/** The unit at a position. */
+/** Returns the packed dot of the code unit at a position. */
 export function unitAt(text: Text, position: number): number {
   const { actor, counter } = text.units.sequence.idAt(position)
   return packDot(actor, counter)
 }
 
-/** Where a unit or its copy begins or ends, or where it was; undefined for an unknown one. */
+/** Returns the position before or after a code unit, its restored copy or its tombstone; undefined if unknown. */
 export function sideOf(text: Text, unit: number, isEnd: boolean): number | undefined {
   const { sequence, copies } = text.units
-  // Only copies that all replicas know.
+  // Follow only replicated copy links, so that all replicas agree.
   let now = unit
   for (let copy = copies.get(now); copy !== undefined; copy = copies.get(now)) now = copy
   const [actor, counter] = [dotActor(now), dotCounter(now)]
@@ -30,7 +30,7 @@ export function sideOf(text: Text, unit: number, isEnd: boolean): number | undef
   return isEnd && sequence.isVisible(actor, counter) ? position + 1 : position
 }
 
-/** Sorts units as they stand in the text. O(runs × log units). */
+/** Sorts code units into text order. O(runs × log units). */
 export function inOrder(text: Text, units: readonly number[]): number[] {
   const sorted = [...units].sort((a, b) => a - b)
   const found: number[] = []
@@ -42,17 +42,17 @@ export function inOrder(text: Text, units: readonly number[]): number[] {
   return found
 }
 
-/** A unit on the way up the tree of a sequence, and the side from which the way came; undefined where it began. */
+/** A node on the path to the root of the sequence tree, and the side it was reached from (none at the start). */
 interface Step {
   readonly unit: number
   readonly side: 0 | 1 | undefined
 }
 
-/** Whether two units were inserted at one place at the same time, so that only the ids of their authors say which one is first. */
+/** Whether two code units were inserted concurrently at one position, so that only actor ids order them. */
 export function areConcurrent(text: Text, a: number, b: number): boolean {
   const { sequence } = text.units
   const ways = [a, b].map((unit) => ({ step: { unit, side: undefined } as Step, passed: new Map<number, Step>() }))
-  // In turns, as one of the ways to the root may be long.
+  // Walk both paths alternately, because one of them may be long.
   for (let i = 0; ; i = 1 - i) {
     const [way, other] = [ways[i] as (typeof ways)[0], ways[1 - i] as (typeof ways)[0]]
     const [actor, counter] = [dotActor(way.step.unit), dotCounter(way.step.unit)]
@@ -66,16 +66,16 @@ export function areConcurrent(text: Text, a: number, b: number): boolean {
   }
 }
 
-/** @param a and b are in a row of units, each the right child of the one before. */
+/** Whether two paths meet as siblings. Both steps are in one run, where each unit is its predecessor's right child. */
 function isBeside(a: Step, b: Step): boolean {
   if (a.unit === b.unit) return a.side !== undefined && a.side === b.side
   return (a.unit < b.unit ? a : b).side === 1
 }
 
-/** How many runs of one author are searched for the text of another. */
+/** The maximum number of one author's runs to scan for another author's text. */
 const RUNS_MAX = 20
 
-/** Where one author's text from a position on ends, if text follows that another inserted there concurrently. */
+/** Returns the end of one author's text starting at `position`, if a concurrent insertion there follows it. */
 export function concurrentTextBehind(text: Text, position: number): number | undefined {
   const first = unitAt(text, position)
   for (let at = position, runs = 0; at < text.length && runs < RUNS_MAX; runs += 1) {
@@ -91,7 +91,7 @@ function areSiblings({ units: { sequence } }: Text, ...units: [number, number]):
   return a?.parentActor === b?.parentActor && a?.parentCounter === b?.parentCounter && a?.side === b?.side
 }
 
-/** The first and last unit of each run of hidden units at a position. */
+/** Yields the first and last id of each run of tombstones at a position. */
 export function* hiddenAt(text: Text, position: number): Generator<readonly [number, number]> {
   const { sequence } = text.units
   if (position > 0 && sequence.stretchAt(position - 1) > 1) return

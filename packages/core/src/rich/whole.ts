@@ -1,25 +1,26 @@
 /**
- * Blocks that several people insert at one place at the same time. The text has them in the order of their authors' ids, which can tear a list, or a row of a
- * table. They show in an order that keeps containers whole: first those that go on with the containers before them, last those that begin the ones behind.
+ * Blocks inserted concurrently at one position are stored in actor id order, which can split a list or table row. This
+ * module reorders them for display to keep containers contiguous: blocks that continue the preceding containers come
+ * first, and blocks that start the following containers come last.
  */
 import { firstWhere } from '../search.ts'
 import type { Wrapper } from './blocks.ts'
 
-/** What is known of the blocks in the order of the text. */
+/** Queries about blocks, by their index in the stored text. */
 export interface Row {
-  /** The containers around a block, the outermost first. */
+  /** Returns the containers that enclose a block, outermost first. */
   around(block: number): readonly Wrapper[]
-  /** Whether two blocks were inserted at one place at the same time. */
+  /** Whether two blocks were inserted concurrently at the same position. */
   areConcurrent(a: number, b: number): boolean
 }
 
-/** More torn containers than this are left as they are, as each may cost a walk through the history of the text. */
+/** The maximum number of split containers to repair, because each may require a walk through the text's history. */
 const TORN_MAX = 50
 
-/** Sorts blocks by their numbers; undefined where nothing is torn. */
+/** Reorders block indices to keep containers contiguous. Returns undefined if nothing was reordered. */
 export function keepWhole(blocks: readonly number[], row: Row): readonly number[] | undefined {
   let order: number[] | undefined
-  /** Where containers ended. */
+  /** The index of the last block of each container that has ended. */
   const ends = new Map<unknown, number>()
   let before: readonly Wrapper[] = []
   let count = 0
@@ -47,7 +48,7 @@ interface Place {
   readonly end: number
 }
 
-/** The blocks that were inserted at one place, where a container goes on that has ended before. */
+/** Returns the range of concurrently inserted blocks that interrupts a container between `ended` and `again`. */
 function placeOf(order: readonly number[], ended: number, again: number, row: Row): Place | undefined {
   const isOne = (a: number, b: number): boolean => {
     return a >= 0 && b < order.length && row.areConcurrent(order[a] as number, order[b] as number)
@@ -62,14 +63,14 @@ function placeOf(order: readonly number[], ended: number, again: number, row: Ro
   return { start, end: last + reach((by) => isOne(first, last + by)) + 1 }
 }
 
-/** How far something holds that holds up to some distance. */
+/** Returns the largest distance for which a monotonic predicate holds, using exponential search. */
 function reach(holds: (distance: number) => boolean): number {
   let far = 1
   while (holds(far)) far *= 2
   return firstWhere(far - 1, (i) => !holds(i + 1))
 }
 
-/** Each author has kept containers whole, so what one of them inserted stays in its order. */
+/** Sorts concurrent blocks by container. Each author's blocks already fit this order, so they keep their order. */
 function sortPlace(order: number[], { start, end }: Place, row: Row): void {
   const [former, following] = [order[start - 1], order[end]].map((block) =>
     block === undefined ? [] : row.around(block),
@@ -82,7 +83,7 @@ function sortPlace(order: number[], { start, end }: Place, row: Row): void {
   order.splice(start, end - start, ...sorted)
 }
 
-/** How many containers two blocks have in common. */
+/** Returns the number of containers that two blocks have in common. */
 function sharedBy(a: readonly Wrapper[], b: readonly Wrapper[]): number {
   let depth = 0
   while (depth < a.length && a[depth]?.ref === b[depth]?.ref) depth += 1

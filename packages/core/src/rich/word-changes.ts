@@ -1,7 +1,7 @@
 /** Compares two texts by lines and then by words, so that the text between two changes is not written again. */
 import { ascending, type Gap, gapsBetween, PAIRS_MAX } from './gaps.ts'
 
-/** Replaces `count` units from an offset of the former text on. */
+/** Replaces `count` code units at offset `at` of the old text. */
 export interface TextChange {
   readonly at: number
   readonly count: number
@@ -11,10 +11,10 @@ export interface TextChange {
 const LINES = /[^\n]+\n*|\n+/g
 /** In scripts without spaces, each character is a word. */
 const WORDS = /(?:(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Thai}])[\p{L}\p{N}\p{M}]|[.,](?=\d))+|./gsu
-/** Texts that share less of the shorter one are unrelated: their common words are a coincidence. */
+/** Texts that share less than this fraction of the shorter one are treated as unrelated, and replaced whole. */
 const SHARED_MIN = 1 / 3
 
-/** The changes that make one text another, in order. */
+/** Returns the changes that turn `old` into `next`, in order. */
 export function wordChanges(old: string, next: string): TextChange[] {
   const whole = { at: 0, count: old.length, inserted: next }
   if (old === '' || next === '') return [whole]

@@ -1,4 +1,4 @@
-/** Keeps the threads in the editor's state, and highlights those whose text has no mark. */
+/** Keeps comment threads in the editor state, and decorates those whose text has no comment mark. */
 import { type EditorState, Plugin, PluginKey, type PluginView } from '@tiptap/pm/state'
 import { Decoration, DecorationSet, type EditorView } from '@tiptap/pm/view'
 import { type CollaborationOptions, documentOf, textOf, threadsOf } from '../options.ts'
@@ -38,7 +38,7 @@ function follow(view: EditorView, options: CollaborationOptions): PluginView {
   const refreshSoon = (): void => {
     isStale = true
     queueMicrotask(() => {
-      // Browsers end a composition when the text around it is drawn again.
+      // Wait while composing: browsers end an IME composition when the surrounding text is redrawn.
       if (!isStale || view.isDestroyed || (view.composing && view.editable) || doc.isReady === false) return
       isStale = false
       refresh(view, options)

@@ -12,7 +12,7 @@ import type { CommentThreads } from './threads.ts'
 export interface ShownComment {
   readonly id: string
   readonly text: string
-  /** The name that the author's editor gave. The server does not verify it. */
+  /** The name supplied by the author's editor. The server does not verify it. */
   readonly author: string
   readonly atMs: number
 }
@@ -26,9 +26,9 @@ export interface ShownThread extends ShownComment {
 }
 
 export interface Located {
-  /** In the order of the text. */
+  /** The threads, in text order. */
   readonly threads: readonly ShownThread[]
-  /** The ids of those whose text has the mark. */
+  /** The ids of the threads whose text has a comment mark. */
   readonly marked: readonly string[]
 }
 
@@ -53,7 +53,7 @@ export function locate(view: EditorView, text: RichText, stored: readonly Stored
   return { threads: threads.sort((a, b) => startOf(a) - startOf(b)), marked: [...marked.keys()] }
 }
 
-/** Moves the threads with an edit, until they are located again. */
+/** Maps thread ranges through an edit, to keep them valid until `locate` runs again. */
 export function mapThreads(located: Located, { doc, docChanged, mapping }: Transform): Located {
   if (!docChanged || located.threads.length === 0) return located
   const threads = located.threads.map((thread) => {
@@ -65,7 +65,7 @@ export function mapThreads(located: Located, { doc, docChanged, mapping }: Trans
   return { ...located, threads }
 }
 
-/** Omits blocks without the thread's mark, such as the cells between those of a column. */
+/** Returns the commented text, skipping unmarked blocks, such as other cells when a column is commented. */
 function quoteOf(doc: Node, range: Range | undefined, id: string): string {
   if (!range) return ''
   const { from, to } = range

@@ -1,4 +1,4 @@
-/** Checks a value before any of it is written, so that a refusal is quick and names the path. */
+/** Validates a value before any of it is written, to fail fast with an error that includes the path. */
 
 import { type JsonValue, jsonKind, normalizeJson } from '../../codec/json.ts'
 import * as JsonKind from '../../codec/json-kinds.ts'
@@ -15,22 +15,22 @@ export function formatPath(path: Path): string {
   return text.replace(/^\./, '').slice(0, PATH_UNITS_MAX) || 'the root'
 }
 
-/** The same refusal with a path in its message. Other errors are returned as they are. */
+/** Returns a copy of a `CoreError` with the path added to its message. Other errors are returned unchanged. */
 export function located(error: unknown, path: Path): unknown {
   if (!(error instanceof CoreError)) return error
   return new CoreError(error.code, `${error.message}, at ${formatPath(path)}`, { cause: error })
 }
 
 /**
- * Throws `CORE_VALUE_INVALID` for what is not JSON, and `CORE_LIMIT_EXCEEDED` for what cannot fit into one change.
- * @param present returns the value that it replaces, of which nothing has to be written again.
+ * Throws `CORE_VALUE_INVALID` if a value is not JSON, and `CORE_LIMIT_EXCEEDED` if it cannot fit in one change.
+ * @param present returns the current value. Its size is subtracted, because unchanged parts are not rewritten.
  */
 export function checkValue(value: JsonValue, path: Path, present: () => JsonValue | undefined): void {
   const bytes = leastBytes(value, path)
   if (bytes > limits.changeBytesMax) checkSize(bytes - leastBytes(present() ?? null, path), path)
 }
 
-/** The same for values that are inserted into the array at a path. */
+/** Like `checkValue`, for values inserted into the array at a path. */
 export function checkElements(values: readonly JsonValue[], path: Path, index: number): void {
   const bytes = values.reduce<number>((sum, value, i) => sum + leastBytes(value, [...path, index + i]), 0)
   checkSize(bytes, path)

@@ -1,4 +1,4 @@
-/** What the author of the change in progress had seen of JSON, where a server makes the change for an earlier version. */
+/** Determines which JSON values an author had observed, when a server bases a change on an earlier version. */
 import { packDot } from '../../causality/dot.ts'
 import { originalsOf } from '../../kernel/assign.ts'
 import * as $ from '../../kernel/members.ts'
@@ -7,7 +7,7 @@ import type { OrMap } from '../../types/or-map.ts'
 import type { Rga } from '../../types/rga.ts'
 import * as tags from '../../types/tag-numbers.ts'
 
-/** Whether the author had seen this very element of a list, or this very write of a plain value in a map. */
+/** Whether the author had observed this exact list element, or the current write of this map key. */
 export function sawValue(parent: OrMap | Rga, step: string | number): boolean {
   const dot =
     parent[$.tag] === tags.rga ? (parent as Rga)[$.dotAt](step as number) : (parent as OrMap).presence(`${step}`)?.dot

@@ -7,7 +7,7 @@ import type { OrMap } from '../../types/or-map.ts'
 import type { Rga } from '../../types/rga.ts'
 import * as tags from '../../types/tag-numbers.ts'
 
-/** What is at a path: a container, a plain value, or nothing. */
+/** The result of a path lookup: a container, a plain value or undefined. */
 export type Found = Container | JsonValue | undefined
 
 export const isContainer = (found: Found): found is Container => found instanceof Container
@@ -16,7 +16,7 @@ export const isList = (found: Found): found is Rga => isContainer(found) && foun
 
 export const jsonOf = (found: Found): JsonValue | undefined => (isContainer(found) ? found.toJSON() : found)
 
-/** The member of an object or the element of an array, in either form. Does not read its siblings. */
+/** Returns a member or element of a container or plain value, without reading its siblings. */
 export function below(at: Found, step: string | number): Found {
   if (isMap(at)) {
     const found = at[$.find](step)
@@ -27,7 +27,7 @@ export function below(at: Found, step: string | number): Found {
   return isObject(at) && Object.hasOwn(at, step) ? at[step] : undefined
 }
 
-/** Whether a value can be written into the container that is there. */
+/** Whether `found` is a container of the right type to hold `value`. */
 export function fits(found: Found, value: JsonValue): found is Container {
   if (typeof value === 'string') return isContainer(found) && found[$.tag] === tags.text
   return isArray(value) ? isList(found) : isObject(value) && isMap(found)

@@ -1,4 +1,4 @@
-/** Writes JSON into maps, lists and texts, as the difference to what they hold. */
+/** Writes JSON into maps, lists and texts by diffing it against their current content. */
 import { isSameJson } from '../../codec/difference.ts'
 import { type JsonValue, normalizeJson } from '../../codec/json.ts'
 import { isArray, isObject, isScalar, type JsonArray, type JsonObject } from '../../codec/json-shapes.ts'
@@ -22,7 +22,7 @@ export const LIST: Spec<Rga> = /* @__PURE__ */ list()
 /** The type that stores an object or array. */
 const specFor = (value: JsonValue): Spec<Container> => (isArray(value) ? LIST : MAP)
 
-/** Runs a write at one step below a container, and adds the path to its refusal. */
+/** Runs a write to a child of `parent`, and adds the child's path to any `CoreError` that it throws. */
 function at<R>(parent: Container, step: string | number, write: () => R): R {
   try {
     return write()
@@ -31,20 +31,20 @@ function at<R>(parent: Container, step: string | number, write: () => R): R {
   }
 }
 
-/** Makes a container under a key, in place of everything that is there. */
+/** Creates a container under a key, replacing all existing values. */
 export function replaceMember<C extends Container>(map: OrMap, key: string, spec: Spec<C>): C {
   const made = at(map, key, () => map.open(key, spec))
   map.remove(key)
-  // So that an empty one is there, too.
+  // Ensures that the container exists even if it stays empty.
   made[$.touch]()
   return made
 }
 
 /**
- * Turns an object or array that was written as one value into a container, whose parts can be edited.
+ * Converts an object or array that was written as one value into a container whose parts can be edited.
  *
- * The members of an object keep the time of that write, and stay plain. So if two replicas do this at the same time,
- * the edits of each win over the copies of the other. Elements cannot be merged in that way.
+ * Object members stay plain values and keep the original timestamp. If two replicas convert concurrently, each one's
+ * edits therefore win over the other's copies. Array elements cannot be merged this way.
  */
 export function unfold(parent: OrMap | Rga, step: string | number, value: JsonObject | JsonArray): Container {
   if (isList(parent)) return assign(parent, step as number, value) as Container
@@ -64,7 +64,7 @@ export function writeMember(map: OrMap, key: string, value: JsonValue): void {
   if (fits(found, value)) writeInto(found, value)
   else if (!isContainer(found) && isSameJson(found, value)) return
   else if (isObject(found) && isObject(value)) writeInto(unfold(map, key, found), value)
-  // A plain array stays plain: if two replicas made a list of it, they would have its elements twice.
+  // A plain array stays plain: concurrent conversions to a list would duplicate its elements.
   else if (isScalar(value) || (isArray(found) && isArray(value))) {
     if (isContainer(found)) map.remove(key)
     at(map, key, () => map.setLww(key, value))
@@ -83,7 +83,7 @@ export function writeElement(into: Rga, index: number, value: JsonValue): void {
 function assign(into: Rga, index: number, value: JsonValue): Container | undefined {
   if (isScalar(value)) assignElement(into, index, [at(into, index, () => normalizeJson(value))])
   else {
-    // Creating one throws if it would be too deep, before anything is changed.
+    // Create the container first, so that exceeding the depth limit throws before anything is changed.
     const empty = at(into, index, () => specFor(value).create(into[$.placeOf](index, false)))
     assignElement(into, index, [empty[$.tag], null, false])
   }
@@ -100,7 +100,7 @@ export function writeInto(container: Container, value: JsonValue): void {
 
 let writeText = (target: Text, text: string): void => target.set(text)
 
-/** Runs a function during which the texts inside JSON are written with a finer diff than pages have room for. */
+/** Runs a function with a custom writer for texts inside JSON, such as a diff too large for browser bundles. */
 export function withTextWriter<R>(writer: typeof writeText, run: () => R): R {
   const former = writeText
   writeText = writer
@@ -130,7 +130,7 @@ function writeArray(into: Rga, values: JsonArray): void {
   })
 }
 
-/** Scalars that follow each other are inserted together. */
+/** Inserts values into a list, batching consecutive scalars. */
 export function insertAll(into: Rga, index: number, values: JsonArray): void {
   let from = 0
   for (const [i, value] of values.entries()) {

@@ -16,7 +16,7 @@ export interface Timed {
 
 export const membersOf = (value: JsonValue | undefined): Attributes => (isObject(value) ? value : {})
 
-/** The largest number under each name. Other values are ignored. */
+/** Merges objects by taking the maximum of each property. Non-numeric values are ignored. */
 export function maxima(...all: readonly (JsonValue | undefined)[]): Numbers {
   const found = new Map<string, number>()
   for (const [name, value] of all.flatMap((each) => Object.entries(membersOf(each)))) {
@@ -25,7 +25,7 @@ export function maxima(...all: readonly (JsonValue | undefined)[]): Numbers {
   return Object.fromEntries(found)
 }
 
-/** The times to store with the next attributes. */
+/** Returns the per-attribute timestamps for `next`, with changed attributes set to `now`. */
 export function timesAfter({ attrs, times }: Timed, next: Attributes, now: number): Numbers {
   const changed = Object.keys({ ...attrs, ...next }).filter(
     (name) => !isSameJson(attrs[name] ?? null, next[name] ?? null),

@@ -1,14 +1,14 @@
 /**
- * A type is written over a range, which also covers an image or rule that others insert there concurrently. Such a block
- * has nothing but its type, so the write of that is marked, and a range that did not know of it leaves it alone.
+ * A block type is applied to a range, which may cover a concurrently inserted image or rule. Such a block consists only
+ * of its type, so its type format is flagged, and concurrent range formats do not override it.
  */
 import type { Attributes } from '../blocks.ts'
 import type { Format } from '../formats.ts'
 
-/** The history to store with a write of a type over some units. */
+/** Returns the merge metadata for a block type format: a flag if the range contains only empty blocks. */
 export const typeHistory = (units: string): Attributes | undefined =>
   /^\n+$/.test(units) ? { empty: true } : undefined
 
-/** Whether a type was written without knowing of an empty block: a write removes the formats that it covers wholly. */
+/** Whether a type format is concurrent with an empty block's. If not, it would have removed that covered format. */
 export const overlooks = (younger: Format, older: Format | undefined): boolean =>
   older?.history?.empty === true && younger.from < older.from && younger.to >= older.to

@@ -25,12 +25,12 @@ export function mergedHead(map: OrMap, id: string): TimedHead | undefined {
   return { type: type as string, attrs: Object.freeze(attrs), times: merged.times }
 }
 
-/** The value that changes a container. */
+/** Returns the value to store for a changed container, with updated per-attribute timestamps. */
 export function changedHead(former: TimedHead, next: NodeHead, now: number): JsonValue {
   return { ...headOf(next), times: timesAfter({ ...former, attrs: flat(former) }, flat(next), now) }
 }
 
-/** An item that was added to a list while that changed its kind has the type that the new kind takes. */
+/** Returns the item type that matches a list, in case the item was added while the list's type was changed. */
 export function typeInside(list: TimedHead | undefined, { type }: NodeHead): string {
   const [, kind] = (list?.times[TYPE] && /^(task|bullet|ordered)_?list$/i.exec(list.type)) || []
   return kind ? type.replace(/^(task|list)(?=_?item$)/i, kind === 'task' ? kind : 'list') : type

@@ -1,6 +1,6 @@
 /**
- * A mark is stored whole, but lists the attributes that its author left unchanged. These are read from the older
- * formats below it, so they follow when those are undone or removed.
+ * A mark is stored in full, but lists the attributes that its author left unchanged. These are read from the older
+ * overlapping formats, so undoing or removing those formats still takes effect.
  */
 import { isSameJson } from '../../codec/difference.ts'
 import { isArray } from '../../codec/json-shapes.ts'

@@ -1,7 +1,7 @@
 /**
- * The content of an inline node, such as a footnote. It is stored whole, with an id for each character and the highest
- * id seen of each author. A character that one of two values lacks was deleted if that value has seen it, and is new
- * otherwise.
+ * Merges the content of an inline node, such as a footnote. It is stored as one value, with an id per character and
+ * each author's highest seen id. A character missing from one side counts as deleted if that side has seen its id, and
+ * as new otherwise.
  */
 import { checksum32 } from '../../codec/checksum.ts'
 import { difference, isSameJson } from '../../codec/difference.ts'
@@ -17,7 +17,7 @@ interface Token {
   readonly node: Attributes
   readonly author: string
   readonly counter: number
-  /** How often its marks or attributes were changed. */
+  /** The number of times that the token's marks or attributes were changed. */
   readonly revision: number
 }
 
@@ -40,7 +40,7 @@ const nodesOf = (content: JsonValue | undefined): Attributes[] =>
       typeof node.text === 'string' ? Array.from(node.text, (text) => ({ ...node, text })) : [node],
     )
 
-/** Content that was stored without ids is numbered under a name that all replicas derive from its text. */
+/** Parses inline content. Content stored without ids gets deterministic ids derived from a hash of its text. */
 export function readContent(content: JsonValue | undefined, { ids, seen }: Attributes = {}): InlineContent {
   const nodes = nodesOf(content)
   const tokens: Token[] = []
@@ -87,7 +87,7 @@ export function mergeContent(older: InlineContent, newer: InlineContent): Inline
   const inNewer = new Set(newer.tokens.map(idOf))
   const inOlder = new Map(older.tokens.map((token) => [idOf(token), token]))
   const [fromOlder, fromNewer] = [insertions(older, newer, inNewer), insertions(newer, older, inOlder)]
-  // An order that does not depend on who wrote last, in which a word that is being typed stays together.
+  // Order concurrent insertions independently of who wrote last, and keep a word being typed in one piece.
   const behind = (token?: Token): Token[] => {
     const rank = ([first]: Token[]): string => (!first || first.author === token?.author ? '' : first.author)
     const [a = [], b = []] = [fromOlder, fromNewer].map((inserted) => inserted.get(token && idOf(token)))
@@ -100,7 +100,7 @@ export function mergeContent(older: InlineContent, newer: InlineContent): Inline
   return { tokens: [...behind(), ...tokens], seen: maxima(older.seen, newer.seen) }
 }
 
-/** The tokens that another value has not seen, by the id of the common token before them. */
+/** Returns the tokens that `other` has not seen, grouped by the id of the preceding common token. */
 function insertions({ tokens }: InlineContent, other: InlineContent, common: { has(id: string): boolean }) {
   const found = new Map<string | undefined, Token[]>()
   let before: string | undefined
@@ -111,7 +111,7 @@ function insertions({ tokens }: InlineContent, other: InlineContent, common: { h
   return found
 }
 
-/** What is stored beside the content. */
+/** Returns the merge metadata to store with the content: run-length encoded ids, and the highest ids seen. */
 export function idsOf({ tokens, seen }: InlineContent): Attributes {
   const ids: IdRun[] = []
   for (const { author, counter, revision } of tokens) {

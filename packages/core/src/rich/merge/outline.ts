@@ -1,13 +1,13 @@
 /**
- * In BlockNote, a `blockContainer` holds one block and then a `blockGroup` with its children. Position and container
- * merge independently, so a move can separate a child from its parent. Then the container decides.
+ * In BlockNote, a `blockContainer` holds one block, then a `blockGroup` with its children. Position and container merge
+ * independently, so a move can separate a child from its parent. The container then takes precedence.
  */
 import { pushTo } from '../../lists.ts'
 import type { Row } from '../whole.ts'
 
-/** Puts children behind their parents; undefined if they are there. */
+/** Reorders lines so that children follow their parents. Returns undefined if they already do. */
 export function behindParents(order: readonly number[], around: Row['around']): readonly number[] | undefined {
-  /** By container, the line that its children follow. The depth tells apart the readings of a cycle. */
+  /** For each container, the line that its children follow. The depth disambiguates containers in a cycle. */
   const parents = new Map<unknown, { line: number; depth: number }>()
   const depthOf = (line: number): number => around(line).findLastIndex(({ type }) => type === 'blockContainer')
   const note = (line: number): void => {
@@ -18,7 +18,7 @@ export function behindParents(order: readonly number[], around: Row['around']): 
   if (parents.size === 0) return undefined
   const children = new Map<number | undefined, number[]>()
   for (const line of order) {
-    // Of several lines in one container, children follow the nearest one before them.
+    // If a container has several lines, children follow the nearest preceding one.
     note(line)
     const own = depthOf(line)
     const parent = around(line).findLast(({ ref }, depth) => depth < own && parents.get(ref)?.depth === depth)

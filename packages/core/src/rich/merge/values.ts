@@ -1,4 +1,4 @@
-/** The value of a mark or embed, merged from the formats over one unit. */
+/** Computes the value of a mark or embed by merging the formats that cover a character. */
 
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
@@ -21,7 +21,7 @@ const timed = ({ name, value, history }: Value): Timed => ({
 
 const inlineContent = ({ value, history }: Value): InlineContent => readContent(membersOf(value).content, history)
 
-/** Whether two values describe one thing, unlike two comments, or embeds of different types. */
+/** Whether two values can be merged: marks need the same id, and embeds the same type. */
 function isSameSubject({ name, value }: Value, other: JsonValue): boolean {
   const identity = name === EMBEDDED ? 'type' : 'id'
   return isObject(value) && isObject(other) && isSameJson(value[identity] ?? null, other[identity] ?? null)
@@ -36,7 +36,7 @@ export function mergeValues(older: Value | undefined, newer: Value): Value {
 const valueAt = (name: string, formats: readonly Format[], unit: number): Value =>
   formats.filter(({ from, to }) => from <= unit && to > unit).reduce(mergeValues, { name, value: null })
 
-/** The attributes that a whole range has already. A mark with an id cannot lose single ones. */
+/** Returns the attributes that the whole range already has. Marks with an id never inherit attributes. */
 export function unchangedAttributes(wanted: Wanted, present: readonly Format[]): string[] {
   const names = Object.keys(membersOf(wanted.value))
   if (names.length === 0 || names.includes('id')) return []
@@ -45,7 +45,7 @@ export function unchangedAttributes(wanted: Wanted, present: readonly Format[]):
   return names.filter((name) => units.every((at) => hasSameAttribute(valueAt(wanted.name, present, at), wanted, name)))
 }
 
-/** A mark without a history replaces the older ones. */
+/** Merges two values attribute by attribute. A mark without merge metadata replaces the older value. */
 function mergeByTimes(older: Value | undefined, newer: Value): Value {
   if (!older?.history || (!newer.history && newer.name !== EMBEDDED) || !isSameSubject(older, newer.value)) return newer
   const { name } = newer
@@ -57,10 +57,10 @@ function mergeByTimes(older: Value | undefined, newer: Value): Value {
   return { name, value, history: { times, ...idsOf(merged) } }
 }
 
-/** The last counter for inline content. Undo restores a value that has seen fewer, but others have seen more. */
+/** The last counter used for inline content. Tracked separately, so that ids are not reused after an undo. */
 const counters = new WeakMap<Site, number>()
 
-/** What to store beside a value so that it merges. @param present the formats that it overwrites, the oldest first. */
+/** Returns the merge metadata to store with a value. @param present the overwritten formats, oldest first. */
 export function historyOf(
   wanted: Wanted,
   present: readonly Format[],

@@ -1,4 +1,4 @@
-/** Accepted formatting changes only what its author changed, so that later edits of other attributes stay. */
+/** Accepting a formatting suggestion applies only what its author changed, keeping later edits to other attributes. */
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isObject } from '../../codec/json-shapes.ts'
@@ -9,7 +9,7 @@ import type { Range } from '../runs.ts'
 
 type Value = JsonValue | undefined
 
-/** @param was what the author saw; undefined if the suggestion does not say. */
+/** @param was the value that the author saw; undefined if the suggestion did not record it. */
 export function acceptedValue(present: Value, was: Value, wanted: JsonValue): JsonValue {
   if (was === undefined || !isObject(present) || !isObject(wanted)) return wanted
   const former = membersOf(was)
@@ -26,7 +26,7 @@ export function acceptedValue(present: Value, was: Value, wanted: JsonValue): Js
 export const headJson = ({ type, attrs = {} }: NodeHead): JsonValue => ({ type, attrs })
 
 export function acceptedHead(present: NodeHead, was: Value, wanted: NodeHead): Required<NodeHead> {
-  // The attributes of a third type do not belong to the suggested one.
+  // If the block has since changed to a third type, its attributes do not apply to the suggested type.
   const isThirdType = new Set([present.type, membersOf(was).type, wanted.type]).size === 3
   return acceptedValue(
     headJson(present),

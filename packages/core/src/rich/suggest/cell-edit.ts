@@ -7,9 +7,9 @@ import { type Axis, COLUMNS, cellsAround, gridsIn, isCoveredRow, ROWS } from '..
 
 export interface CellEdit {
   readonly isInsertion: boolean
-  /** The numbers of the added blocks after the edit, or of the deleted ones before it. */
+  /** The indices of the added blocks after the edit, or of the deleted blocks before it. */
   readonly blocks: ReadonlySet<number>
-  /** Set if the cells are rows or columns of a table that stays. */
+  /** Set if the cells form whole rows or columns of a table that exists before and after the edit. */
   readonly axis: Axis | undefined
 }
 
@@ -20,7 +20,7 @@ const withoutCoveredRows = (blocks: readonly Block[]): Block[] => blocks.filter(
 const jsonOf = (blocks: readonly Block[]): JsonValue =>
   blocks.map((block) => [[block, ...block.inside].map(headOf), cellOf(block), block.runs]) as JsonValue
 
-/** Undefined for any other edit. */
+/** Describes an edit that only adds or only deletes cells. Returns undefined for any other edit. */
 export function cellEdit(
   text: RichText,
   [first, end]: readonly [number, number],
@@ -40,20 +40,20 @@ export function cellEdit(
   return isSameJson(comparable(others), comparable(fewer)) ? { isInsertion, blocks, axis } : undefined
 }
 
-/** The axis on which a table has gained or lost lines. A merge or split changes neither. */
+/** Returns the axis along which a table grew or shrank. Merging or splitting cells changes neither axis. */
 function resizedAxis(before: readonly Block[], after: readonly Block[]): Axis | undefined {
   const grids = new Map(gridsIn(before).map((grid) => [grid.id, grid]))
   const [axis, another] = gridsIn(after).flatMap(({ id, size, isWhole }) => {
     const former = grids.get(id)
     if (!former || !isWhole) return []
-    // Rejecting arranges the table, which would drop its covered rows.
+    // Rejecting the suggestion normalizes the table, which would drop rows fully covered by merged cells.
     const mayGrow = former.rows.length === former.size[ROWS]
     return ([ROWS, COLUMNS] as const).filter((i) => size[i] < former.size[i] || (mayGrow && size[i] > former.size[i]))
   })
   return another === undefined ? axis : undefined
 }
 
-/** A line through a merged cell resizes it, and the deletion of its first row also moves it into the next. */
+/** Strips cell spans and order, which change when a row or column through a merged cell is added or deleted. */
 function withoutPlaces(blocks: readonly Block[]): Block[] {
   return withoutCoveredRows(blocks)
     .map((block) => ({ ...block, inside: block.inside.map(withoutSpan), cell: `${cellOf(block)}` }))

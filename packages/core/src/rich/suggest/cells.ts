@@ -1,4 +1,4 @@
-/** Suggests rows and columns. Their cells need not be neighbours in the text, so each has a range of its own. */
+/** Suggestions for table rows and columns. Their cells may not be adjacent in the text, so each gets its own range. */
 import type { PlannedWrite } from '../block-writer.ts'
 import type { Block } from '../blocks.ts'
 import { INSERTED, STRUCK } from '../names.ts'
@@ -16,8 +16,8 @@ import { StoredSuggestions, type SuggestionValue } from './stored.ts'
 const rangeOf = ({ from, to }: PlacedBlock): Range => ({ start: Math.max(0, from - 1), end: to })
 
 /**
- * Whether the new cells stand between the two halves of a block whose split is only suggested. Rejecting has to join
- * these, which takes a range of text.
+ * Whether the new cells lie between the halves of a suggested block split. Rejecting must rejoin the halves, which
+ * requires a text suggestion instead of a cell suggestion.
  */
 function precedesSplitText(
   stored: StoredSuggestions,
@@ -33,7 +33,7 @@ function precedesSplitText(
   return last !== undefined && stored.text.slice(last, last + 1)[0]?.to !== split?.end
 }
 
-/** Whether a new table stands behind a block for which other containers are suggested, and has to follow it there. */
+/** Whether a new table follows a block that is suggested to move to other containers, and so must move with it. */
 function followsMovedBlock(
   text: RichText,
   own: OwnFormatting,
@@ -47,7 +47,7 @@ function followsMovedBlock(
   return typeof table?.ref !== 'string' && previous !== undefined && own.at(previous, isMove) !== undefined
 }
 
-/** Whether new cells would be missing from the rows that are suggested in place of those of their table. */
+/** Whether a pending suggestion moves blocks into or out of the new cells' table, and would miss the new cells. */
 function isTableReplaced(own: OwnFormatting, added: readonly Block[]): boolean {
   const containers = new Set(added.flatMap(({ inside }) => inside.filter(isTable).map(({ ref }) => ref)))
   return own.blocksToMove().some(({ block, inside }) => {
@@ -60,7 +60,7 @@ function isTableReplaced(own: OwnFormatting, added: readonly Block[]): boolean {
 const countIn = (blocks: readonly Block[], id: string): number =>
   blocks.filter(({ inside }) => inside.some(({ ref }) => ref === id)).length
 
-/** Whether an edit changes the cells of a table that an open suggestion has shifted, so that it may hit wrong ones. */
+/** Whether an edit changes a table whose cells a pending suggestion has shifted, and may hit the wrong cells. */
 function changesShiftedTable(stored: StoredSuggestions, present: readonly Block[], wanted: readonly Block[]): boolean {
   if (outlineOf(present) === outlineOf(wanted)) return false
   const tables = new Set([...present, ...wanted].flatMap(({ inside }) => inside.filter(isTable).map(({ ref }) => ref)))
@@ -74,7 +74,7 @@ function changesShiftedTable(stored: StoredSuggestions, present: readonly Block[
   )
 }
 
-/** Returns undefined, and writes nothing, for any other edit. */
+/** Suggests adding or deleting whole cells. For any other edit, writes nothing and returns undefined. */
 export function suggestCells(
   text: RichText,
   author: SuggestionValue,

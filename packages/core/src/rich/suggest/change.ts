@@ -8,37 +8,37 @@ import type { Range } from '../runs.ts'
 import type { NamedWrapper } from './containers.ts'
 import type { ReplaceOptions } from './replace.ts'
 
-/** A block whose containers have their ids. */
+/** A block whose containers all have ids. */
 export interface NamedBlock extends Block {
   readonly inside: readonly NamedWrapper[]
 }
 
-/** A unit with its formatting; undefined for the border between two blocks. */
+/** The formatting of one code unit; undefined for a block boundary. */
 export type Unit = { readonly marks: Marks; readonly embed: NodeHead | undefined } | undefined
 
-/** A block that begins in text which is the same, and the number of the wanted block that it shall be. */
+/** An existing block that starts in unchanged text, and the index of the corresponding wanted block. */
 export interface Pair {
   readonly block: PlacedBlock
   readonly index: number
 }
 
-/** What differs between some blocks and those that an editor shows. */
+/** The difference between the stored blocks and the editor's blocks. */
 export interface Change {
   readonly isText: boolean
-  /** Text is replaced from here on. */
+  /** The start of the replaced text. */
   readonly from: number
-  /** How much is deleted. */
+  /** The number of deleted code units. */
   readonly count: number
   readonly units: string
-  /** The formatting of what is inserted. */
+  /** The formatting of each inserted code unit. */
   readonly formats: readonly Unit[]
-  /** The block of the editor in which that begins. */
+  /** The index of the editor block in which the replacement starts. */
   readonly at: number
   readonly pairs: readonly Pair[]
   readonly marks: readonly MarkChange[]
 }
 
-/** @param replaced text that counts as replaced, also where the wanted text is the same. */
+/** @param replaced a range to treat as replaced even if its text is unchanged. */
 export function compare(
   present: readonly PlacedBlock[],
   wanted: readonly Block[],
@@ -101,7 +101,7 @@ export interface MarkChange {
   readonly value: JsonValue
 }
 
-/** Which marks differ on text that is the same. */
+/** Returns the mark changes within unchanged text. */
 function markChanges(
   knows: ReplaceOptions['knows'],
   present: readonly Unit[],

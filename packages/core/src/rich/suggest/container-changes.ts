@@ -1,4 +1,4 @@
-/** Suggested changes of a container that stays where it is: other attributes, or the merge or split of a cell. */
+/** Suggested in-place changes to a container: new attributes, or merging or splitting a table cell. */
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
 import { isArray } from '../../codec/json-shapes.ts'
@@ -22,16 +22,16 @@ export interface ContainerChange {
   /** The attributes that the author saw, and those that are suggested. */
   readonly was?: Attributes
   readonly attrs?: Attributes
-  /** The rows and columns that a cell shall cover. */
+  /** The rows and columns that the cell should span. */
   readonly label?: Label | undefined
 }
 
-/** Releases that do not know `changes` put the block into the containers of `inside`. */
+/** Older releases ignore `changes`, and move the block into the containers in `inside` instead. */
 interface ChangedBlock extends SurroundedBlock {
   readonly changes: readonly ContainerChange[]
 }
 
-/** Empty if the edit changes anything else. */
+/** Returns an edit's in-place container changes, or an empty array if it also changes anything else. */
 export function containerChanges(
   text: RichText,
   present: readonly PlacedBlock[],
@@ -42,7 +42,7 @@ export function containerChanges(
     : spanChanges(text, present, wanted)
 }
 
-/** Everything but the attributes of containers. */
+/** Returns a comparable form of blocks that omits container attributes. */
 const outlineOf = (blocks: readonly Block[]): JsonValue =>
   blocks.map((block) => [headOf(block), block.runs, block.inside.map(({ ref, type }) => `${ref} ${type}`)]) as JsonValue
 
@@ -72,7 +72,7 @@ function attributeChanges(
 const cellsIn = (blocks: readonly Block[]): Map<unknown, Wrapper> =>
   new Map(blocks.flatMap(cellsAround).map((cell) => [cell.ref, cell]))
 
-/** What a merge or split keeps: the area of all cells, and their text. */
+/** Returns the invariants of a cell merge or split: the total area of the cells, and their text. */
 const contentOf = (blocks: readonly Block[]): JsonValue => [
   Array.from(cellsIn(blocks).values(), spanOf).reduce((sum, [height, width]) => sum + height * width, 0),
   blocks.map(unitsOf).filter(Boolean).sort(),
@@ -96,7 +96,7 @@ function spanChanges(text: RichText, present: readonly PlacedBlock[], wanted: re
   })
 }
 
-/** Adds changes to those that the same person has suggested for these containers. */
+/** Combines container changes with the same user's earlier suggestions for those containers. */
 export function suggestContainerChanges(own: OwnFormatting, changed: readonly ChangedBlock[]): void {
   const id = own.newId()
   const earlierOf = (block: PlacedBlock): readonly ContainerChange[] => own.at(block, hasChanges)?.value.changes ?? []
@@ -119,13 +119,13 @@ export function suggestContainerChanges(own: OwnFormatting, changed: readonly Ch
   }
 }
 
-/** Containers that replace those of a block get the attributes that are suggested for these. */
+/** Carries suggested attribute changes over from a block's current containers to their replacements in `path`. */
 export function withChanges(
   present: readonly Wrapper[],
   path: readonly NamedWrapper[],
   changes: readonly ContainerChange[],
 ): readonly NamedWrapper[] {
-  // Containers may have been added or removed further out.
+  // Outer containers may have been added or removed, so align the paths at the innermost one.
   const added = path.length - present.length
   return path.map((wrapper, depth) => {
     const former = present[depth - added]
@@ -144,7 +144,7 @@ const reversed = ({ ref, was = {}, attrs = {} }: ContainerChange): ContainerChan
 const changedNames = ({ was = {}, attrs = {} }: ContainerChange): string[] =>
   Object.keys({ ...was, ...attrs }).filter((name) => !isSameJson(was[name] ?? null, attrs[name] ?? null))
 
-/** Such as the tick of a task. */
+/** Whether a change flips a single boolean attribute, such as a task's checkbox. */
 function isToggle(change: ContainerChange): boolean {
   const [name, another] = changedNames(change)
   return name !== undefined && !another && typeof (change.attrs?.[name] ?? change.was?.[name]) === 'boolean'
@@ -169,7 +169,7 @@ export function changedContainer(
   }
 }
 
-/** A new label merges or splits cells when their table is arranged. */
+/** Applies a suggested container change. A new label merges or splits cells when the table is next laid out. */
 export function acceptChange({ parts }: RichText, change: ContainerChange): void {
   const { containers } = RichIndex.of(parts)
   const [present, parent] = containers.around(change.ref).toReversed()
@@ -178,7 +178,7 @@ export function acceptChange({ parts }: RichText, change: ContainerChange): void
   else containers.update(present.ref, changedContainer(present, change), parent?.ref)
 }
 
-/** Any program may have written the value. */
+/** Parses container changes from untrusted data, skipping malformed entries. */
 export function readChanges(value: JsonValue | undefined): ContainerChange[] | undefined {
   if (!isArray(value)) return undefined
   return value

@@ -1,4 +1,4 @@
-/** Suggested containers: what somebody wants blocks to stand in, such as a list, with the ids that its containers have, or get when it is accepted. */
+/** Suggestions that wrap blocks in containers, such as a list. New containers get their ids in advance. */
 import type { JsonValue } from '../../codec/json.ts'
 import { isSameHead, readHead, type Wrapper } from '../blocks.ts'
 import type { Containers } from '../containers.ts'
@@ -9,17 +9,17 @@ export interface NamedWrapper extends Wrapper {
 }
 
 export interface Surrounded {
-  /** The containers around a block now; undefined for a new one. */
+  /** The block's current containers; undefined for a new block. */
   readonly present: readonly Wrapper[] | undefined
-  /** Those that it shall have, as an editor names them. */
+  /** The block's wanted containers, as identified by the editor. */
   readonly wanted: readonly Wrapper[]
 }
 
-/** Finds out which of the containers that blocks shall have are there already. The others get new ids. */
+/** Matches the wanted containers with existing ones, and assigns new ids to the rest. */
 export function nameContainers(blocks: readonly Surrounded[], newId: () => string): NamedWrapper[][] {
   const ids = new Map<unknown, string>()
   const taken = new Map<string, { readonly ref: unknown; readonly at: number }>()
-  // Containers that are named by their ids stay themselves, and no other one takes their place.
+  // Containers given by id keep that id, and no other container may claim it.
   for (const { wanted } of blocks) for (const { ref } of wanted) if (typeof ref === 'string') ids.set(ref, ref)
   for (const [at, { present = [], wanted }] of blocks.entries()) {
     for (const [depth, wrapper] of wanted.entries()) {
@@ -27,7 +27,7 @@ export function nameContainers(blocks: readonly Surrounded[], newId: () => strin
       if (typeof there?.ref !== 'string' || !isSameHead(there, wrapper)) break
       const { ref } = wrapper
       const other = taken.get(there.ref)
-      // Neighbours in one container would show in one.
+      // Adjacent containers must not get the same id, or they would be displayed as one.
       const isApart = other !== undefined && other.ref !== ref && other.at === at - 1
       if (isApart || (ids.get(ref) ?? there.ref) !== there.ref || (ref !== there.ref && ids.has(there.ref))) break
       ids.set(ref, there.ref)
@@ -43,8 +43,8 @@ export function nameContainers(blocks: readonly Surrounded[], newId: () => strin
 }
 
 /**
- * A suggestion puts blocks into containers, and changes none of those. So one that shall have another type, other
- * attributes or another parent loses its id, with all below it.
+ * A suggestion can move blocks between containers, but not modify a container. A container whose type, attributes or
+ * parent would change therefore loses its id, as do its descendants.
  */
 export function withoutChangedIds(containers: Containers, paths: readonly (readonly Wrapper[])[]): Wrapper[][] {
   const renewed = new Map<unknown, Wrapper>()
@@ -62,20 +62,20 @@ export function withoutChangedIds(containers: Containers, paths: readonly (reado
   })
 }
 
-/** Such as `listItem`, `list_item` and `taskItem`. */
+/** Whether a container is a list item, such as `listItem`, `list_item` or `taskItem`. */
 export const isItem = (wrapper: Wrapper | undefined): boolean => /item$/i.test(wrapper?.type ?? '')
 
 export function isSamePath(a: readonly Wrapper[], b: readonly Wrapper[]): boolean {
   return a.length === b.length && a.every(({ ref }, i) => ref === b[i]?.ref)
 }
 
-/** The containers as they would be: those that are there may have changed since. */
+/** Updates a suggested container path with the current state of the containers that already exist. */
 export function presentPath(containers: Containers, path: readonly NamedWrapper[]): readonly Wrapper[] {
   const known = path.findLastIndex(({ ref }) => containers.has(ref))
   return [...containers.around(path[known]?.ref), ...path.slice(known + 1)]
 }
 
-/** Makes those that are not there. Answers the innermost. */
+/** Creates the missing containers of a path, and returns the id of the innermost one. */
 export function makePath(containers: Containers, path: readonly NamedWrapper[]): string | undefined {
   let around: string | undefined
   for (const wrapper of path) {
@@ -85,7 +85,7 @@ export function makePath(containers: Containers, path: readonly NamedWrapper[]):
   return around
 }
 
-/** Reads what anybody may have written; undefined for what is no path. */
+/** Parses a container path from untrusted data. Returns undefined if it is malformed. */
 export function readPath(value: JsonValue | undefined): readonly NamedWrapper[] | undefined {
   if (!Array.isArray(value)) return undefined
   const path = value.flatMap((each: JsonValue): NamedWrapper[] => {

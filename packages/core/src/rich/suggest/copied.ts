@@ -1,4 +1,4 @@
-/** Carries the suggestions of copied text to where it is pasted. Both are given as the stored index of each unit. */
+/** Carries suggestions from copied text to pasted text. Both are given as the stored index of each code unit. */
 import { MARKER } from '../blocks.ts'
 import { INSERTED, STRUCK } from '../names.ts'
 import type { RichText } from '../rich-text.ts'
@@ -11,11 +11,11 @@ export interface CopiedPart {
   readonly id: string
   readonly kind: string
   readonly value: SuggestionValue
-  /** Of its units in the copied text. */
+  /** The offsets in the copied text that the suggestion covers. */
   readonly offsets: readonly number[]
 }
 
-/** Suggested text and marks. Suggestions for blocks and cells belong to these, and are not copied. */
+/** Copies suggestions for text and marks. Suggestions for blocks and cells are not copied. */
 export function copySuggestions(text: RichText, units: Units): CopiedPart[] {
   const stored = new StoredSuggestions(text)
   const offsetOf = new Map(units.map((unit, offset) => [unit, offset]))
@@ -32,7 +32,7 @@ export function copySuggestions(text: RichText, units: Units): CopiedPart[] {
 export const offsetsOf = (parts: readonly CopiedPart[], edit: 'insertion' | 'deletion'): Set<number> =>
   new Set(parts.flatMap(({ kind, offsets }) => (kind === (edit === 'deletion' ? STRUCK : INSERTED) ? offsets : [])))
 
-/** Writes them under new ids. Units that were moved instead of written again still have theirs. */
+/** Writes copied suggestions under new ids. Skips characters that were moved, which keep their suggestions. */
 export function pasteSuggestions(text: RichText, parts: readonly CopiedPart[], units: Units): void {
   const stored = new StoredSuggestions(text)
   const present = new Map(stored.parts().map(({ name, ranges }) => [name, ranges]))

@@ -1,10 +1,10 @@
-/** What an editor's schema allows. Suggestions are combined outside the editor, which therefore cannot check them. */
+/** The constraints of an editor's schema. Suggestions are combined outside the editor, which cannot validate them. */
 export interface EditorSchema {
   /** Whether blocks of a type can have an attribute. */
   hasAttribute(type: string, name: string): boolean
-  /** Whether a type of blocks has no text, as images and rules. */
+  /** Whether a block type has no text, like an image or a horizontal rule. */
   isAtom(type: string): boolean
-  /** Whether a container can begin with a type of blocks. */
+  /** Whether a container can start with a block of this type. */
   canBegin(container: string, type: string): boolean
   /** Whether a container can have a node as its first or second child. */
   canContain(container: string, type: string): boolean

@@ -1,6 +1,6 @@
 /**
- * An editor shows blocks in their present containers, also if others are suggested for them. This finds the containers
- * that an edit means, given those that the same person has suggested before.
+ * An editor displays blocks in their current containers, even if a move is suggested. This module determines the
+ * containers that an edit intends, given the same user's earlier suggestions.
  */
 import { difference } from '../../codec/difference.ts'
 import { isSameHead, MARKER, type Wrapper } from '../blocks.ts'
@@ -17,9 +17,9 @@ type Path = readonly NamedWrapper[]
 export interface Destination {
   /** The containers of a block in the editor. */
   readonly shown: Path
-  /** Those that it has when all suggestions of the person are accepted. */
+  /** The block's containers once all of this user's suggestions are accepted. */
   readonly accepted: Path
-  /** The earlier suggestion from which the difference comes. */
+  /** The id of the earlier suggestion that makes `accepted` differ from `shown`. */
   readonly id?: string | undefined
 }
 
@@ -35,8 +35,8 @@ export const isIndentation = (from: readonly Wrapper[], to: readonly Wrapper[]):
   isItem(from.at(-1)) && isItem(to.at(-1)) && from.length !== to.length
 
 /**
- * For each wanted block that is new or moves, where it goes. Undefined if the edit does not fit earlier suggestions.
- * @param before the block before the edited ones.
+ * Returns the destination of each new or moved block, or undefined if the edit conflicts with earlier suggestions.
+ * @param before the block that precedes the edited blocks.
  */
 export function destinationsOf(
   own: OwnFormatting,
@@ -55,7 +55,7 @@ export function destinationsOf(
   for (const [i, shall] of wanted.entries()) {
     const block = present.get(i)
     const stays = block !== undefined && isSamePath(block.inside, shall.inside)
-    // Behind a new table, the text continues where it was before it.
+    // Text after a new table continues in the containers of the text before the table.
     if (!block && previous.shown.length > shall.inside.length && isSamePath(split.shown, shall.inside)) previous = split
     if (!block && following && sharedDepth(following.shown, shall.inside) > sharedDepth(previous.shown, shall.inside))
       previous = following
@@ -70,7 +70,7 @@ export function destinationsOf(
   return hasOneParentEach(destinations.flatMap((each) => (each ? [each.accepted] : []))) ? destinations : undefined
 }
 
-/** A container has one type and one parent. Where these differ from those that the editor shows, it is another one. */
+/** Returns a function that assigns a new id to each container whose type or parent differs from the editor's. */
 function renewing(own: OwnFormatting): (destination: Destination) => Destination {
   const ids = new Map<string, string>()
   return (destination) => {
@@ -108,7 +108,7 @@ function ofPresentBlock(
   return retyped && { shown, accepted: withChanges(block.inside, retyped, changes) }
 }
 
-/** A new block follows the one before it, unless the container that is suggested for that cannot have it. */
+/** Places a new block in its predecessor's suggested containers, unless the schema does not allow it there. */
 function ofNewBlock(
   own: OwnFormatting,
   { type, inside: shown }: NamedBlock,
@@ -124,7 +124,7 @@ function ofNewBlock(
   return fits ? { shown, accepted, id: previous.id } : { shown, accepted: shown }
 }
 
-/** The containers of a block behind another. In a suggested list, a split begins another item. */
+/** Returns the containers for a block that follows `previous`. In a suggested list, a split starts a new item. */
 function behind(own: OwnFormatting, shown: Path, previous: Destination, isSplit: boolean): Path {
   const { shown: from, accepted: to } = previous
   const depth = sharedDepth(from, shown)
@@ -136,7 +136,7 @@ function behind(own: OwnFormatting, shown: Path, previous: Destination, isSplit:
   return last && isItem(last) && isNewItem ? [...to.slice(0, -1), { ref: own.newId(), type: last.type, attrs: {} }] : to
 }
 
-/** A table lacks the cells of blocks that are only suggested to be in it. Editors show empty ones in their place. */
+/** Whether a cell is added to a table with pending moves into it, for which editors show empty placeholder cells. */
 function addsCellToIncompleteTable(own: OwnFormatting, path: Path, shared: number): boolean {
   const table = path.findLastIndex(isTable)
   if (table < 0 || shared > table + 2) return false
@@ -145,7 +145,7 @@ function addsCellToIncompleteTable(own: OwnFormatting, path: Path, shared: numbe
   })
 }
 
-/** A path with the suggested containers in place of those that it shares with another block, if they correspond. */
+/** Replaces the containers that a path shares with another block by their suggested equivalents, if any. */
 function translated({ shown: from, accepted: to }: Destination, path: Path): Path {
   const depth = sharedDepth(from, path)
   if (depth <= sharedDepth(from, to)) return path
@@ -154,7 +154,7 @@ function translated({ shown: from, accepted: to }: Destination, path: Path): Pat
     const isCarried = depth + added > 0 && hasSameTypes(from.slice(depth - 1), to.slice(depth - 1 + added))
     return isCarried ? [...to.slice(0, depth + added), ...path.slice(depth)] : path
   }
-  // A new item or level of a list is of the suggested kind, too.
+  // A new list item or nested list also gets the suggested type.
   const inner = path.slice(depth).map((wrapper) => {
     const model = from.findLastIndex(({ type }) => type === wrapper.type)
     const type = to[model]?.type ?? wrapper.type
@@ -165,7 +165,7 @@ function translated({ shown: from, accepted: to }: Destination, path: Path): Pat
   return [...to.slice(0, depth), ...inner]
 }
 
-/** Containers that an edit leaves as they are keep the type that is suggested for them. */
+/** Keeps the suggested type of each container that the edit does not change. */
 function keepingTypes({ shown: from, accepted: to }: Destination, shown: Path, path: Path): Path {
   const first = shown.findIndex((wrapper, depth) => !isSameHead(wrapper, from[depth] as Wrapper))
   if (first < 0) return path
@@ -178,7 +178,7 @@ function keepingTypes({ shown: from, accepted: to }: Destination, shown: Path, p
   })
 }
 
-/** For a block that is already suggested to be in more or fewer containers. Of two moves that do not add up, the later one holds. */
+/** Combines a move with an earlier suggested change of depth. If they are incompatible, the later move wins. */
 function afterMove({ shown: from, accepted: to }: Destination, path: Path): Path | undefined {
   const areWrapped = [to, path].every((each) => sharedDepth(from, each) === from.length)
   if (path.slice(from.length).some(isTable) && areWrapped) return undefined

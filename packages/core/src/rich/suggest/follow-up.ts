@@ -1,6 +1,6 @@
 /**
- * An editor shows text without the formatting that is suggested for it, so an edit says nothing about that. These
- * functions combine the edit with what the same person has suggested before.
+ * An editor displays text without its suggested formatting, so edits do not reflect that formatting. These functions
+ * combine an edit with the same user's earlier suggestions.
  */
 import { isSameJson } from '../../codec/difference.ts'
 import { isSameHead, type NodeHead, type Wrapper } from '../blocks.ts'
@@ -44,8 +44,8 @@ export function suggestHead({ by, own }: Writers, block: PlacedBlock, wanted: No
 }
 
 /**
- * A list item that cannot begin with a heading makes it a paragraph, and a heading leaves such an item. Of two such
- * suggestions, the earlier one is taken back.
+ * Resolves a conflict between a suggested block type and a suggested list item that cannot start with that type, such
+ * as a heading, by withdrawing the earlier suggestion.
  */
 export function keepOnlyLater(
   writers: Writers,
@@ -67,14 +67,14 @@ function continuesItem(text: RichText, { from, inside }: PlacedBlock): boolean {
   return isItem(item) && at > 0 && text.slice(at - 1, at)[0]?.inside[inside.length - 1]?.ref === item?.ref
 }
 
-/** What remains of the suggestion for a block without its type, such as the alignment. */
+/** Returns a block's current type with the suggested attributes that still apply, such as alignment. */
 const headWithoutType = (own: OwnFormatting, block: PlacedBlock, options: ReplaceOptions): NodeHead =>
   mergedHead(block.type, [block, suggestedHead(own, block) ?? block, block], options)
 
 export const suggestedHead = (own: OwnFormatting, block: PlacedBlock): NodeHead | undefined =>
   own.at(block, (value) => value.block !== undefined)?.value.block
 
-/** A new type brings its own attributes, such as the level of a heading. The others, such as alignment, stay. */
+/** Merges block attributes. A new type supplies its own, such as heading level; shared ones like alignment remain. */
 function mergedHead(
   type: string,
   [shown, earlier, wanted]: readonly [NodeHead, NodeHead, NodeHead],
@@ -89,8 +89,8 @@ function mergedHead(
 }
 
 /**
- * An edit that only repeats what is suggested is the second use of a toggle, such as bold, a heading or a list, and
- * withdraws that. Returns false, and writes nothing, for any other edit.
+ * Withdraws a suggestion if an edit repeats it, which means that a toggle such as bold, heading or list was used twice.
+ * For any other edit, writes nothing and returns false.
  */
 export function withdrawRepeated(
   writers: Writers,
@@ -137,7 +137,7 @@ function repeatsMove(
   wanted: readonly Wrapper[],
   { caret }: ReplaceOptions,
 ): boolean {
-  // Backspace at the start of a block lifts it, and is no toggle.
+  // Backspace at the start of a block lifts it out of its container. That is not a toggle.
   if (caret === block.from && wanted.length < block.inside.length) return false
   const earlier = own.at(block, isMove)?.value.inside
   return earlier !== undefined && hasSameTypes(earlier, wanted) && !isIndentation(block.inside, wanted)

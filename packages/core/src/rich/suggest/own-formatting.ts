@@ -1,4 +1,4 @@
-/** The open suggestions of one person for marks, types of blocks, and containers. */
+/** One user's pending suggestions for marks, block types and containers. */
 import { FORMATTED, STRUCK } from '../names.ts'
 import type { PlacedBlock } from '../rich-text.ts'
 import type { Range } from '../runs.ts'
@@ -25,7 +25,7 @@ export class OwnFormatting {
     return this.#stored.text.parts.newId()
   }
 
-  /** Those that touch a range, or all. */
+  /** Returns this user's matching suggestion parts, optionally only those that touch a range. */
   parts(isMeant: IsMeant, range?: Range): StoredPart[] {
     const { index } = this.#stored
     const near = range ? index.formats.over(Math.max(0, range.start), range.end) : index.suggested
@@ -35,12 +35,12 @@ export class OwnFormatting {
     return this.#stored.parts(formats).filter(({ value }) => value.by === this.#author.by && isMeant(value))
   }
 
-  /** The one for a block. */
+  /** Returns the last matching suggestion part that applies to a block. */
   at({ from }: PlacedBlock, isMeant: IsMeant): StoredPart | undefined {
     return this.parts(isMeant, { start: from - 1, end: from }).findLast(({ ranges }) => covers(ranges, from - 1))
   }
 
-  /** The blocks for which other containers are suggested. */
+  /** Returns the blocks that this user suggests moving to other containers. */
   blocksToMove(): SurroundedBlock[] {
     const { text } = this.#stored
     return this.parts(isMove).flatMap(({ ranges: [range], value: { inside = [] } }) => {
@@ -49,7 +49,7 @@ export class OwnFormatting {
     })
   }
 
-  /** Whether anybody suggests to delete a unit. */
+  /** Whether any user has suggested deleting the character at an index. */
   isStruck(unit: number): boolean {
     return covers(suggestedRanges(this.#stored.index.suggested, STRUCK), unit)
   }

@@ -1,4 +1,4 @@
-/** Suggests an edit of several places piece by piece, so that the text between them is not written again. */
+/** Splits an edit that touches several places into separate suggestions, so the text between is not rewritten. */
 import { difference, textDifference } from '../../codec/difference.ts'
 import { type Block, MARKER, sliceRuns, unitsOf } from '../blocks.ts'
 import { STRUCK } from '../names.ts'
@@ -11,13 +11,13 @@ import { nameContainers } from './containers.ts'
 import { cut } from './ranges.ts'
 import { type Replaced, type ReplaceOptions, suggestBlocks, type Writers } from './replace.ts'
 
-/** Counts from the first of the edited blocks. The offset 0 is before the block, and before its type. */
+/** A position relative to the first edited block. Offset 0 is before the block, including its type. */
 export interface Place {
   readonly block: number
   readonly offset: number
 }
 
-/** One place in the present and in the wanted blocks, beside something that the edit has kept. */
+/** A pair of corresponding positions in the current and the wanted blocks, next to unchanged content. */
 export interface Cut {
   readonly present: Place
   readonly wanted: Place
@@ -64,7 +64,7 @@ export function suggestPieces(
   return { caret: cursor === undefined ? undefined : text.resolveCursor(cursor), isDivided: true }
 }
 
-/** Within one piece, a new container could be taken for one that another piece still has. */
+/** Assigns ids to new containers up front, so that one piece cannot claim a container that another still uses. */
 function withNewIds(text: RichText, blocks: readonly Block[]): Block[] {
   const surrounded = blocks.map(({ inside }) => ({ present: undefined, wanted: inside }))
   const paths = nameContainers(surrounded, text.parts.newId)
@@ -93,10 +93,10 @@ function isBefore(a: Cut, b: Cut): boolean {
   return order.every((each) => each <= 0) && order.some((each) => each < 0)
 }
 
-/** A new container is one suggestion, and a table whose cells change is only whole if it is one. */
+/** Whether the edit can be split here. A new container or a restructured table must stay in a single suggestion. */
 function canCut(blocks: Blocks, { present, wanted }: Cut, keepsCells: boolean): boolean {
   if (present.offset > 0 !== wanted.offset > 0) return false
-  // What is inserted before the first block of a text takes over its start, with all that is suggested for that.
+  // An insertion before the first block of the text would take over that block's start and its suggestions.
   if (endOf(present) === 0) return false
   const around = (side: Side, place: Place): Block['inside'] => {
     const [before, behind] = [blocks[side][endOf(place) - 1], blocks[side][place.block]]
@@ -123,7 +123,7 @@ const changesText = (blocks: Blocks, piece: Piece): boolean =>
   countIn(piece, 'present') !== countIn(piece, 'wanted') ||
   unitsIn(blocks, piece, 'present') !== unitsIn(blocks, piece, 'wanted')
 
-/** Adds the parts of its first and last block that are outside a piece, as they are now. */
+/** Extends a piece to whole blocks by adding the current text before and after it. */
 function completed(wanted: Block[], [{ present: from }, { present: to }]: Piece, present: readonly Block[]): Block[] {
   const [first, last] = [present[0] as Block, present.at(-1) as Block]
   return wanted.map((block, i) => {
@@ -143,7 +143,7 @@ function positionOf(text: RichText, first: number, place: Place): number {
   return last === undefined ? 0 : place.offset > 0 ? last.from + place.offset : last.to
 }
 
-/** For a caret before or behind the edited blocks. @param count of the wanted blocks. */
+/** Returns a cursor for a caret outside the edited blocks. @param count the number of wanted blocks. */
 function cursorOutside(
   text: RichText,
   [first, end]: readonly [number, number],
@@ -157,8 +157,8 @@ function cursorOutside(
 }
 
 /**
- * A block that is moved is written again. The returned function leaves out of such copies what is suggested for
- * deletion in the original, which would otherwise stay when all is accepted.
+ * A suggested move inserts a copy of the block. The returned function omits from such copies any text suggested for
+ * deletion in the original, which would otherwise survive accepting all suggestions.
  */
 function accepting(text: RichText, originals: readonly PlacedBlock[]) {
   const struck = originals.length < 2 ? [] : suggestedRanges(RichIndex.of(text.parts).suggested, STRUCK)

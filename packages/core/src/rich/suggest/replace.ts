@@ -1,4 +1,4 @@
-/** Turns what an editor did to some blocks into suggestions. */
+/** Converts an editor's block edits into suggestions. */
 import { type Block, EMBED, isSameHead, MARKER, type Run } from '../blocks.ts'
 import { RichIndex } from '../rich-index.ts'
 import type { PlacedBlock, RichText } from '../rich-text.ts'
@@ -14,7 +14,7 @@ import type { Cut, Place } from './pieces.ts'
 import { withBorder } from './ranges.ts'
 import type { Suggesting } from './suggesting.ts'
 
-/** One person's means to write suggestions. All count in the stored text. */
+/** The objects that write one user's suggestions. All their positions are indices in the stored text. */
 export interface Writers {
   readonly text: RichText
   readonly by: Suggesting
@@ -24,28 +24,28 @@ export interface Writers {
 }
 
 export interface ReplaceOptions {
-  /** Where the text was changed first, if that is known. */
+  /** The first changed position, if known. */
   readonly at?: number | undefined
-  /** Where the caret was before the change, if nothing was selected: from there, text may be deleted backwards or forwards. */
+  /** The caret before the edit, if nothing was selected. Distinguishes backward from forward deletion. */
   readonly caret?: number | undefined
-  /** Whether the editor knows a type of nodes or marks. What it cannot show is not missing there. */
+  /** Whether the editor supports a node or mark type. Unsupported types are not treated as deleted. */
   readonly knows: (type: string) => boolean
-  /** Where the edit can be divided. Without them, all from its first change to its last is replaced. */
+  /** The points at which the edit can be split. By default, the whole changed range is replaced. */
   readonly cuts?: readonly Cut[]
-  /** Where the caret is in the wanted blocks, for an edit that is divided. */
+  /** The caret's position in the wanted blocks, used when the edit is split. */
   readonly caretAfter?: Place | undefined
-  /** Without it, everything is allowed. */
+  /** The editor's schema constraints. By default, everything is allowed. */
   readonly schema?: EditorSchema
 }
 
 export interface Replaced {
-  /** Where the caret shall be; undefined where only formatting was changed. */
+  /** The new caret position; undefined if only formatting changed. */
   readonly caret: number | undefined
-  /** What is in the text, and not in the editor: it is suggested for deletion. */
+  /** The range that the editor removed, but that remains in the text as a suggested deletion. */
   readonly hidden?: { readonly from: number; readonly to: number }
-  /** The numbers of the blocks that are in the text and not in the editor, in order. */
+  /** The sorted indices of the blocks that the editor removed, but that remain in the text. */
   readonly hiddenBlocks?: readonly number[]
-  /** Whether several places were suggested. Then `caret` is `caretAfter` as an index of the stored text. */
+  /** Whether the edit was split into pieces. If so, `caret` is `caretAfter` as an index in the stored text. */
   readonly isDivided?: boolean
   /** Why nothing was suggested. */
   readonly refused?: string
@@ -54,9 +54,9 @@ export interface Replaced {
 const refusal = (refused: string): Replaced => ({ caret: undefined, refused })
 
 /**
- * Suggests what makes the blocks from one to before another what is wanted. What is deleted stays in the text, so the
- * editor has to show that again. A refusal writes nothing.
- * @param replaced text that counts as replaced, also where the wanted text is the same.
+ * Suggests replacing the blocks `[first, end)` with `wanted`. Deleted text remains in the document, so the editor must
+ * display it again. Writes nothing if the edit is refused.
+ * @param replaced a range to treat as replaced even if its text is unchanged.
  */
 export function suggestBlocks(
   writers: Writers,
@@ -133,7 +133,7 @@ function write(
   return { ...replaced, hiddenBlocks: Array.from({ length: kept }, (_, i) => first + change.at + 1 + i) }
 }
 
-/** A block that the same person has only suggested moves at once. */
+/** Suggests moving a block. A block that is this user's own suggested insertion is moved immediately. */
 function move({ by, own, editId }: Writers, block: PlacedBlock, { shown, accepted, id }: Destination): void {
   const isOwn = by.hasInserted(block)
   if (isOwn) by.putInto([{ block, inside: shown }])
@@ -156,8 +156,8 @@ function withNamedContainers(text: RichText, { pairs }: Change, wanted: readonly
 }
 
 /**
- * A block keeps its form until a suggestion is accepted, while new blocks have theirs at once. Where the shortest
- * difference would give a block's border to an image, a cell or a title, this returns a better one.
+ * An existing block keeps its type until a suggestion is accepted, whereas new blocks get theirs immediately. If the
+ * minimal diff would reuse an existing block for an image, cell or heading, returns a better range to replace.
  */
 function rangeToReplace(
   { text, by }: Writers,
@@ -207,7 +207,7 @@ function suggestText(
   return { caret: position + units.length, hidden }
 }
 
-/** Whole blocks come or go: the block beside them shows where. */
+/** Suggests inserting or deleting whole blocks, by extending the range to an adjacent block as an anchor. */
 function besideOther(
   writers: Writers,
   [first, end]: readonly [number, number],
@@ -226,11 +226,11 @@ function besideOther(
   return suggestBlocks(writers, [first, end], [{ type: 'paragraph', inside: [], runs: [] }], options)
 }
 
-/** After a move, the border before a block is not at the end of the block that shows before it. */
+/** Whether, after a move, a block's start marker is stored apart from the block that is displayed before it. */
 const hasBorderApart = ({ parts }: RichText, { from }: PlacedBlock, former: PlacedBlock): boolean =>
   from > 0 && from !== former.to + 1 && parts.text.slice(from - 1, from) === MARKER
 
-/** Inserts text with its formatting. The blocks that begin in it are new, so they get their types at once. */
+/** Inserts formatted text as a suggestion. Blocks that start in it are new, so their types are set directly. */
 function insert(
   { text, by, own }: Writers,
   { at, position, units, formats }: Change & { readonly position: number },
@@ -245,7 +245,7 @@ function insert(
     return { type, ...(attrs && { attrs }), inside: block.inside, runs: runsWith(block, position, formats) }
   })
   text.replace(first, end, blocks, { knows })
-  // A type that is suggested for the block that was split holds for its halves, but not for a rule or table between.
+  // A type suggested for the split block applies to both halves, but not to a rule or table between them.
   const [split, ...begun] = text.slice(first, end) as [PlacedBlock, ...PlacedBlock[]]
   for (const [i, block] of begun.entries()) {
     const isHalf =
@@ -254,7 +254,7 @@ function insert(
   }
 }
 
-/** The text of a block with the formatting that a part of it shall have. */
+/** Returns a block's runs with `formats` applied, starting at `position`. */
 function runsWith({ from, runs }: PlacedBlock, position: number, formats: readonly Unit[]): Run[] {
   let at = from
   return runs.flatMap(({ text, marks, embed }) =>

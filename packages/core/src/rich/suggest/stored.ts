@@ -1,6 +1,6 @@
 /**
- * Suggestions as they are stored: formats of the text like all others, with the name `+ID` over what is suggested for insertion, `~ID` over what is to be deleted,
- * and `*ID` over what is to be formatted. `*ID/N` is one of several parts that are formatted together. The text that is suggested for insertion is in the text already.
+ * Suggestions are stored as ordinary formats: `+ID` covers a suggested insertion, `~ID` a deletion, and `*ID` a
+ * formatting change. `*ID/N` is one part of a multi-part formatting change. Inserted text is already in the text.
  */
 
 import { isSameJson } from '../../codec/difference.ts'
@@ -23,26 +23,26 @@ import { suggestedLines } from '../tables/suggested-lines.ts'
 import { type ContainerChange, readChanges } from './container-changes.ts'
 import { makePath, type NamedWrapper, presentPath, readPath } from './containers.ts'
 
-/** What is stored for a suggestion. */
+/** The stored value of a suggestion's format. */
 export interface SuggestionValue {
   readonly by: string
   readonly atMs: number
-  /** Of formatting: the name of the mark, and what it shall be; null takes it away. */
+  /** For a mark suggestion: the mark's name and new value. A null value removes the mark. */
   readonly mark?: string
   readonly value?: JsonValue
-  /** What the blocks shall be. */
+  /** The suggested block type and attributes. */
   readonly block?: NodeHead
   /** The mark or block as the author saw it. */
   readonly was?: JsonValue
-  /** In which containers they shall stand, the outermost first. */
+  /** The suggested containers of the blocks, outermost first. */
   readonly inside?: readonly NamedWrapper[]
   /** Replaces `inside` if the blocks stay in their containers. */
   readonly changes?: readonly ContainerChange[] | undefined
-  /** Set for whole cells. `hasFirst` stands for a range from -1, which released clients cannot delete. */
+  /** Set for whole cells. `hasFirst` replaces a range that starts at -1, which older clients cannot delete. */
   readonly cells?: { readonly hasFirst: boolean; readonly axis?: JsonValue }
 }
 
-/** A part of a suggestion: what it says about some of the text. */
+/** One part of a suggestion: a value and the ranges that it applies to. */
 export interface StoredPart {
   /** `+`, `~` or `*`, and the id. */
   readonly name: string
@@ -53,7 +53,7 @@ export interface StoredPart {
 
 /** The formats of a rich text that are suggestions. */
 export class StoredSuggestions {
-  /** Its positions are the indices of the stored text, as all in this class. */
+  /** The stored view. All positions in this class are indices in the stored text. */
   readonly text: RichText
   readonly index: RichIndex
   readonly writer: FormatWriter
@@ -65,7 +65,7 @@ export class StoredSuggestions {
     this.writer = new FormatWriter(this.index, formats, newId, (name) => name === REMOVED)
   }
 
-  /** All that is not settled, in the order of the text. */
+  /** Returns all pending suggestion parts, in text order. */
   parts(suggested: readonly Format[] = this.index.suggested): StoredPart[] {
     const byName = new Map<string, Format[]>()
     for (const format of suggested) pushTo(byName, format.name, format)
@@ -77,25 +77,25 @@ export class StoredSuggestions {
     return parts.sort(byPlace)
   }
 
-  /** Returns a function that finds the present ranges of a part, without reading all the others again. */
+  /** Returns a function that looks up the current ranges of one part without rereading the others. */
   follow(): (name: string) => Range[] {
     const keys = new Map<string, string[]>()
     for (const { name, key } of this.index.suggested) pushTo(keys, name, key)
     return (name) => rangesOf(keys.get(name)?.flatMap((key) => this.index.formats.get(key) ?? []) ?? [])
   }
 
-  /** The insertions and deletions in and beside a range. Their ranges are only complete there. */
+  /** Returns the suggested insertions and deletions that touch a range. Their ranges outside it may be incomplete. */
   textAround({ start, end }: Range): StoredPart[] {
     const near = this.index.formats.over(start - 1, end + 1)
     return this.parts(near.filter(({ name }) => name[0] === INSERTED || name[0] === STRUCK))
   }
 
-  /** Says that a part of a suggestion is settled. Text that its author adds to it at the same time is not. */
+  /** Marks ranges of a suggestion as resolved. Text that its author adds concurrently remains a suggestion. */
   clear(name: string, ranges: readonly Range[]): void {
     for (const { start: from, end: to } of ranges) this.writer.add({ name, value: null, from, to })
   }
 
-  /** The same of text that stays. If somebody else deletes it at the same time, undo brings it back, as it does for them. */
+  /** Like `clear`, for text that is kept. If another user deletes it concurrently, either user's undo restores it. */
   keep(name: string, ranges: readonly Range[]): void {
     const { text } = this.text.parts
     const { inverses } = text[$.place].site
@@ -123,17 +123,17 @@ export class StoredSuggestions {
     this.writer.add({ name, value: value as unknown as JsonValue, ...range }, own?.key)
   }
 
-  /** Puts the blocks of a range, which begins with the border before them, into containers. */
+  /** Moves the blocks in a range into containers. The range must include the first block's start marker. */
   putInto({ start: from, end: to }: Range, inside: readonly NamedWrapper[]): void {
     this.writer.write({ name: INSIDE, value: makePath(this.index.containers, inside) ?? null, from, to })
   }
 
-  /** The containers around blocks that are put into some. */
+  /** Returns the containers that blocks would have after being moved into `inside`. */
   pathOf(inside: readonly NamedWrapper[]): readonly Wrapper[] {
     return presentPath(this.index.containers, inside)
   }
 
-  /** Deletes suggested cells. What others have typed in one keeps that cell. */
+  /** Deletes the cells of the given suggestions. A cell survives if others have typed in it. */
   deleteCells(parts: readonly StoredPart[]): void {
     if (parts.length === 0) return
     const { text, writer } = this
@@ -150,7 +150,7 @@ export class StoredSuggestions {
       text.delete(start, end - start)
   }
 
-  /** Deletes text, and whole blocks as blocks: what others write in them at the same time stays in blocks of its own. */
+  /** Deletes text. Fully covered blocks are marked as deleted, so text typed in them concurrently stays separate. */
   delete(ranges: readonly Range[]): void {
     const { index, text, writer } = this
     for (const { start, end } of [...ranges].reverse()) {
@@ -162,13 +162,13 @@ export class StoredSuggestions {
   }
 }
 
-/** At one place the earlier one comes first. */
+/** Sorts parts by position, then by time. */
 function byPlace(a: StoredPart, b: StoredPart): number {
   const order = (a.ranges[0] as Range).start - (b.ranges[0] as Range).start || a.value.atMs - b.value.atMs
   return order || (a.name < b.name ? -1 : 1)
 }
 
-/** Undefined for what is no suggestion, as anybody may have written anything. */
+/** Parses a suggestion from untrusted data. Returns undefined if it is malformed. */
 function readValue(value: JsonValue): SuggestionValue | undefined {
   const {
     by,

@@ -1,4 +1,4 @@
-/** Writes into a rich text as suggestions, which others accept or reject. */
+/** Records edits to a rich text as suggestions, which others can accept or reject. */
 
 import { isSameJson, isSecondHalf } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
@@ -22,15 +22,15 @@ import { cut, isWithin } from './ranges.ts'
 import type { Replaced, ReplaceOptions } from './replace.ts'
 import { type StoredPart, StoredSuggestions, type SuggestionValue } from './stored.ts'
 
-/** Who suggests something, and when. */
+/** The author and time of a suggestion. */
 export interface Suggester {
-  /** A name, or an id of the application: the same for a person on all devices. */
+  /** A name or application-defined user id. It must be the same on all of a user's devices. */
   readonly by: string
   /** Milliseconds since 1970. */
   readonly atMs: number
 }
 
-/** A block, and the containers that it shall be in. */
+/** A block and the containers to move it into. */
 export interface SurroundedBlock {
   readonly block: PlacedBlock
   readonly inside: readonly NamedWrapper[]
@@ -40,9 +40,9 @@ export class Suggesting {
   readonly #stored: StoredSuggestions
   readonly #author: SuggestionValue
   readonly #own: OwnFormatting
-  /** Of the public methods. The private ones take indices of the stored text. */
+  /** Converts the positions that public methods accept to the stored indices that private methods use. */
   readonly #positions: Positions
-  /** Returns the id for formatting, and for text that adjoins no suggestion of the same person. */
+  /** Returns a suggestion id for formatting, or for text that is not next to one of this user's suggestions. */
   readonly #newId: () => string
 
   /** Use `suggest(text, author)`. @internal */
@@ -54,7 +54,7 @@ export class Suggesting {
     this.#positions = text[$.positions]
   }
 
-  /** The same for indices of the stored text. */
+  /** An equivalent instance whose positions are indices in the stored text. */
   get #inStored(): Suggesting {
     return new Suggesting(this.#text, this.#author)
   }
@@ -63,7 +63,10 @@ export class Suggesting {
     return this.#stored.text
   }
 
-  /** Suggests text; each line break in it begins a block. Within, or beside, an own suggestion it becomes a part of that. Throws `CORE_POSITION_INVALID`. */
+  /**
+   * Suggests inserting text, starting a new block at each line break. Text in or next to one of this user's suggestions
+   * extends that suggestion. Throws `CORE_POSITION_INVALID`.
+   */
   insert(position: number, text: string, marks?: Marks): void {
     this.#check(position, position)
     if (text !== '') this.#positions.edit(position, position, text, (at) => this.#insert(at, text, marks))
@@ -83,8 +86,8 @@ export class Suggesting {
   }
 
   /**
-   * Suggests to delete text. What the same person only suggested to insert is deleted at once. Answers how many units are left. Throws
-   * `CORE_POSITION_INVALID`.
+   * Suggests deleting text. This user's own suggested insertions are deleted immediately. Returns the number of code
+   * units that remain in the text. Throws `CORE_POSITION_INVALID`.
    */
   delete(position: number, count: number): number {
     this.#check(position, position + count)
@@ -93,7 +96,7 @@ export class Suggesting {
       .reduceRight((left, range) => left - this.#delete(range), count)
   }
 
-  /** Answers how many units it has deleted at once. */
+  /** Returns the number of code units that were deleted immediately. */
   #delete(all: Range): number {
     const own = cut(this.#inserted(all), all)
     const struck = this.#stored.textAround(all).flatMap(({ name, ranges }) => (name[0] === STRUCK ? ranges : []))
@@ -107,7 +110,10 @@ export class Suggesting {
     return own.reduce((sum, { start, end }) => sum + end - start, 0)
   }
 
-  /** Suggests formatting; null takes a mark away. Text that the same person suggested is formatted at once. Throws `CORE_POSITION_INVALID`. */
+  /**
+   * Suggests applying a mark, or removing it if `value` is null. This user's own suggested insertions are formatted
+   * immediately. Throws `CORE_POSITION_INVALID`.
+   */
   mark(from: number, to: number, name: string, value: JsonValue = true): void {
     this.#check(from, to)
     for (const range of this.#positions.ranges(from, to)) this.#mark(range, name, value)
@@ -132,13 +138,13 @@ export class Suggesting {
     for (const block of this.#blocksAt(from, to)) this.#setBlock(block, head)
   }
 
-  /** Suggests to put the blocks that a range touches into a container, or several, the outermost first, such as a list and an item. */
+  /** Suggests wrapping the blocks that a range touches in containers, outermost first, such as a list and an item. */
   wrap(from: number, to: number, ...heads: NodeHead[]): void {
     const wrappers = heads.map((head): Wrapper => ({ ...head, ref: head }))
     this.#surround(from, to, (inside) => [...inside, ...wrappers])
   }
 
-  /** Suggests to take the blocks that a range touches out of their innermost containers. */
+  /** Suggests lifting the blocks that a range touches out of their innermost containers. */
   unwrap(from: number, to: number, count = 1): void {
     this.#surround(from, to, (inside) => inside.slice(0, Math.max(0, inside.length - count)))
   }
@@ -151,7 +157,7 @@ export class Suggesting {
     this.#inStored.putInto(blocks.map((block, i) => ({ block, inside: paths[i] as NamedWrapper[] })))
   }
 
-  /** Suggests containers for blocks. They are accepted or rejected together. */
+  /** Suggests moving blocks into containers. The moves are accepted or rejected together. */
   putInto(blocks: readonly SurroundedBlock[]): void {
     const id = this.#text.parts.newId()
     for (const { block, inside } of blocks) {
@@ -169,14 +175,14 @@ export class Suggesting {
     return this.#text.slice(Math.min(...ends), Math.max(...ends) + 1)
   }
 
-  /** Suggests what makes some blocks what is wanted, for editors. See `RichText.replace`. */
+  /** Suggests replacing the blocks `[first, end)`. Intended for editor bindings; see `RichText.replace`. */
   replace(first: number, end: number, wanted: readonly Block[], options: ReplaceOptions): Replaced {
     const cells = suggestCells(this.#text, this.#author, [first, end], wanted, options)
     if (cells) return cells
     if (this.#inStored.#changeContainers(first, end, wanted)) return { caret: undefined }
     const positions = this.#positions
     const [at, caret] = [options.at, options.caret].map((each) => (each === undefined ? each : positions.stored(each)))
-    // The places of one edit, such as both ends of a move, are accepted or rejected together.
+    // All parts of one edit, such as both ends of a move, are accepted or rejected together.
     let id: string | undefined
     const editId = (): string => (id ??= this.#newId())
     const by = new Suggesting(this.#text, this.#author, editId)
@@ -190,7 +196,7 @@ export class Suggesting {
     return { ...done, caret: shown, hidden: { from, to } } as Replaced
   }
 
-  /** Returns false for any other edit, and for blocks that the same person has only suggested. */
+  /** Suggests in-place container changes. Returns false for other edits, or for this user's suggested blocks. */
   #changeContainers(first: number, end: number, wanted: readonly Block[]): boolean {
     const changed = containerChanges(this.#text, this.#text.slice(first, end), wanted)
     const existing = changed.filter(({ block }) => !this.hasInserted(block))
@@ -198,7 +204,7 @@ export class Suggesting {
     return existing.length > 0
   }
 
-  /** Suggests to replace units by their ids with text behind another one, or at the start. See `RichText.replaceIds`. */
+  /** Suggests deleting characters by id and inserting text in their place. See `RichText.replaceIds`. */
   replaceIds(before: string | undefined, ids: readonly string[], text: string): void {
     const { text: units } = this.#text.parts
     const last = ids.findLast((id) => id && units.positionOf(id) !== undefined) ?? before
@@ -230,7 +236,7 @@ export class Suggesting {
     }
   }
 
-  /** The text that this person suggests to insert or delete in and beside a range. */
+  /** Returns this user's suggested insertions and deletions that touch a range. */
   #mine(range: Range): StoredPart[] {
     return this.#stored.textAround(range).filter(({ value }) => value.by === this.#author.by)
   }
@@ -239,17 +245,17 @@ export class Suggesting {
     return joinRanges(this.#mine(range).flatMap(({ name, ranges }) => (name[0] === INSERTED ? ranges : [])))
   }
 
-  /** Whether the same person suggested to insert the border before a block. */
+  /** Whether a block's start marker is one of this user's suggested insertions. */
   hasInserted(block: Pick<PlacedBlock, 'from'>): boolean {
     const end = this.#positions.stored(block.from)
     const border = { start: end - 1, end }
     return isWithin(border, this.#inserted(border))
   }
 
-  /** The own suggestion that touches a range, or a new one: what one person changes at one place is accepted or rejected together. */
+  /** Returns this user's suggestion that touches a range, or a new one, so that adjacent edits are grouped. */
   #suggestionAt(from: number, to: number, kind: string): { readonly id: string; readonly value: SuggestionValue } {
     const isBeside = ({ start, end }: Range): boolean => start <= to && end >= from
-    // Only what is typed in suggested cells belongs to them.
+    // A cell suggestion is extended only by text typed inside its cells.
     const isInCell = ({ start, end }: Range): boolean => start < from && end >= to
     const found = this.#mine({ start: from, end: to }).find(({ name, value, ranges }) =>
       value.cells ? name[0] === INSERTED && kind === INSERTED && ranges.some(isInCell) : ranges.some(isBeside),
@@ -258,7 +264,7 @@ export class Suggesting {
     return { id: this.#newId(), value: this.#author }
   }
 
-  /** Whether a part of a range was taken out of a suggestion, which cannot be changed. */
+  /** Whether part of a range was cleared from a suggestion. Clearing is permanent, so it cannot be added again. */
   #isSettled(suggestion: string, start: number, end: number): boolean {
     const here = this.#stored.index.formats.over(start, end)
     return here.some(({ name, value, from, to }) => name === suggestion && value === null && from <= end && to >= start)

@@ -1,4 +1,4 @@
-/** The suggestions in a rich text, to be read, accepted and rejected. */
+/** Lists, accepts and rejects the suggestions in a rich text. */
 
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
@@ -20,23 +20,23 @@ import { acceptedHead, acceptedValue, markValues } from './accepted.ts'
 import { acceptChange, changedContainer } from './container-changes.ts'
 import { type StoredPart, StoredSuggestions } from './stored.ts'
 
-/** What a suggestion does with a part of the text. */
+/** The effect of a suggestion on one range of the text. */
 export interface SuggestedPart {
   readonly kind: 'insertion' | 'deletion' | 'formatting'
   readonly from: number
   readonly to: number
-  /** The text of the part; a line break is the border between two blocks. */
+  /** The text in the range, with a line break for each block boundary. */
   readonly text: string
-  /** Of formatting: the name of the mark, and what it shall be; null takes it away. */
+  /** For a mark suggestion: the mark's name and new value. A null value removes the mark. */
   readonly mark?: string
   readonly value?: JsonValue
-  /** What the blocks of the part shall be. */
+  /** The suggested block type and attributes. */
   readonly block?: NodeHead
-  /** In which containers they shall stand, the outermost first, such as a list and its item; in none if it is empty. */
+  /** The suggested containers, outermost first, such as a list and its item. Empty for the top level. */
   readonly inside?: readonly NodeHead[]
 }
 
-/** What one person suggests at one place. */
+/** One user's suggested edit, which is accepted or rejected as a whole. */
 export interface Suggestion {
   readonly id: string
   readonly by: string
@@ -57,7 +57,7 @@ export class Suggestions {
     this.#positions = text[$.positions]
   }
 
-  /** Those that are neither accepted nor rejected, in the order of the text. */
+  /** All pending suggestions, in text order. */
   get all(): readonly Suggestion[] {
     const found = new Map<string, Suggestion>()
     const spans = this.#positions.spans()
@@ -76,7 +76,7 @@ export class Suggestions {
     return ranges.flatMap((range) => piecesOf(text, spans, range).map((piece) => ({ kind, ...piece, ...formatting })))
   }
 
-  /** Does what one suggestion says, or all of them. Of a deletion, only the text that is here now is deleted. */
+  /** Accepts one suggestion, or all if `id` is omitted. A deletion does not remove concurrently inserted text. */
   accept(id?: string): void {
     const { text } = this.#stored
     const changes = this.#select(id).flatMap(({ value }) => value.changes ?? [])
@@ -91,7 +91,7 @@ export class Suggestions {
     if (resizesCells) storeArrangement(text)
   }
 
-  /** Leaves the text as it was without one suggestion, or without all of them. */
+  /** Rejects one suggestion, or all if `id` is omitted. */
   reject(id?: string): void {
     const resizesCells = this.#mayShrinkCells(id, INSERTED)
     if (resizesCells) settleTables(this.#stored.text)
@@ -101,7 +101,7 @@ export class Suggestions {
     if (resizesCells) storeArrangement(this.#stored.text)
   }
 
-  /** Whether lines are deleted beside merged cells. Undo and earlier releases need the new spans in the same change. */
+  /** Whether deleting cells may shrink merged ones. Undo and older releases need the new spans in the same change. */
   #mayShrinkCells(id: string | undefined, kind: string): boolean {
     const deletesCells = this.#select(id).some(({ name, value }) => name[0] === kind && value.cells)
     const cells = deletesCells ? this.#stored.text.blocks().flatMap(cellsAround) : []
@@ -113,7 +113,7 @@ export class Suggestions {
   }
 
   #delete(id: string | undefined, kind: string): void {
-    // Each deletion moves the other parts.
+    // Recomputed on each use, because every deletion shifts the remaining parts.
     const parts = (): StoredPart[] => this.#select(id).filter(({ name }) => name[0] === kind)
     this.#stored.deleteCells(parts().filter(({ value }) => value.cells))
     const all = joinRanges(parts().flatMap(({ ranges }) => ranges))
@@ -135,7 +135,7 @@ export class Suggestions {
     const blocks = block || mayBeLoose ? index.blocks() : []
     const retyped = block && retypedBy(blocks, ranges)
     for (const [i, { from, isLoose }] of blocks.entries()) {
-      // Writing a loose block gives it a marker, without which it stays in the container that its deletion names.
+      // Rewriting a markerless block gives it a marker. Otherwise it would stay in the container set by its deletion.
       if (retyped ? retyped.has(from) : isLoose && covers(ranges, from - 1))
         text.replace(
           i,
@@ -147,7 +147,7 @@ export class Suggestions {
       if (inside && !changes) this.#stored.putInto({ start, end }, inside)
       if (mark !== undefined) this.#mark({ start, end }, mark, was, value)
     }
-    // A block that was deleted, and that somebody has written in, has got its border back: that moves what is behind.
+    // Look up the ranges again: restoring a deleted block's marker above may have shifted them.
     this.#stored.clear(name, rangesOf(name))
   }
 
@@ -161,7 +161,7 @@ export class Suggestions {
     }
   }
 
-  /** The text as if all suggestions were accepted. `toJSON` of the text is as if they were rejected. */
+  /** Returns the document as if all suggestions were accepted. `RichText.toJSON` treats them as rejected. */
   toJSON(): RichDocument {
     const { text } = this.#stored
     const parts = this.#stored.parts()
@@ -177,7 +177,7 @@ export class Suggestions {
     return { type: 'doc', content: toTree(arrangedWithout(text.parts, this.#inOrder(blocks), struck, cells)) }
   }
 
-  /** Blocks in the order in which they would show in the containers that they have now. */
+  /** Sorts previewed blocks into the display order that their new containers would give them. */
   #inOrder(blocks: readonly PlacedBlock[]): readonly PlacedBlock[] {
     const { index } = this.#stored
     const byLine = new Map<number, PlacedBlock[]>()
@@ -186,7 +186,7 @@ export class Suggestions {
     return (order ?? [...index.lines.all.keys()]).flatMap((line) => byLine.get(line) ?? [])
   }
 
-  /** A block as it would be with some formatting. */
+  /** Returns a preview of a block with a formatting suggestion applied. */
   #formatted(
     block: PlacedBlock,
     { value: { mark, value = null, block: head, inside, was, changes }, ranges }: StoredPart,
@@ -205,8 +205,8 @@ export class Suggestions {
 }
 
 /**
- * Where the blocks begin that get a suggested type: the one that it was suggested for, and the parts that were split off
- * that. An image or a code block that was inserted between these keeps its type.
+ * Returns the start positions of the blocks that get a suggested type: the original block and any blocks split from it.
+ * An image or code block inserted between them keeps its type.
  */
 function retypedBy(blocks: readonly Pick<PlacedBlock, 'from' | 'type'>[], ranges: readonly Range[]): Set<number> {
   const covered = blocks.filter(({ from }) => covers(ranges, from - 1)).sort((a, b) => a.from - b.from)
@@ -215,12 +215,12 @@ function retypedBy(blocks: readonly Pick<PlacedBlock, 'from' | 'type'>[], ranges
 
 type Piece = Pick<SuggestedPart, 'from' | 'to' | 'text'>
 
-/** Where a range of the stored text shows: in several places if blocks in it were moved apart. */
+/** Maps a stored range to display ranges. There are several if its blocks were moved apart. */
 function piecesOf(text: Text, spans: readonly Span[], range: Range): Piece[] {
   const pieces: Piece[] = []
   for (const { from, to, at } of spans) {
     const [start, end] = [Math.max(range.start, from - Math.min(at, 1)), Math.min(range.end, to)]
-    // What is suggested for the first block may cover only the border that it does not have.
+    // A suggestion for the first block may cover only its implicit start marker, and so be empty.
     if (start > end || (start === end && range.start !== from - 1)) continue
     const last = pieces.at(-1)?.to === start - from + at ? pieces.pop() : undefined
     const units = (start < from ? MARKER : '') + text.slice(Math.max(start, from), end)

@@ -1,4 +1,4 @@
-/** `set()` compares blocks in sequence, which takes a moved column for edits in every row. So lines are moved first. */
+/** Reorders table rows and columns before `set()` diffs blocks, or a moved column would look like edits to all rows. */
 import { pushTo } from '../../lists.ts'
 import { type Block, MARKER, unitsOf } from '../blocks.ts'
 import type { RichText } from '../rich-text.ts'
@@ -9,7 +9,7 @@ import { writeArranged } from './settle.ts'
 
 type Pair = readonly [present: Cell, wanted: Cell]
 
-/** Gives rows and columns the order that they have in the wanted blocks. Call it after `settleTables`. */
+/** Reorders rows and columns to match the wanted blocks. Must be called after `settleTables`. */
 export function alignTables(text: RichText, wanted: readonly Block[]): void {
   const targets = tablesIn(wanted).map((table) => uniqueCells(gridOf(table)))
   if (targets.length === 0 || isReproducible(text.parts.text)) return
@@ -25,7 +25,7 @@ export function alignTables(text: RichText, wanted: readonly Block[]): void {
     editTables(text, present.filter(isMoved), aligned.filter(isMoved), () => writeArranged(text, aligned))
 }
 
-/** The cells by their text; undefined for a text that does not identify one. */
+/** Indexes cells by their text. Empty or duplicate texts map to undefined. */
 function uniqueCells(grid: Grid | undefined): Map<string, Cell | undefined> {
   const found = new Map<string, Cell | undefined>([['', undefined]])
   for (const cell of grid?.cells ?? []) {
@@ -35,7 +35,7 @@ function uniqueCells(grid: Grid | undefined): Map<string, Cell | undefined> {
   return found
 }
 
-/** Follows the candidate with the most cells in common, unless that would tear a merged cell. */
+/** Reorders a table to match the candidate with the most cells in common, unless that would split a merged cell. */
 function alignedBlocks(table: Table, candidates: readonly ReadonlyMap<string, Cell | undefined>[]): readonly Block[] {
   const grid = gridOf(table)
   if (!grid?.isWhole || grid.rows.length < grid.size[ROWS]) return table.blocks
@@ -57,7 +57,7 @@ function alignedBlocks(table: Table, candidates: readonly ReadonlyMap<string, Ce
 
 const longest = <T>(lists: readonly T[][]): T[] => lists.reduce((a, b) => (b.length > a.length ? b : a), [])
 
-/** The new index of each line. It goes where most of its recognized cells are, or else stays behind its neighbour. */
+/** Maps each row or column to its new index: where most of its matched cells go, or else after its predecessor. */
 function lineRanks(pairs: readonly Pair[], axis: Axis, count: number): Map<number, number> {
   const votes = new Map<number, number[]>()
   for (const [present, wanted] of pairs) pushTo(votes, present.start[axis], wanted.start[axis])

@@ -19,8 +19,8 @@ import { type Lines, shownLines } from './lines.ts'
 import { placeCells } from './place-cells.ts'
 
 /**
- * Returns its argument if all tables show as they are stored. Blocks keep their other members.
- * @param deleted the keys of further lines that count as deleted.
+ * Lays out tables by their labels, preserving other block properties. Returns `blocks` itself if nothing changes.
+ * @param deleted the keys of additional rows and columns to treat as deleted.
  */
 export function arrangeTables(
   map: OrMap,
@@ -53,7 +53,7 @@ function arrange({ path, blocks }: Table, grid: Grid, { rows, width, claims }: L
   )
   return beginning.flatMap((cells, top) =>
     cells.flatMap((cell) => {
-      // A row in which no cell begins has no blocks, and so does not show.
+      // A row in which no cell starts has no blocks, and so is not displayed.
       const height = beginning.slice(top, top + cell.span[ROWS]).filter(({ length }) => length > 0).length
       const around = [...path, rows[top] as Wrapper, resized(cell.wrapper, height, cell.span[COLUMNS])]
       return cell.blocks.map((block) => ({ ...block, inside: [...around, ...block.inside.slice(around.length)] }))
@@ -61,7 +61,7 @@ function arrange({ path, blocks }: Table, grid: Grid, { rows, width, claims }: L
   )
 }
 
-/** The move of a cell leaves behind the blocks that others add to it. The stored text has the parts in their order. */
+/** Restores a cell's blocks to stored order, because moving a cell leaves concurrently added blocks behind. */
 function reunited(cell: Cell, ranks: ReadonlyMap<Block | undefined, number>): Cell {
   const parts: (Block & { readonly from?: number })[][] = []
   for (const [i, block] of cell.blocks.entries()) {
@@ -71,7 +71,7 @@ function reunited(cell: Cell, ranks: ReadonlyMap<Block | undefined, number>): Ce
   return { ...cell, blocks: parts.sort(([a], [b]) => (a?.from ?? 0) - (b?.from ?? 0)).flat() }
 }
 
-/** BlockNote has a type of its own for the paragraphs of cells. */
+/** Creates an empty cell modelled on another, copying its paragraph type because BlockNote uses a special one. */
 function emptyCell({ wrapper, blocks }: Cell, start: Cell['start']): Cell {
   const type = blocks.find((block) => block.type.endsWith('Paragraph'))?.type ?? PARAGRAPH
   return { wrapper: { type: wrapper.type, ref: {} }, blocks: [{ type, inside: [], runs: [] }], start, span: [1, 1] }

@@ -11,12 +11,12 @@ import { arrangementOf } from './view.ts'
 
 const NO_LINES: Label = [[], []]
 
-/** Differs if cells were added, deleted, moved or resized. */
+/** Returns a fingerprint that changes when cells are added, deleted, moved or resized. */
 export function outlineOf(blocks: readonly Block[]): string {
   return [...new Set(blocks.flatMap(cellsAround).map((cell) => `${cell.ref} ${spanOf(cell)}`))].join()
 }
 
-/** Runs a write that replaces some blocks of a text whose tables are settled. */
+/** Runs a write that replaces blocks, and updates the table labels. `settleTables` must have been called. */
 export function editTables(
   text: RichText,
   present: readonly Block[],
@@ -43,13 +43,13 @@ export function editTables(
     const former = existing.has(grid.id) ? before.get(grid.id) : NO_LINES
     const lines = grid.isWhole ? writeLabels(containers, grid, former) : former
     for (const line of lines?.flat() ?? []) deleted.delete(deletedKey(grid, line))
-    // A table that the user has made irregular shows as it is stored.
+    // A table that the user has made irregular is displayed as stored.
     if (!grid.isWhole) for (const row of grid.rows) containers.remove(columnsKey(row))
   }
   for (const key of deleted) containers.setLww(key, true)
 }
 
-/** After `set()`, tables show as they were given, even if their labels say otherwise. */
+/** Disables labels that disagree with the stored layout, so that tables appear exactly as passed to `set()`. */
 export function overrideLabels(text: RichText): void {
   const { containers } = text.parts
   if (isReproducible(containers) || !arrangementOf(text)) return

@@ -1,4 +1,4 @@
-/** The rows and cells of the tables among some blocks, in the places that their stored order gives them. */
+/** Builds the grid of rows and cells for each table from the stored order of its blocks. */
 import { pushTo } from '../../lists.ts'
 import type { Block, NodeHead, Wrapper } from '../blocks.ts'
 
@@ -11,7 +11,7 @@ export const readAxis = (value: unknown): Axis | undefined => (value === ROWS ||
 
 export const byAxis = <T>(make: (axis: Axis) => T): ByAxis<T> => [make(ROWS), make(COLUMNS)]
 
-/** Tables with more places than this for each cell are left as they are stored. */
+/** The maximum ratio of grid positions to cells. Tables above it are displayed as stored. */
 export const PLACES_MAX = 200
 
 export interface Area {
@@ -29,9 +29,9 @@ export interface Row {
   readonly cells: readonly Cell[]
 }
 
-/** Neighbouring blocks of one table. */
+/** Consecutive blocks that belong to one table. */
 export interface Table {
-  /** Its containers, and itself. */
+  /** The enclosing containers, followed by the table itself. */
   readonly path: readonly Wrapper[]
   readonly first: number
   readonly blocks: readonly Block[]
@@ -39,25 +39,25 @@ export interface Table {
 
 export interface Grid {
   readonly id: string
-  /** Those in which a cell begins. */
+  /** The rows in which at least one cell starts. */
   readonly rows: readonly Row[]
   readonly cells: readonly Cell[]
   readonly size: ByAxis<number>
-  /** Whether each place has exactly one cell, and no row or cell is interrupted by another. */
+  /** Whether each grid position has exactly one cell, and the blocks of each row and cell are contiguous. */
   readonly isWhole: boolean
 }
 
 export const isTable = ({ type }: Wrapper): boolean => type === 'table'
 const isRow = ({ type }: NodeHead): boolean => /row$/i.test(type)
 
-/** A row that is wholly covered by the cells above it is a block. */
+/** Whether a block represents a row that is fully covered by merged cells from the rows above. */
 export const isCoveredRow = (block: Block): boolean => block.runs.length === 0 && isRow(block)
 
-/** The cells around a block, the outermost first. */
+/** Returns the table cells that enclose a block, outermost first. */
 export const cellsAround = ({ inside }: Pick<Block, 'inside'>): Wrapper[] =>
   inside.flatMap((wrapper, depth) => (isTable(wrapper) && inside[depth + 2]) || [])
 
-/** The outermost tables from a depth on. */
+/** Returns the outermost tables whose nesting depth is at least `depth`. */
 export function tablesIn(blocks: readonly Block[], depth = 0): Table[] {
   const tables: Table[] = []
   for (let first = 0, end = 1; first < blocks.length; first = end++) {
@@ -70,14 +70,14 @@ export function tablesIn(blocks: readonly Block[], depth = 0): Table[] {
   return tables
 }
 
-/** Includes nested tables. */
+/** Returns the grids of all tables, including nested ones. */
 export const gridsIn = (blocks: readonly Block[], depth = 0): Grid[] =>
   tablesIn(blocks, depth).flatMap((table) => [gridOf(table) ?? [], gridsIn(table.blocks, table.path.length)].flat())
 
 export const spanOf = ({ attrs }: Wrapper): ByAxis<number> =>
   byAxis((axis) => Math.max(1, Math.floor(Number(attrs?.[axis === ROWS ? 'rowspan' : 'colspan'])) || 1))
 
-/** A number for a place in a table. */
+/** Packs a row and a column index into one number. */
 export const placeOf = (row: number, column: number): number => column * 2 ** 20 + row
 
 export function placesIn({ start: [top, left], span: [height, width] }: Area): number[] {
@@ -92,7 +92,7 @@ function childrenAt(blocks: readonly Block[], depth: number): Pick<Cell, 'wrappe
   return Array.from(groups.values(), (group) => ({ wrapper: group[0]?.inside[depth] as Wrapper, blocks: group }))
 }
 
-/** Undefined if the table has anything but rows of cells. */
+/** Returns a table's grid, or undefined if it contains anything but rows of cells or has excessive spans. */
 export function gridOf({ path, blocks }: Table): Grid | undefined {
   const depth = path.length
   const inCells = blocks.filter((block) => block.inside.length > depth || !isCoveredRow(block))

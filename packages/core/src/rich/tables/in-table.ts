@@ -1,12 +1,12 @@
 /**
- * A container is written over a range, which also covers a table that others insert there concurrently. So such a
- * write records whether it is in a table, and one that knew of no table does not take blocks out of theirs.
+ * A container format applies to a range, which may cover a concurrently inserted table. Each such format therefore
+ * records whether it is inside a table, and one written without seeing a table never pulls blocks out of it.
  */
 import type { Attributes, Wrapper } from '../blocks.ts'
 import type { Format } from '../formats.ts'
 import { isTable } from './grid.ts'
 
-/** The history to store with a write of containers. @param overwritten those that its author has seen there. */
+/** Returns the merge metadata for a container format. @param overwritten the formats that its author saw there. */
 export function tableHistory(inside: readonly Wrapper[], overwritten: readonly Format[]): Attributes | undefined {
   if (inside.some(isTable)) return { table: true }
   return overwritten.some(({ history }) => history?.table) ? undefined : { table: false }

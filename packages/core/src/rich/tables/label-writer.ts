@@ -1,4 +1,4 @@
-/** Labels the cells of a whole table by their stored places. Lines keep the names that their cells know them by. */
+/** Labels the cells of a regular table from their stored positions. Existing row and column names are kept. */
 
 import { isSameJson } from '../../codec/difference.ts'
 import type { JsonValue } from '../../codec/json.ts'
@@ -23,14 +23,14 @@ import {
 } from './labels.ts'
 import { labelIn } from './lines.ts'
 
-/** Returns the names of all lines. @param former those before the edit that is being recorded. */
+/** Returns the names of all rows and columns. @param former their names before the edit being recorded. */
 export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   const lines = byAxis((axis) => nameLines(map, grid, axis, former?.[axis]))
   const moved = byAxis((axis) => writeRanks(map, grid, lines[axis]))
   const known = new Set((former ?? lines).flat())
   for (const line of lines.flat()) {
     const key = deletedKey(grid, line)
-    // Undo of a new line then deletes it, with the empty cells that others have added to it.
+    // Start a new row or column as deleted, so that undo deletes it along with empty cells that others added.
     if (!known.has(line)) update(map, key, true)
     if (map.getLww(key)) map.setLww(key, false)
   }
@@ -43,7 +43,7 @@ export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   }
   const columns = fingerprint(lines[COLUMNS])
   for (const row of grid.rows) {
-    // The move of a row can override that of a column in it.
+    // Always write for a moved row, because the move can override a concurrent column move within that row.
     if (former && row.cells.some(({ start }) => moved[ROWS].has(start[ROWS]))) map.setLww(columnsKey(row), columns)
     else update(map, columnsKey(row), columns)
   }
@@ -51,7 +51,7 @@ export function writeLabels(map: OrMap, grid: Grid, former?: Label): Label {
   return lines
 }
 
-/** Records a merge or split, if the cell has another label. */
+/** Records a merge or split, if `label` differs from the cell's current label. */
 export function chooseLabel(map: OrMap, cell: Wrapper, label: Label): void {
   const former = readLabel(map.getLww(labelKey(cell)))
   if (!former || isSameJson(former, label)) return
@@ -59,14 +59,14 @@ export function chooseLabel(map: OrMap, cell: Wrapper, label: Label): void {
   update(map, chosenKey(cell), label)
 }
 
-/** Also resolves concurrent values. The first value is not undone, because the labels of others may depend on it. */
+/** Writes a value if any live write differs. The first write is not undoable, as others' labels may rely on it. */
 function update(map: OrMap, key: string, value: JsonValue): void {
   const writes = map.writes(key)
   if (writes.length === 0) unrecorded(map, () => map.setLww(key, value))
   else if (writes.some((write) => !isSameJson(write.value, value))) map.setLww(key, value)
 }
 
-/** New names depend only on the table, so replicas that label it concurrently agree. */
+/** Names the rows or columns. New names are deterministic, so replicas that label a table concurrently agree. */
 function nameLines(map: OrMap, { cells, size }: Grid, axis: Axis, former: Names = []): Names {
   const names = new Array<string | undefined>(size[axis]).fill(undefined)
   const used = new Set<string>()
@@ -89,7 +89,7 @@ function nameLines(map: OrMap, { cells, size }: Grid, axis: Axis, former: Names 
   return names as Names
 }
 
-/** Gives as few lines as possible a rank between those of their neighbours, and returns their indices. */
+/** Assigns new ranks to as few rows or columns as possible to match their order, and returns their indices. */
 function writeRanks(map: OrMap, grid: Grid, lines: Names): Set<number> {
   const isNew = (line: string): boolean => line.includes(':') && !map.has(rankKey(grid, line))
   const present = lines.map((line) => (isNew(line) ? undefined : rankOf(map, grid, line)))
@@ -104,7 +104,7 @@ function writeRanks(map: OrMap, grid: Grid, lines: Names): Set<number> {
   return changed
 }
 
-/** Fills the holes in ascending numbers. If their precision is used up, all are numbered again. */
+/** Interpolates the missing values of an ascending sequence. Renumbers everything if precision runs out. */
 function interpolated(known: readonly (number | undefined)[]): number[] {
   const ranks: number[] = []
   for (let i = 0, next = 0; i < known.length; i += 1) {

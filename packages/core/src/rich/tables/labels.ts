@@ -1,4 +1,4 @@
-/** Labels say which rows and columns, together called lines, each cell is in. They are stored among the containers. */
+/** A label lists the rows and columns ("lines") that a cell occupies. Labels are stored in the containers map. */
 
 import { checksum32 } from '../../codec/checksum.ts'
 import { isSameJson } from '../../codec/difference.ts'
@@ -12,7 +12,7 @@ import { type Axis, type ByAxis, byAxis, type Cell, COLUMNS, type Grid, type Row
 export type Names = readonly string[]
 export type Label = ByAxis<Names>
 
-/** Set once a text has labels. */
+/** The key of a flag that is set once any table in the text has labels. */
 export const LABELLED = '/tables'
 
 export const labelKey = ({ ref }: Wrapper): string => `${ref}/at`
@@ -23,20 +23,20 @@ export const deletedKey = ({ id }: Pick<Grid, 'id'>, line: string): string => `$
 /** The fingerprint of the columns for which a row was last written. */
 export const columnsKey = ({ wrapper }: Row): string => `${wrapper.ref}/columns`
 
-/** @param further the keys of lines that only count as deleted. */
+/** @param further the keys of additional rows and columns to treat as deleted. */
 export const isDeleted = (map: OrMap, key: string, further?: ReadonlySet<string>): boolean =>
   Boolean(map.getLww(key) || further?.has(key))
 
 export const fingerprint = (columns: Names): string =>
   `${columns.length} ${checksum32(encodeUtf8(columns.join())).toString(36)}`
 
-/** The lines that a table had when it was labelled are named by their ranks, so these need not be stored. */
+/** Returns the sort rank of a row or column. Initial ones have their rank in their name, so it is not stored. */
 export function rankOf(map: OrMap, grid: Grid, line: string): number {
   const rank = map.getLww(rankKey(grid, line))
   return typeof rank === 'number' ? rank : Number(line.slice(1)) || 0
 }
 
-/** Lines of equal rank keep the order of their first cells. */
+/** Sorts row or column names by rank. Ties keep the order of their first cells. */
 export function sortLines(labels: readonly Label[], axis: Axis, rank: (line: string) => number): string[] {
   return [...new Set(labels.flatMap((label) => label[axis]))].sort((a, b) => rank(a) - rank(b))
 }
@@ -54,7 +54,7 @@ export interface PreviewedCell extends Wrapper {
   readonly chosen?: Label | undefined
 }
 
-/** The chosen label, unless the stored one equals it or names it as its third element. */
+/** Returns the label from the last merge or split, unless the stored label equals it or records it as superseded. */
 function pendingChoice(map: OrMap, cell: PreviewedCell): Label | undefined {
   const chosen = cell.chosen ?? readLabel(map.getLww(chosenKey(cell)))
   if (!chosen) return undefined
@@ -62,7 +62,7 @@ function pendingChoice(map: OrMap, cell: PreviewedCell): Label | undefined {
   return isArray(stored) && isSameJson(stored[2] ?? stored, chosen) ? undefined : chosen
 }
 
-/** Of concurrent labels, the one that fits the span of the cell. */
+/** Returns a cell's row or column names. Among concurrent labels, picks the one that matches the cell's span. */
 export function linesOf(map: OrMap, cell: Cell, axis: Axis): Names | undefined {
   const fitting = (value: JsonValue | undefined): Names | undefined => {
     const names = isArray(value) ? value[axis] : undefined
@@ -78,15 +78,15 @@ export function linesOf(map: OrMap, cell: Cell, axis: Axis): Names | undefined {
   )
 }
 
-/** Undefined for a cell that was added or resized by a writer who keeps no labels. */
+/** Returns a cell's label, or undefined if a writer that does not maintain labels added or resized the cell. */
 export function labelOf(map: OrMap, cell: Cell): Label | undefined {
   const [rows, columns] = byAxis((axis) => linesOf(map, cell, axis))
   return pendingChoice(map, cell.wrapper) ?? (rows && columns && [rows, columns])
 }
 
 /**
- * Whether the labels decide where the cells show. Earlier releases, `set()` and the HTTP API change tables without
- * updating labels, so a whole table shows as it is stored unless its rows have missed a change of the columns.
+ * Whether a table must be laid out by its labels. Older releases, `set()` and the HTTP API change tables without
+ * updating labels, so a regular table is displayed as stored unless its rows have missed a column change.
  */
 export function needsArranging(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>): boolean {
   const [written, another] = new Set(grid.rows.flatMap((row) => map.writes(columnsKey(row)).map(({ value }) => value)))

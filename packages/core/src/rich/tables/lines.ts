@@ -1,4 +1,4 @@
-/** Which rows and columns of a table show, in which order, and which of them each cell claims. */
+/** Determines a table's visible rows and columns, their order, and which ones each cell occupies. */
 import { isArray } from '../../codec/json-shapes.ts'
 import type { OrMap } from '../../types/or-map.ts'
 import { PARAGRAPH, type Wrapper } from '../blocks.ts'
@@ -17,7 +17,7 @@ import {
 
 export interface Claim {
   readonly cell: Cell
-  /** Ascending indices of the lines that show. */
+  /** The sorted indices of the visible rows and columns that the cell occupies. */
   readonly lines: ByAxis<readonly number[]>
 }
 
@@ -36,7 +36,7 @@ export const isEmpty = ({ blocks, wrapper }: Cell): boolean =>
       runs.length === 0 && type.toLowerCase().endsWith(PARAGRAPH) && inside.at(-1)?.ref === wrapper.ref,
   )
 
-/** A deleted line stays if a cell with content has no other. */
+/** Returns the visible rows and columns. A deleted one is kept if a non-empty cell would otherwise disappear. */
 export function shownLines(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>): Lines {
   const isLive = (line: string): boolean => !isDeleted(map, deletedKey(grid, line), deleted)
   const { labels, rows, rank } = completeLabels(map, grid, isLive)
@@ -59,7 +59,7 @@ export function shownLines(map: OrMap, grid: Grid, deleted?: ReadonlySet<string>
   }
 }
 
-/** A merged cell has a width for each of its columns. */
+/** Removes the widths of hidden columns from a merged cell, which stores one width per column. */
 function withShownWidths(cell: Cell, columns: Names, shown: ReadonlyMap<string, number>): Cell {
   const { colwidth, ...attrs } = cell.wrapper.attrs ?? {}
   if (!isArray(colwidth) || columns.every((line) => shown.has(line))) return cell
@@ -67,7 +67,7 @@ function withShownWidths(cell: Cell, columns: Names, shown: ReadonlyMap<string, 
   return { ...cell, wrapper: { ...cell.wrapper, attrs: kept.some(Boolean) ? { ...attrs, colwidth: kept } : attrs } }
 }
 
-/** A cell that is split into a line which another person deletes goes to the line that the deletion has left it. */
+/** Returns a cell's label. If it was split into a concurrently deleted row or column, uses a surviving one. */
 function liveLabel(map: OrMap, cell: Cell, isLive: IsLive): Label | undefined {
   const label = labelOf(map, cell)
   if (!label) return undefined
@@ -79,7 +79,7 @@ function liveLabel(map: OrMap, cell: Cell, isLive: IsLive): Label | undefined {
   })
 }
 
-/** A row without valid labels follows the one stored before it, and its cells fill the columns from the left. */
+/** Fills in missing labels: an unlabelled row follows the previous stored row, and fills columns from the left. */
 function completeLabels(map: OrMap, grid: Grid, isLive: IsLive) {
   const ranks = new Map<string, number>()
   const rank = (line: string): number => ranks.get(line) ?? rankOf(map, grid, line)
@@ -91,7 +91,7 @@ function completeLabels(map: OrMap, grid: Grid, isLive: IsLive) {
   const rows = new Map<string, Wrapper>()
   let previous = -Number.MAX_VALUE
   for (const [i, { wrapper }] of grid.rows.entries()) {
-    // The deletion of a row moves the merged cells that begin in it down, and a concurrent label still begins above.
+    // Prefer a live row: deleting a row shifts its merged cells down, but a concurrent label may still start there.
     const firsts = (stored[i] ?? []).flatMap((label) => label?.[ROWS][0] ?? [])
     const own = firsts.find(isLive) ?? firsts[0]
     const line = own === undefined || rows.has(own) ? invent(`row ${i}`, previous) : own
@@ -116,6 +116,6 @@ function completeLabels(map: OrMap, grid: Grid, isLive: IsLive) {
   return { labels, rows, rank }
 }
 
-/** The label of a cell in its stored place. */
+/** Returns the label for a cell's stored position. */
 export const labelIn = (lines: ByAxis<Names>, { start, span }: Area): Label =>
   byAxis((axis) => lines[axis].slice(start[axis], start[axis] + span[axis]))

@@ -1,11 +1,11 @@
-/** Gives cells areas that do not overlap. Only empty cells are ever left out. */
+/** Assigns non-overlapping areas to cells. Only empty cells are ever dropped. */
 import { pushTo } from '../../lists.ts'
 import type { Block } from '../blocks.ts'
 import { type Area, byAxis, type Cell, COLUMNS, placeOf, placesIn, ROWS } from './grid.ts'
 import { type Claim, isEmpty } from './lines.ts'
 
 export interface JoinedBlock extends Block {
-  /** Whether it shows in another cell than its own. */
+  /** Whether the block is displayed in a cell other than its own. */
   readonly isJoined?: boolean
 }
 
@@ -21,7 +21,7 @@ function byPrecedence(a: Claim, b: Claim): number {
   )
 }
 
-/** A cell that begins in a place that another one claims becomes part of that. */
+/** Merges each cell that starts inside another cell's area into that cell. */
 function joined(claims: readonly Claim[]): Cell[] {
   const cells: Cell[] = []
   const members = new Map<number, Claim[]>()
@@ -39,7 +39,7 @@ function joined(claims: readonly Claim[]): Cell[] {
   return cells.map((cell, index) => withContentOf(cell, members.get(index) as Claim[]))
 }
 
-/** Joins content row by row, as editors do. */
+/** Concatenates the content of merged cells row by row, as editors do. */
 function withContentOf(owner: Cell, members: readonly Claim[]): Cell {
   if (members.length === 1) return owner
   const blocks = members
@@ -51,7 +51,7 @@ function withContentOf(owner: Cell, members: readonly Claim[]): Cell {
   return blocks.length > 0 ? { ...owner, blocks } : owner
 }
 
-/** The cell in each place. A merged cell grows over lines that were added within it, up to a cell with content. */
+/** Maps grid positions to cells. A merged cell grows over inserted rows and columns, up to a non-empty cell. */
 export function placeCells(claims: readonly Claim[]): Map<number, Cell> {
   const cells = joined(claims)
   const places = new Map(cells.filter((cell) => !isEmpty(cell)).map((cell) => [placeOf(...cell.start), cell]))

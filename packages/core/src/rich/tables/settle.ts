@@ -1,4 +1,4 @@
-/** Stores tables as they are arranged. That changes nothing that shows, so it is no part of an undo step. */
+/** Writes the computed table layout back to the document. This has no visible effect, so it is not undoable. */
 import { unrecorded } from '../../kernel/container.ts'
 import type { PlannedWrite } from '../block-writer.ts'
 import type { Block } from '../blocks.ts'
@@ -10,12 +10,12 @@ import { writeLabels } from './label-writer.ts'
 import { columnsKey } from './labels.ts'
 import { type ArrangedBlock, arrangementOf } from './view.ts'
 
-/** Afterwards the stored blocks are those of `arrangedView`. Call it inside a change. */
+/** Makes the stored blocks match `arrangedView`. Must be called inside a change. */
 export function settleTables(text: RichText): void {
   unrecorded(text.parts.containers, () => storeArrangement(text))
 }
 
-/** The same as part of the undo step, for an edit that has changed only labels. */
+/** Like `settleTables`, but as part of the undo step. Used after an edit that changed only labels. */
 export function storeArrangement(text: RichText): void {
   const { containers } = text.parts
   const wanted = arrangementOf(text)

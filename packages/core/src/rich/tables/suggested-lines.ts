@@ -1,4 +1,4 @@
-/** The rows or columns that some cells were suggested as. Others may have added cells to them since. */
+/** Finds the rows or columns of a cell suggestion, to which others may have added cells since. */
 import type { OrMap } from '../../types/or-map.ts'
 import type { Block } from '../blocks.ts'
 import { RichIndex, type RichParts } from '../rich-index.ts'
@@ -9,7 +9,7 @@ import { arrangeTables } from './arrange.ts'
 import { byAxis, gridsIn, ROWS } from './grid.ts'
 import { deletedKey, linesOf } from './labels.ts'
 
-/** The keys that mark them as deleted. Without a stored axis, cells that touch few rows and most columns are rows. */
+/** Returns the deletion keys of the suggested rows or columns. An unrecorded axis is inferred from the cells. */
 export function suggestedLines(map: OrMap, blocks: readonly PlacedBlock[], suggested: SuggestedCells): string[] {
   return gridsIn(blocks).flatMap((grid) => {
     const cells = grid.cells.filter((cell) => covers(suggested.ranges, (cell.blocks[0] as PlacedBlock).from - 1))
@@ -23,7 +23,7 @@ export function suggestedLines(map: OrMap, blocks: readonly PlacedBlock[], sugge
   })
 }
 
-/** The arranged blocks without some ranges. */
+/** Returns the blocks with the given ranges and cells removed, and with their tables laid out. */
 export function arrangedWithout(
   parts: RichParts,
   blocks: readonly PlacedBlock[],

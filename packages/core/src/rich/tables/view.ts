@@ -1,4 +1,4 @@
-/** The blocks of a text with its tables arranged, as editors show them. */
+/** A view of a text's blocks with tables laid out by their labels, as editors display them. */
 import type { OrMap } from '../../types/or-map.ts'
 import type { Block } from '../blocks.ts'
 import { REMOVED } from '../names.ts'
@@ -8,7 +8,7 @@ import type { StoredBlock } from '../stored-blocks.ts'
 import { arrangeTables } from './arrange.ts'
 import { LABELLED } from './labels.ts'
 
-/** An empty cell that is not stored has no positions. */
+/** A displayed block. Empty filler cells are not stored, and so have no positions. */
 type ShownBlock = Block & Partial<PlacedBlock>
 
 export interface BlockView extends Pick<RichText, 'versions' | 'structure' | 'blockAt'> {
@@ -16,31 +16,31 @@ export interface BlockView extends Pick<RichText, 'versions' | 'structure' | 'bl
 }
 
 export interface ArrangedBlock extends Block {
-  /** Its number among the stored blocks. */
+  /** The block's index among the stored blocks. */
   readonly source?: number
-  /** Where it begins in the stored text. */
+  /** The block's start index in the stored text. */
   readonly from?: number
 }
 
 type Arrangement = readonly ArrangedBlock[] | undefined
 
 interface Cached {
-  /** Stays the same array while blocks only change their text. */
+  /** The cache key from `stateOf`. The same array is kept as long as only the text of blocks changes. */
   readonly state: readonly unknown[]
   readonly blocks: Arrangement
-  /** Of the stored blocks, if they need arranging. */
+  /** The versions of the stored blocks; empty if no table needs rearranging. */
   readonly versions: readonly object[]
 }
 
 const cache = new WeakMap<RichIndex, Cached>()
 
-/** What decides whether an arrangement is needed. */
+/** Returns the values that the table layout depends on, as a cache key. */
 function stateOf(index: RichIndex): unknown[] {
   const loose = index.rare.filter(({ name, from, to }) => name === REMOVED && from < to).map(({ key }) => key)
   return [index.layout, index.containers.version, index.containers.revision, index.size, loose.join()]
 }
 
-/** Updates the text of arranged blocks. Undefined if a cell may have become empty, or has ceased to be. */
+/** Updates the text of cached blocks. Returns undefined if a cell may have become empty or non-empty. */
 function withNewText(index: RichIndex, known: Cached): Cached | undefined {
   if (!known.blocks) return known
   const versions = index.versions()
@@ -59,7 +59,7 @@ function withNewText(index: RichIndex, known: Cached): Cached | undefined {
 const shownIndex = (blocks: readonly ArrangedBlock[], stored: number): number =>
   blocks.findIndex(({ source }) => source === stored)
 
-/** Undefined if all tables show as they are stored. */
+/** Returns the blocks with their tables laid out, or undefined if all tables are displayed as stored. */
 export function arrangementOf(text: RichText): Arrangement {
   return upToDate(text)?.blocks
 }
