@@ -2,15 +2,15 @@ import { type IncomingMessage, request } from 'node:http'
 
 export interface ControlCall {
   readonly method?: 'GET' | 'POST' | 'DELETE'
-  /** With its query. */
+  /** The request path, including the query string. */
   readonly path: string
   /** Sent as JSON. */
   readonly body?: unknown
-  /** The process is given up when it sends nothing for so long. */
+  /** The request fails if the process sends nothing for this long. */
   readonly silenceMsMax: number
 }
 
-/** Asks the process that listens on a socket. Resolves with the head of its answer. */
+/** Sends a request to the process listening on a socket. Resolves when the response headers arrive. */
 export function askControl(
   socketPath: string,
   { method = 'GET', path, body, silenceMsMax }: ControlCall,
@@ -23,7 +23,7 @@ export function askControl(
   })
 }
 
-/** A body as text. Throws when it is longer than the bound. */
+/** Reads a message body as text. Throws if it exceeds `bytesMax`. */
 export async function readText(message: IncomingMessage, bytesMax: number): Promise<string> {
   const chunks: Uint8Array[] = []
   let bytes = 0

@@ -1,21 +1,21 @@
 /**
- * Answers commands of this machine: HTTP over a socket in the file system. Only the owner of the process may use the
- * socket file, so there is no port and no password.
+ * Serves local commands as HTTP over a Unix socket. Only the owner of the process can access the socket file, so no
+ * port or password is needed.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { listenForOwner } from '@joinery/transport/owner-socket'
 
 export interface ControlSocket {
-  /** Ends what is under way. */
+  /** Stops listening and aborts requests in progress. */
   close(): Promise<void>
 }
 
 export interface ListenOptions {
   readonly answer: (request: IncomingMessage, response: ServerResponse) => void
-  /** Takes over a connection whose first bytes are not HTTP. They are cut off by default. */
+  /** Takes over a connection whose first bytes are not HTTP. By default such connections are closed. */
   readonly foreign?: (socket: Socket, firstBytes: Buffer) => void
-  /** A connection that has not sent a whole request by then is closed. */
+  /** A connection is closed if it has not sent a complete request within this time. */
   readonly requestMsMax: number
   readonly connectionsMax: number
 }

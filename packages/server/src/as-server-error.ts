@@ -1,4 +1,4 @@
-/** Any error as a refusal of the server. */
+/** Converts any error to an error that the server can send to a client. */
 import { CoreError, type CoreErrorCode } from '@joinery/core'
 import { ConditionError, HttpError, type Refusal } from '@joinery/http'
 import { DamagedRecordError, StoreError } from '@joinery/sync'
@@ -9,7 +9,7 @@ import { QuotaError } from './quotas/errors.ts'
 import { VersionError } from './version-errors.ts'
 import { WebhookError } from './webhooks/errors.ts'
 
-/** Errors of core that a request can cause. Any other is a failure of the server. */
+/** Core errors that a request can cause. Any other core error is an internal failure. */
 const coreCodes: Partial<Record<CoreErrorCode, ServerErrorCode>> = {
   CORE_VALUE_INVALID: 'VALUE_INVALID',
   CORE_LIMIT_EXCEEDED: 'LIMIT_EXCEEDED',
@@ -20,7 +20,7 @@ const coreCodes: Partial<Record<CoreErrorCode, ServerErrorCode>> = {
   CORE_ID_INVALID: 'ID_INVALID',
 }
 
-/** The store will accept the write later. */
+/** Transient store errors, after which the write can be retried. */
 const retryable: ReadonlySet<string> = new Set(['STORE_BUSY', 'STORE_CONFLICT'])
 
 /** The store, or the connection to it, has failed. */
@@ -33,13 +33,13 @@ const unreachable: ReadonlySet<string> = new Set([
   'STORE_UNFINISHED',
 ])
 
-/** Refusals as they are sent. */
+/** Error classes that are sent to clients unchanged. */
 const own = [ServerError, ConditionError, DamageError, FileError, QuotaError, VersionError, WebhookError]
 
 /** An unexpected error becomes `INTERNAL`; its cause is only logged. */
 export function asServerError(error: unknown): Refusal {
   if (own.some((kind) => error instanceof kind)) return error as Refusal
-  // With the titles and advice of this server.
+  // Rewrap the error so that it gets this server's titles and advice.
   if (error instanceof HttpError) return new ServerError(error.code, error.message, error)
   if (isDamagedFile(error)) return new FileError('FILE_DAMAGED', 'the stored file is damaged', { cause: error })
   if (error instanceof CoreError) {

@@ -1,4 +1,4 @@
-/** Everything behind the listener of a server: the keys and documents of a store, and their maintenance. */
+/** The non-HTTP part of a server: a store's keys and documents, and their periodic maintenance. */
 
 import { HybridClock } from '@joinery/core'
 import { boundedLog, shownFailure } from '@joinery/http'
@@ -39,9 +39,9 @@ export interface BackendOptions {
   /** The wall clock in milliseconds. */
   readonly nowMs: () => number
   readonly policy?: PreviewingPolicy | undefined
-  /** Records who gives whom which permission. */
+  /** Records permission changes. */
   readonly audit?: AuditLog | undefined
-  /** Where files of documents are kept. Without it there are none. It stays open. */
+  /** Storage for files attached to documents. If omitted, files are disabled. The caller closes it. */
   readonly files?: FileStore | undefined
   readonly fileLimits?: Partial<FileLimits> | undefined
   readonly historyLimits?: Partial<HistoryLimits> | undefined
@@ -52,7 +52,7 @@ export interface BackendOptions {
   readonly webhookLimits?: Partial<WebhookLimits> | undefined
   readonly limits?: Partial<ServiceLimits> | undefined
   readonly sessionLimits?: Partial<SessionLimits> | undefined
-  /** Connections to the other servers on the store, which are opened. The caller closes them. */
+  /** Connections to other servers that share the store. The backend opens them; the caller closes them. */
   readonly network?: PeerNetwork | undefined
 }
 
@@ -66,9 +66,9 @@ export interface Backend {
 
 const EPOCH_BYTES = 12
 const INCARNATION_BYTES = 16
-/** Answers to opaque idempotency keys are kept for a day; once an hour the old ones are dropped. */
+/** The interval for purging expired receipts. Receipts for opaque idempotency keys are kept for a day. */
 const PURGE_MS = 3_600_000
-/** How often a server asks whether it is time to look for unused files. */
+/** How often the server checks whether a scan for unused files is due. */
 const SEARCH_MS = 600_000
 
 /** Throws `StoreError`: `STORE_UNFINISHED` if a migration into the store was interrupted. */
@@ -138,7 +138,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
   return { keys, service, tenantLimits: quotas.admin, close }
 }
 
-/** Other servers on the same store may change these. What cannot be read stays as it was. */
+/** Periodically reloads settings that other servers can change. A failed read keeps the previous values. */
 function refreshShared(
   { store, logger }: BackendOptions,
   shared: Readonly<Record<string, () => Promise<void>>>,

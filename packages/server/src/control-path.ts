@@ -1,2 +1,2 @@
-/** The path of the control socket, for commands that need nothing else of the server. */
+/** Re-exports the control socket path, so that commands can use it without loading the server. */
 export { controlSocketPath } from '@joinery/control'

@@ -1,4 +1,4 @@
-/** What every interface of the server calls. Refusals are thrown as `ServerError`. */
+/** The service interface behind all of the server's protocols. Rejected requests throw `ServerError`. */
 
 import type { Scope } from '@joinery/storage/archive'
 import type { StoreError } from '@joinery/sync'
@@ -36,9 +36,9 @@ import type { DocumentVersions } from './versions.ts'
 import type { TenantWebhooks } from './webhooks.ts'
 
 export interface FoldOptions {
-  /** Which documents; all when left out. */
+  /** The documents to compact. An empty scope selects all. */
   readonly scope: Scope
-  /** Versions of each document that stay in the log. */
+  /** The number of versions of each document to keep in the log. */
   readonly keepVersions: number
   /** Called after each document. */
   readonly onProgress?: (progress: Folded) => void
@@ -57,59 +57,59 @@ export interface Folded {
 export interface Resident {
   readonly documents: number
   readonly bytes: number
-  /** The same bytes by type of document. */
+  /** Returns `bytes` broken down by document type. */
   readonly bytesByType?: () => ReadonlyMap<DocumentType, number>
 }
 
 /** Pending work. */
 export interface Backlog {
-  /** Reads and writes that wait for the lock of a document, or hold it. */
+  /** Reads and writes that hold or are waiting for a document lock. */
   readonly tasks: number
-  /** Compactions that wait, or are in progress. */
+  /** Queued and running compactions. */
   readonly compactions: number
 }
 
 export interface DocumentService {
   readonly access?: DocumentAccess
   readonly invitations?: DocumentInvitations
-  /** Absent where the host keeps no rules. */
+  /** Absent if the host does not store access rules. */
   readonly rules?: TenantAccess | undefined
   readonly people?: People
-  /** Tokens that were taken back before their end. */
+  /** Tokens that were revoked before they expired. */
   readonly signOuts?: SignOuts | undefined
-  /** @internal Absent where no other server can change keys, rules and sign-outs. */
+  /** @internal Present only if other servers can change keys, rules and sign-outs. */
   readonly lease?: AccessLease | undefined
   /** @internal */
   readonly once?: Once
-  /** Absent where sessions are not told which documents they may open. */
+  /** Lists the documents that a session may open. Absent if the host does not support this. */
   readonly lists?: DocumentLists
-  /** Absent where sessions get no lists with fields. */
+  /** Live document lists that include field values. Absent if the host does not support them. */
   readonly collections?: DocumentCollections
   readonly history?: DocumentHistory
-  /** Absent where no version outlives the log. */
+  /** Absent if no versions are kept after log compaction. */
   readonly versions?: DocumentVersions | undefined
-  /** Absent where the host keeps no files. */
+  /** Absent if the host does not store files. */
   readonly files?: DocumentFiles | undefined
-  /** Absent where the host limits no tenant. */
+  /** Absent if the host does not enforce tenant quotas. */
   readonly quotas?: TenantQuotas | undefined
-  /** Absent where the host sends no events. */
+  /** Absent if the host does not send webhooks. */
   readonly webhooks?: TenantWebhooks | undefined
   readonly resident: Resident
   readonly backlog: Backlog
-  /** Scope of every version. */
+  /** Identifies the store. Version numbers are valid only within it. */
   readonly storeId: string
   readonly [DAMAGE]?: DamageControl
-  /** Why the store has to be opened again before it accepts writes; undefined while it works. */
+  /** The error that blocks writes until the store is reopened, or undefined if the store is healthy. */
   readonly storeLost: StoreError | undefined
-  /** Why the store accepts no writes for now; undefined while it has room. */
+  /** The error that blocks writes while the store is full, or undefined if it has space. */
   readonly storeFull?: StoreError | undefined
-  /** Why the audit log cannot be written; undefined while it works. */
+  /** The error that prevents writing the audit log, or undefined if the log is healthy. */
   readonly auditFailure?: Error | undefined
   readonly live: SessionDocuments
-  /** Creates or overwrites a document. `created` tells which. */
+  /** Creates or overwrites a document. The result's `created` is true if the document is new. */
   put(caller: Caller, id: string, request: PutRequest): Promise<PutAnswer>
   get(caller: Caller, id: string, options?: GetOptions): Promise<DocumentValue>
-  /** Ends the current incarnation. */
+  /** Deletes a document, which ends its current incarnation. */
   remove(
     caller: Caller,
     id: string,
@@ -118,16 +118,17 @@ export interface DocumentService {
   ): Promise<DocumentState>
   list(caller: Caller, options: DocumentListOptions): Promise<DocumentListAnswer>
   ops(caller: Caller, id: string, request: OpsRequest): Promise<OpsAnswer>
-  /** With `waitMs`, an empty answer is delayed until there are operations, or the time is over. */
+  /** Reads a document's operations. If there are none yet, waits up to `waitMs` for new ones. */
   log(caller: Caller, id: string, options: LogOptions): Promise<LogAnswer>
   /**
-   * Reports the current value, or what changed since a version, and then every change. Returns a function that ends this. The document has to exist.
+   * Reports the current value, or the changes since a version, and then every later change. Returns a function that
+   * unsubscribes. The document must exist.
    */
   watch(caller: Caller, id: string, options: WatchOptions): Promise<() => void>
   tenantLog(caller: Caller, options: TenantLogOptions): Promise<TenantLogAnswer>
-  /** Compacts history beyond what is done automatically. Throws errors of the store. */
+  /** Compacts history on demand, in addition to automatic compaction. Store errors are propagated. */
   compact(options: FoldOptions): Promise<Folded>
-  /** Refuses changes of sessions from now on, and waits until earlier ones are stored. Requests are still served. */
+  /** Rejects further changes from sessions and waits until earlier ones are stored. HTTP requests still work. */
   drainLive(): Promise<void>
   /** Refuses writes from now on, and waits for those in progress. The store stays open. */
   drain(): Promise<void>

@@ -2,12 +2,12 @@
 import { ConditionError, type Conditions, unmetCondition } from '@joinery/http'
 import type { DocumentState, Precondition } from './types.ts'
 
-/** Paths that have a document's tag: itself, and its operations. */
+/** Returns whether a path uses the document's `ETag`: the document itself or its `/ops`. */
 export function isTagged(path: string): boolean {
   return /^\/v1\/docs\/[^/]+(?:\/ops)?$/.test(path)
 }
 
-/** Names a state of a document. */
+/** Returns a string that identifies one version of a document. */
 export function stateName({ storeId, incarnation, version }: Omit<DocumentState, 'id' | 'type'>): string {
   return [storeId, incarnation, version].map(encodeURIComponent).join('/')
 }
@@ -16,10 +16,10 @@ export function entityTag(state: DocumentState): string {
   return `"${stateName(state)}"`
 }
 
-/** What preconditions were made of, for requests that another server carries out. */
+/** The headers from which each precondition was built, kept for forwarding the request to another server. */
 const made = new WeakMap<Precondition, Conditions>()
 
-/** The headers of a precondition; undefined if it was not made of any. */
+/** Returns the headers from which a precondition was built, or undefined for a custom precondition. */
 export function conditionsIn(precondition: Precondition): Conditions | undefined {
   return made.get(precondition)
 }
@@ -38,7 +38,7 @@ export function preconditionOf(conditions: Conditions | undefined): Precondition
   return precondition
 }
 
-/** Whether a reader has a document already. Throws `CONDITION_FAILED`. */
+/** Returns whether `If-None-Match` shows that the client has the current version. Throws `CONDITION_FAILED`. */
 export function isKnown(conditions: Conditions | undefined, current: DocumentState): boolean {
   const isNews = conditions === undefined || unmetCondition(conditions, entityTag(current)) !== 'If-None-Match'
   if (isNews) preconditionOf(conditions)?.(current)

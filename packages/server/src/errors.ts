@@ -1,7 +1,7 @@
-/** Every refusal of the server: stable code, HTTP status, and what the caller should do. */
+/** The server's errors, each with a stable code, an HTTP status and advice for the caller. */
 import { type ErrorEntry, type HttpErrorCode, httpErrors, type RefusalClass, refusalClass } from '@joinery/http'
 
-/** What every host refuses is said here with the words of tenants and keys. */
+/** Server-specific errors, and overrides of generic HTTP errors that are reworded for tenants and keys. */
 const ownErrors = {
   HEADER_MISSING: {
     status: 400,
@@ -122,7 +122,7 @@ export type ServerErrorCode = HttpErrorCode | keyof typeof ownErrors
 
 const table: Readonly<Record<ServerErrorCode, ErrorEntry>> = { ...httpErrors, ...ownErrors }
 
-/** A refusal. `extra` becomes members of the problem document. */
+/** An error sent to the client. The properties of `extra` are added to the problem details response. */
 export const ServerError: RefusalClass<'ServerError', ServerErrorCode> = refusalClass('ServerError', table)
 export type ServerError = InstanceType<typeof ServerError>
 

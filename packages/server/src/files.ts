@@ -1,16 +1,16 @@
-/** Files that belong to documents: who may read a document may read its files, and who may write it may add some. */
+/** Files attached to documents. A document's readers may read its files, and its writers may add files. */
 import type { Caller } from './types.ts'
 
-/** A file of a document is named by the SHA-256 of its content, hexadecimal. */
+/** An upload of all or part of a file, identified by the hexadecimal SHA-256 of its content. */
 export interface FileUpload {
   readonly hash: string
-  /** Of the whole file. */
+  /** The size of the whole file in bytes. */
   readonly size: number
-  /** Where the content continues the file; undefined to ask how much has arrived. */
+  /** The offset of `content` in the file, or undefined to query how much has been received. */
   readonly from: number | undefined
-  /** The incarnation of the document that the file was added to, if the sender knows it. No other one gets the file. */
+  /** If set, the upload is accepted only for this incarnation of the document. */
   readonly incarnation?: string | undefined
-  /** The last change of each actor that the sender knows to be stored. The file is refused until the document has them. */
+  /** Each actor's last counter that the sender knows is stored. The upload is refused if the document is behind. */
   readonly seen?: Readonly<Record<string, number>> | undefined
   readonly content: AsyncIterable<Uint8Array>
 }
@@ -19,36 +19,36 @@ export interface FileState {
   readonly storeId: string
   readonly hash: string
   readonly size: number
-  /** So many bytes from the beginning have arrived. */
+  /** The number of bytes received, counted from the start of the file. */
   readonly received: number
-  /** Whether all have arrived and have this hash. Only then can the file be read. */
+  /** Whether the whole file has arrived and matches its hash. Only complete files can be read. */
   readonly complete: boolean
-  /** The incarnation of the document that gets the file; absent if there is no such document yet. */
+  /** The incarnation that the file belongs to. Absent if the document does not exist yet. */
   readonly incarnation?: string
 }
 
 export interface OpenFile {
   readonly size: number
-  /** Of images that browsers only draw, by their first bytes; undefined for anything else. */
+  /** The media type, detected from the first bytes, if the file is an image that is safe to display inline. */
   readonly imageType: string | undefined
-  /** @param to is not included. */
+  /** Streams the bytes from `from` (inclusive) to `to` (exclusive). */
   read(from: number, to: number): ReadableStream<Uint8Array>
 }
 
-/** What a search for unused files has done. */
+/** The result of a scan for unused files. */
 export interface Collected {
   readonly files: number
   readonly removed: number
 }
 
 export interface DocumentFiles {
-  /** Takes a part of a file. What arrives before a connection breaks is kept. The document need not exist yet. */
+  /** Stores part of a file. Bytes received before a disconnect are kept. The document need not exist yet. */
   upload(caller: Caller, id: string, file: FileUpload): Promise<FileState>
   open(caller: Caller, id: string, hash: string): Promise<OpenFile>
-  /** Checks in the background that the place for files can be used and belongs to the store, and logs it if not. */
+  /** Checks in the background that the file storage is usable and belongs to this store. Logs any problem. */
   check?(): void
   /** Removes files that no document has referred to for `filesKeptMs`. */
   collect(): Promise<Collected>
-  /** The same, unless this or another server has done so within `filesSearchMs`. */
+  /** Runs `collect`, unless any server has run it within `filesSearchMs`. */
   collectWhenDue(): Promise<Collected | undefined>
 }

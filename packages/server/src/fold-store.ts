@@ -8,7 +8,7 @@ import { Keeper } from './features/history/keeper.ts'
 import { historyLimits } from './features/history/limits.ts'
 import { Slots } from './features/history/slots.ts'
 
-/** Compacts one document after the other. Throws errors of the store. */
+/** Compacts the documents one at a time. Store errors are propagated. */
 export async function foldStore(
   store: Store,
   options: FoldOptions & { readonly nowMs: () => number },

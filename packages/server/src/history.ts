@@ -1,51 +1,51 @@
-/** Who changed a document, when, and what. */
+/** Types for a document's edit history: who changed what, and when. */
 import type { Patch } from '@joinery/core'
 import type { Caller, DocumentState } from './types.ts'
 import type { VersionAuthor } from './versions.ts'
 
 export interface HistoryQuery {
-  /** Only what was changed before this version. */
+  /** Returns only changes made before this version. */
   readonly before?: number | undefined
   readonly limit: number
-  /** Whether to tell the ids of what was written. */
+  /** Whether to include the id ranges that each entry used. */
   readonly ids?: boolean
-  /** Lists what several devices edited at the same time as one entry. */
+  /** Whether to combine simultaneous edits from several devices into one entry. */
   readonly together?: boolean
 }
 
-/** Ids that follow each other, such as those of typed characters. */
+/** A range of consecutive ids, such as those of typed characters. */
 export interface IdRange {
   readonly actor: string
   readonly first: number
   readonly last: number
 }
 
-/** One change, or what a device changed within a minute without saying why. */
+/** One change, or a series of changes without a message that one device made less than a minute apart. */
 export interface HistoryEntry {
-  /** The version that it led to. */
+  /** The document's version after this entry. */
   readonly version: number
-  /** How many changes it combines. */
+  /** The number of changes combined in this entry. */
   readonly changes: number
-  /** Who it was, as the server verified: `user:ID`, or `node:NAME` for a device with a key of its own. Absent for others. */
+  /** The authenticated author: `user:ID`, or `node:NAME` for a device with its own key. Otherwise absent. */
   readonly who?: string
-  /** The device. */
+  /** The name of the author's device. */
   readonly node: string
-  /** With `together`: everybody who took part, if there were several. `who` and `node` are the last of them. */
+  /** With `together`, all authors if there were several. `who` and `node` then identify the last one. */
   readonly authors?: readonly VersionAuthor[]
-  /** When it was made, by the clock of the device. RFC 3339. */
+  /** When the edit was made, according to the device's clock, as an RFC 3339 timestamp. */
   readonly madeAt: string
-  /** When it was stored here. */
+  /** When the server stored the entry. */
   readonly time: string
   readonly message?: string
   readonly patches: readonly Patch[]
-  /** The ids that it used: those of text and list elements say so who wrote them, and when. */
+  /** The ids that this entry used. Match text or list element ids against them to find their author and time. */
   readonly ids?: readonly IdRange[]
 }
 
 export interface HistoryAnswer extends DocumentState {
-  /** The newest first. */
+  /** Newest first. */
   readonly entries: readonly HistoryEntry[]
-  /** `before` of the next page; absent on the last. */
+  /** The `before` value for the next page. Absent on the last page. */
   readonly next?: number
 }
 

@@ -1,4 +1,4 @@
-/** What the command needs of the server beyond its public API. It is not published. */
+/** Server internals that the CLI needs. They are not part of the published API. */
 export { ImportGuard } from './damage/import-guard.ts'
 export { type LeftOut, leftOutValue, withLeftOut } from './damage/left-out.ts'
 export { documentsAmong, markLostGrants } from './damage/lost-grants.ts'

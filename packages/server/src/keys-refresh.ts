@@ -11,8 +11,8 @@ export interface KeysRefreshOptions {
 }
 
 /**
- * Reads the keys regularly if other servers use the same store. If the store cannot be read, the keys stay as they are. Returns a function that
- * stops this.
+ * Periodically reloads the keys if other servers share the store. A failed read keeps the previous keys. Returns a
+ * function that stops the timer.
  */
 export function refreshKeys({ keys, everyMs, logger }: KeysRefreshOptions): () => void {
   if (!keys.isShared) return () => {}
@@ -25,7 +25,7 @@ export function refreshKeys({ keys, everyMs, logger }: KeysRefreshOptions): () =
       await keys.refresh()
       hasFailed = false
     } catch (error) {
-      // Logged once until a read succeeds: failures of the store have their own log lines.
+      // Warn only once per outage, because store failures are logged separately.
       if (!hasFailed) logger.warn({ failure: shownFailure(error) }, 'keys could not be read: they stay as they were')
       hasFailed = true
     } finally {

@@ -1,8 +1,8 @@
 /**
- * API keys. A key is `jk_<id>_<secret>`: the id finds the record, the secret is 256 random bits. Records live in the store and
- * hold a SHA-256 of the whole key; that suffices because the secret cannot be guessed, so no slow hash is needed.
+ * API keys have the form `jk_<id>_<secret>`, where the id locates the record and the secret is 256 random bits. The
+ * store holds only a SHA-256 of the key. The secret cannot be guessed, so no slow hash is needed.
  *
- * A revoked or expired key keeps its record. Otherwise the end of the last one would open the server to everybody.
+ * Revoked and expired keys keep their records. Otherwise removing the last key would turn off authentication.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Role, Store } from '@joinery/sync'
@@ -10,32 +10,32 @@ import { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import { type AuditedCaller, type AuditLog, audited, auditedRevocation } from './audit/audit.ts'
 import { unlessDamaged } from './damage/watched-store.ts'
 
-/** What a key is limited to. Without any of it, a key opens all documents of its tenant for ever. */
+/** Restrictions on a key. A key without any has full access to its tenant's documents and never expires. */
 export interface KeyScope {
-  /** What it allows in documents that grant its holder nothing else. */
+  /** The key's role in documents that grant its holder no other role. */
   readonly role?: Role | undefined
-  /** Patterns of the documents that it reaches, such as `plans/*`. */
+  /** Patterns for the document ids that the key can access, such as `plans/*`. */
   readonly documents?: readonly string[] | undefined
-  /** The only device that may use it. Others cannot write as this device then. */
+  /** The only device that may use the key. Other clients then cannot write as this device. */
   readonly node?: string | undefined
-  /** RFC 3339. */
+  /** An RFC 3339 timestamp. */
   readonly expiresAt?: string | undefined
 }
 
 /** A key without its secret. */
 export interface KeyRecord extends KeyScope {
   readonly id: string
-  /** Empty for keys of operators. */
+  /** Empty for operator keys. */
   readonly tenant: string
   readonly name: string
   readonly createdAt: string
   readonly revokedAt?: string
-  /** Whether it opens the console for all tenants, and no documents elsewhere. */
+  /** Operator keys can use the console for all tenants, but cannot access documents outside it. */
   readonly isOperator?: boolean | undefined
 }
 
 export interface KeyOptions extends KeyScope {
-  /** Empty for keys of operators. */
+  /** Empty for operator keys. */
   readonly tenant: string
   readonly name: string
   readonly isOperator?: boolean | undefined
@@ -43,14 +43,14 @@ export interface KeyOptions extends KeyScope {
 
 export interface RevokeOptions {
   readonly isErased?: boolean
-  /** Who revokes it, for the audit log; absent for commands. */
+  /** The caller to record in the audit log. Absent for CLI commands. */
   readonly by?: AuditedCaller
 }
 
 interface StoredKey extends KeyRecord {
-  /** SHA-256 of the key, hexadecimal. `NO_HASH` for a limited key, so that releases that do not know limits let nobody in with it. */
+  /** The key's SHA-256 in hex. `NO_HASH` for a restricted key, so that releases without restrictions reject it. */
   readonly hash: string
-  /** The same for a limited key. */
+  /** The SHA-256 of a restricted key, in hex. */
   readonly limitedHash?: string | undefined
 }
 
@@ -61,7 +61,7 @@ export interface NewKey extends KeyRecord {
 
 /** The result of checking a key. */
 export type KeyVerdict =
-  /** There are no keys. */
+  /** No keys exist, so none is required. */
   | { readonly verdict: 'open' }
   | { readonly verdict: 'granted'; readonly id: string; readonly scope?: KeyScope }
   /** No key, an unknown one, or one that was revoked or has expired. */
@@ -70,20 +70,20 @@ export type KeyVerdict =
   | { readonly verdict: 'foreign' }
 
 export interface KeyRing {
-  /** True once any key was ever created: then every request of `/v1` needs one. */
+  /** Returns true once any key has been created. From then on, every `/v1` request needs one. */
   required(): boolean
   check(key: string | undefined, tenant: string): KeyVerdict
-  /** Whether a key, or the absence of one, still grants access. */
+  /** Returns whether a key id still grants access or, given undefined, whether access without a key is allowed. */
   admits(id: string | undefined): boolean
-  /** Whether it is a valid key of any tenant that is not limited to documents, a role or a device. */
+  /** Returns whether a key is valid, for any tenant, and not restricted by documents, role or device. */
   isValid(key: string | undefined): boolean
   /**
-   * Throws `RangeError` if it would have expired already.
-   * @param by who creates it, for the audit log; absent for commands.
+   * Creates a key. Throws `RangeError` if its expiry is not in the future.
+   * @param by the caller to record in the audit log. Absent for CLI commands.
    */
   create(options: KeyOptions, by?: AuditedCaller): Promise<NewKey>
   list(tenant?: string): readonly KeyRecord[]
-  /** Resolves to undefined when there is no such key. Revoking again changes nothing, but can still erase the names of key and device. */
+  /** Revokes a key, or resolves to undefined if it is unknown. Idempotent; `isErased` also clears name and node. */
   revoke(id: string, options?: RevokeOptions): Promise<KeyRecord | undefined>
   /** Whether other servers may change the keys, so that `refresh` has to be called regularly. */
   readonly isShared: boolean
@@ -102,7 +102,7 @@ export interface KeyRingOptions {
 }
 
 const PREFIX = 'key/'
-/** Changes with every change of any key. */
+/** The name of a stored marker value that is rewritten whenever any key changes. */
 const CHANGED = 'keys-changed'
 const LOCK = 'keys'
 /** The longest time that a timer can wait. */
@@ -116,7 +116,7 @@ const NO_HASH = '0'.repeat(64)
 class Ring implements KeyRing {
   readonly #options: KeyRingOptions
   readonly #watchers = new Set<() => void>()
-  /** Keys are read and written one after the other, so that a slow read does not undo a write. */
+  /** Serializes loads and writes, so that a slow load cannot overwrite a newer write. */
   readonly #mutex = new KeyedMutex()
   #keys: ReadonlyMap<string, StoredKey> = new Map()
   #expiry: NodeJS.Timeout | undefined
@@ -132,14 +132,14 @@ class Ring implements KeyRing {
 
   async #load(): Promise<void> {
     const { store } = this.#options
-    // Read before the keys: a change in between is found the next time.
+    // Read the marker before the keys, so that the next refresh detects a change made in between.
     this.#changed = await store.value(CHANGED)
     const keys = (await store.values(PREFIX)).map(({ value }) => JSON.parse(value) as StoredKey)
     this.#keys = new Map(keys.map((key) => [key.id, key]))
     this.#awaitExpiry()
   }
 
-  /** Tells watchers when the next key expires, as if it was revoked then. */
+  /** Sets a timer that notifies watchers when the next key expires. */
   #awaitExpiry(): void {
     clearTimeout(this.#expiry)
     const nowMs = this.#options.now()
@@ -193,7 +193,7 @@ class Ring implements KeyRing {
     by?: AuditedCaller,
   ): Promise<NewKey> {
     const { random, now } = this.#options
-    // No client can claim the empty tenant, so releases without operators give such a key no documents.
+    // Operator keys use the empty tenant, which no client can claim, so older releases give them no access.
     if ((isOperator === true) !== (tenant === '')) throw new RangeError('a key belongs to a tenant, or to an operator')
     if (expiresAt !== undefined && !(Date.parse(expiresAt) > now())) {
       throw new RangeError(`a key cannot expire at ${JSON.stringify(expiresAt)}: that is no time to come`)
@@ -273,7 +273,7 @@ export async function openKeyRing(options: KeyRingOptions): Promise<KeyRing> {
   return ring
 }
 
-/** When a key expires; never for most. A time that cannot be read has passed. */
+/** Returns a key's expiry time, or infinity if it has none. An unparsable time counts as expired. */
 function expiryMs({ expiresAt }: KeyScope): number {
   return expiresAt === undefined ? Number.POSITIVE_INFINITY : Date.parse(expiresAt) || 0
 }

@@ -1,39 +1,39 @@
-/** Every limit of the HTTP server beside those of every host: name with its unit last, default, reason. Collected in `docs/reference/limits.md`. */
+/** The server's limits, in addition to the generic HTTP ones. They are also listed in `docs/reference/limits.md`. */
 import { defaultHttpLimits, type HttpLimits } from '@joinery/http'
 
 const ownServerLimits = {
-  /** A tenant names a customer or an application; it is part of every key of the store. */
+  /** Length of a tenant id, which names a customer or application and is part of every storage key. */
   tenantIdBytesMax: 128,
-  /** A node id is a replica id and travels in every change: the same bound as in core. */
+  /** Length of a node id. It is the replica id in every change, so core's limit applies. */
   nodeIdBytesMax: 128,
-  /** A document id is a name or a path, and part of every key of the store. */
+  /** Length of a document id, which is a name or path and is part of every storage key. */
   documentIdBytesMax: 256,
-  /** Room for `NODE:SEQ` with the longest node id, or for any usual opaque key. */
+  /** Length of an idempotency key. Fits `NODE:SEQ` with the longest node id, and any common opaque key. */
   idempotencyKeyBytesMax: 256,
-  /** One request is one change, applied in one turn of the event loop: this keeps that turn in the milliseconds. */
+  /** Operations per request. They are applied synchronously, so this limits blocking to milliseconds. */
   opsPerRequestMax: 1000,
-  /** Page size when the caller names none. */
+  /** Page size when the request does not specify one. */
   pageSizeDefault: 100,
-  /** A page is built in memory. */
+  /** Largest page size that a request may specify. Pages are built in memory. */
   pageSizeMax: 1000,
   /**
-   * Sessions over plain requests, which have no socket of their own that would be counted. More than one tenant may have. The request that
-   * waits in each is no stream, but it takes one of `connectionsMax`.
+   * Long-polling sessions, which have no dedicated socket to count. Higher than the per-tenant limit. Each session's
+   * pending poll counts toward `connectionsMax`, but not as a stream.
    */
   linksMax: 10_000,
-  /** WebSocket connections of one tenant, counted from its greeting. */
+  /** WebSocket connections per tenant, counted from the handshake. */
   sessionsTenantMax: 7_500,
-  /** The longest wait for news in one request: some load balancers give up a request after 30 s without an answer. */
+  /** Maximum duration of a long poll. Some load balancers drop a request after 30 s without a response. */
   waitMsMax: 25_000,
-  /** After a drain clients connect again spread over this time, so that the next server is not overrun. */
+  /** On shutdown, clients spread their reconnections over this time, so that the next server is not overloaded. */
   reconnectWindowMs: 5_000,
-  /** Where several processes share a store, each looks this often for keys that others created or revoked. */
+  /** How often servers that share a store check for keys that another has created or revoked. */
   keysRefreshMs: 2_000,
 } as const
 
-/** Optional, so that limits as they were released are still all that a program has to give. */
+/** Limits added later. They are optional in `ServerLimits` for backward compatibility. */
 const laterServerLimits = {
-  /** Sessions and streams outlive their token by this time, in which the client can send another one. */
+  /** How long sessions and streams stay open after their token expires, so that the client can renew it. */
   tokenGraceMs: 30_000,
 } as const
 

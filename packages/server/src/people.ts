@@ -1,4 +1,4 @@
-/** What the server keeps about one person, device or key, and what is left after its erasure. */
+/** Types for looking up, signing out and erasing a person, device or key. */
 import type { DocumentType, Principal, Role } from '@joinery/sync'
 import type { KeyRecord } from './keys.ts'
 import type { TenantRule } from './permissions/tenant-rules.ts'
@@ -7,21 +7,21 @@ import type { TenantRule } from './permissions/tenant-rules.ts'
 export interface PersonDocument {
   readonly id: string
   readonly type: DocumentType
-  /** The role that the document grants them by name. */
+  /** The role that the document grants the person directly. */
   readonly role: Role
-  /** The role that counts again when a document that was closed after a restore is reopened. */
+  /** If the document was closed after a restore, the role that applies again once it is reopened. */
   readonly suspendedRole?: Role
-  /** Open invitations that they have made. */
+  /** The number of open invitations that the person created. */
   readonly invitations: number
   readonly wrote: boolean
-  /** When their first change was stored, of those that the history still has. RFC 3339. */
+  /** When the person's earliest uncompacted change was stored, as an RFC 3339 timestamp. */
   readonly firstChange?: string
   readonly lastChange?: string
 }
 
 export interface PersonQuery {
   readonly cursor?: string | undefined
-  /** Documents examined for a page. */
+  /** The number of documents to examine per page. */
   readonly limit: number
 }
 
@@ -29,51 +29,51 @@ export interface PersonAnswer {
   readonly who: string
   readonly rules: readonly TenantRule[]
   readonly keys: readonly Omit<KeyRecord, 'tenant'>[]
-  /** Of the documents examined, those that have something of them. */
+  /** The examined documents that refer to the person. */
   readonly documents: readonly PersonDocument[]
-  /** Of the next page; absent on the last. */
+  /** The cursor for the next page. Absent on the last page. */
   readonly cursor?: string
 }
 
-/** How much was removed. */
+/** Counts of the items that an erasure removed. */
 export interface Erased {
   readonly roles: number
   readonly invitations: number
   readonly rules: number
   readonly keys: number
-  /** Documents whose history named them, and was compacted. */
+  /** Documents whose history was compacted because it mentioned the person. */
   readonly histories: number
-  /** Remembered answers to their requests. */
+  /** Stored responses to the person's idempotent requests. */
   readonly answers: number
 }
 
 export interface ErasureReceipt {
   readonly who: string
-  /** RFC 3339. */
+  /** An RFC 3339 timestamp. */
   readonly time: string
   readonly erased: Erased
-  /** What the server cannot erase, in words. */
+  /** Human-readable descriptions of the data that the server cannot erase. */
   readonly remains: readonly string[]
-  /** The damaged documents that this request passed over; absent if there are none. */
+  /** The damaged documents that this request skipped. Absent if there are none. */
   readonly damaged?: readonly string[]
   /** The hash of the entry in the audit log, if there is one. */
   readonly audit?: string
-  /** Where to go on; absent when everything is done. */
+  /** The cursor to continue from. Absent once the erasure is complete. */
   readonly cursor?: string
 }
 
 export interface SignedOut {
   readonly who: string
-  /** The id of the only token that was taken back. */
+  /** The token's id, if only one token was revoked. */
   readonly token?: string
-  /** Tokens issued until then do not count. RFC 3339. */
+  /** Tokens issued up to this RFC 3339 timestamp are invalid. */
   readonly time: string
 }
 
 export interface People {
   find(caller: Principal, who: string, query: PersonQuery): Promise<PersonAnswer>
-  /** Throws `PRECONDITION_FAILED` for the last owner of a document. */
+  /** Erases a person. Throws `PRECONDITION_FAILED` if they are the last owner of a document. */
   erase(caller: Principal, who: string, cursor?: string): Promise<ErasureReceipt>
-  /** Takes back the tokens that were issued until now, or only one. */
+  /** Revokes all of a person's tokens issued so far, or only the given one. */
   signOut(caller: Principal, who: string, token?: string): Promise<SignedOut>
 }

@@ -1,20 +1,20 @@
-/** The limits of tenants, and what they use. */
+/** Types for tenant limits and usage. */
 import type { Caller } from './types.ts'
 
 export const limitNames = ['documents', 'bytes', 'connections', 'operationsPerSecond'] as const
 
 export type LimitName = (typeof limitNames)[number]
 
-/** What a tenant may use. Absent: any amount. */
+/** A tenant's effective limits. An absent limit means unlimited. */
 export type TenantLimits = { readonly [Name in LimitName]?: number }
 
-/** Limits as they are set. Absent: as for all tenants; null: any amount, whatever is set for all. */
+/** Configured limits. An absent limit inherits the default for all tenants; null means unlimited. */
 export type LimitSettings = { readonly [Name in LimitName]?: number | null }
 
-/** Absent limits stay as they are, and `default` makes a tenant follow what is set for all. */
+/** An update to limits. Absent limits are unchanged, and `default` reverts to the default for all tenants. */
 export type LimitChange = { readonly [Name in LimitName]?: number | null | 'default' | undefined }
 
-/** What a tenant uses. Connections and operations are absent where no server counts them. */
+/** A tenant's current usage. Connections and operations are absent if no server is counting them. */
 export type TenantUse = { readonly [Name in LimitName]?: number }
 
 export interface TenantQuota {
@@ -24,44 +24,44 @@ export interface TenantQuota {
 }
 
 export interface TenantSettings {
-  /** Absent for the settings of all tenants that have none of their own. */
+  /** Absent for the defaults, which apply to tenants without their own settings. */
   readonly tenant?: string | undefined
   readonly settings: LimitSettings
 }
 
 export interface TenantChange {
-  /** Absent for the settings of all tenants that have none of their own. */
+  /** Omit to change the defaults, which apply to tenants without their own settings. */
   readonly tenant?: string | undefined
   readonly settings: LimitChange
 }
 
-/** Manages limits, here or through a running server. For whoever runs the server. */
+/** Lets operators manage limits, either directly in the store or through a running server. */
 export interface LimitAdmin {
-  /** Settings for all tenants first, then those of single tenants by name. */
+  /** Returns the defaults first, then per-tenant settings sorted by name. */
   list(): Promise<readonly TenantSettings[]>
-  /** Effective at once on all servers of the store. Throws `RangeError`. */
+  /** Changes limits, with immediate effect on all servers that share the store. Throws `RangeError`. */
   set(change: TenantChange): Promise<TenantSettings>
   show(tenant: string): Promise<TenantQuota>
 }
 
-/** What a tenant may still do now. */
+/** The current state of a tenant's rate limit. */
 export interface Allowance {
   /** Operations per second. */
   readonly max: number
   readonly available: number
-  /** 0, or the milliseconds until the next operation is allowed: nothing was counted then. */
+  /** Milliseconds until the next operation is allowed. If nonzero, the operations were refused and not counted. */
   readonly waitMs: number
 }
 
-/** The limits of tenants, as requests and sessions meet them. */
+/** The quota interface used by HTTP requests and sessions. */
 export interface TenantQuotas {
-  /** For whoever owns all documents of the tenant. */
+  /** Returns the tenant's limits and usage. The caller must own all of the tenant's documents. */
   show(caller: Caller): Promise<TenantQuota>
-  /** For operators. */
+  /** Changes a tenant's limits. For operators only. */
   set(tenant: string, settings: LimitChange): Promise<TenantQuota>
-  /** For operators: shuts a tenant out, or lets it in again with the limits that it had. */
+  /** Blocks a tenant, or unblocks it and restores its previous limits. For operators only. */
   block(tenant: string, isBlocked: boolean): Promise<TenantQuota>
-  /** Counts operations; undefined for tenants without a limit. @param isAllowed counts them although there is nothing left. */
+  /** Counts operations, even beyond the limit if `isAllowed`. Returns undefined if the tenant has no rate limit. */
   spend(tenant: string, operations: number, isAllowed?: boolean): Allowance | undefined
   /** Counts a connection until the returned function is called. Throws `SessionRefusal`. */
   connect(tenant: string): Promise<() => void>

@@ -1,5 +1,6 @@
 /**
- * The server host: the HTTP application on a socket. By default it listens on loopback until there are keys, and pages of other sites have no access.
+ * The standalone server, which serves the HTTP application on a socket. By default it listens only on loopback until
+ * API keys exist, and rejects cross-origin requests.
  */
 import { boundedLog, checkOrigin, chooseAddress, type ServeApiOptions, startHost } from '@joinery/http'
 import type { Access } from './access/access.ts'
@@ -17,31 +18,31 @@ import { createSyncApp } from './sync-app.ts'
 export interface ServerOptions extends Omit<ServeApiOptions, 'keys' | 'limits' | 'metrics' | 'scheduler'> {
   readonly service: DocumentService
   readonly keys: KeyRing
-  /** Accepts tokens of people beside the keys. Without them and without keys, clients need neither. */
+  /** Accepts user tokens in addition to API keys. With neither configured, clients need no credentials. */
   readonly tokens?: TokenOptions | undefined
   readonly limits?: Partial<ServerLimits>
-  /** The observer of the service. Without it there is no `/metrics`. */
+  /** The metrics that the service reports to. If omitted, `/metrics` is not served. */
   readonly metrics?: ServerMetrics
-  /** Serves the console at `/console`. Without it there is none. */
+  /** If set, the console is served at `/console`. */
   readonly console?: ServerConsole | undefined
 }
 
 export interface JoineryServer {
-  /** Where it can be reached from this machine. */
+  /** The URL at which the server is reachable from this machine. */
   readonly url: string
   readonly host: string
   readonly port: number
-  /** Only this machine can reach it. */
+  /** Whether the server is reachable only from this machine. */
   readonly loopbackOnly: boolean
   keysRequired(): boolean
   /**
-   * Asks the policy again about all subscriptions and event streams, and ends those that it no longer allows, with `permission_denied`. Call it when
-   * permissions were withdrawn: until then, clients continue to read. The policy is asked about every change in any case.
+   * Re-evaluates the policy for all subscriptions and event streams, and ends denied ones with `permission_denied`.
+   * Call it after revoking permissions, or clients keep reading. Writes are always checked against the policy.
    */
   review(): Promise<void>
   /**
-   * Refuses new requests, finishes those in progress, and closes. Resolves to `true` if nothing had to be cut off after the grace period. Everything
-   * that was answered is durable in either case. Idempotent.
+   * Rejects new requests, finishes pending ones and closes the server. Resolves to `true` if nothing had to be aborted
+   * after the grace period. Acknowledged writes are durable either way. Idempotent.
    */
   close(): Promise<boolean>
 }

@@ -1,4 +1,4 @@
-/** Documents and lists of them, as live sessions use them. */
+/** The interfaces through which live sessions access documents and document lists. */
 import type {
   HostedList,
   ListQuery,
@@ -13,28 +13,28 @@ import type {
 } from '@joinery/sync'
 import type { Caller, PolicyDoor } from './types.ts'
 
-/** Documents as live sessions use them. */
+/** Opens documents for live sessions, and reports their resource usage. */
 export interface SessionDocuments {
   readonly limits: SessionLimits
   readonly scheduler: Scheduler
-  /** Documents that clients follow. */
+  /** The number of documents with subscribers. */
   readonly size: number
-  /** Changes that wait to be stored. */
+  /** The number of changes waiting to be stored. */
   readonly waiting: number
-  /** Bytes of snapshots and updates that are kept ready. */
+  /** The size of the snapshots and updates cached for catch-up. */
   readonly transferBytes: number
-  /** Bytes of presence in all documents. */
+  /** The total size of presence data across all documents. */
   readonly presenceBytes: number
   /** Opens a document for a session. Throws `SessionRefusal`. */
   open(caller: Caller, request: Pick<Subscribe, 'id' | 'type' | 'actor' | 'from' | 'deflates'>): Promise<Opened>
-  /** Why a caller may not follow a document; undefined if it may. */
+  /** Returns a refusal unless the policy lets the caller subscribe to a document. */
   refusal(caller: Caller, id: string, door: PolicyDoor): Promise<SessionRefusal | undefined>
 }
 
-/** Which documents clients may open, told as it changes. */
+/** Sends clients a live list of the documents that they may open. */
 export interface DocumentLists {
   list(tenant: string, principal: () => Principal | undefined, tell: TellDocuments): HostedList
-  /** The policy may answer otherwise. */
+  /** Re-evaluates the policy for all open lists. */
   review(): void
 }
 
@@ -42,21 +42,21 @@ export interface DocumentLists {
 export interface ListRequest {
   readonly prefix: string
   readonly query: ListQuery
-  /** Of the page before, for answers that are read once. */
+  /** The cursor returned with the previous page. Used only by `read`, not by live lists. */
   readonly cursor?: string | undefined
 }
 
 export interface ListAnswer {
   readonly items: readonly { readonly id: string; readonly fields: Readonly<Record<string, PlainValue>> }[]
-  /** Of the next page; absent on the last. */
+  /** The cursor for the next page. Absent on the last page. */
   readonly cursor?: string
 }
 
 export interface DocumentCollections {
-  /** The list as it is now. Throws `SessionRefusal`. */
+  /** Reads a page of the current list. Throws `SessionRefusal`. */
   read(caller: Caller, request: ListRequest): Promise<ListAnswer>
   /** Resolves once the list can be sent. Throws `SessionRefusal`. */
   open(principal: Principal, request: ListRequest): Promise<Opened>
-  /** The policy may answer otherwise. */
+  /** Re-evaluates the policy for all open lists. */
   review(): void
 }

@@ -1,4 +1,4 @@
-/** Requests and answers about who may do what: grants, invitations and rules. */
+/** Request and response types for access control: grants, invitations and rules. */
 import type { Role } from '@joinery/sync'
 import type { PermissionSource } from './permissions/permission.ts'
 import type { RuleKey, TenantRule } from './permissions/tenant-rules.ts'
@@ -19,7 +19,7 @@ export interface GrantAnswer extends DocumentState, Grant {}
 
 export interface GrantsAnswer extends DocumentState {
   readonly grants: readonly Grant[]
-  /** Of a document that was closed after a restore: the roles that count again when an owner grants them. */
+  /** If the document was closed after a restore, the roles that are suspended until an owner grants them again. */
   readonly suspended?: readonly Grant[]
 }
 
@@ -29,51 +29,51 @@ export interface ClosedQuery {
   readonly cursor?: string | undefined
 }
 
-/** Documents that were closed when a device brought them back after a restore. */
+/** Documents whose grants were suspended when a device recovered them after a restore. */
 export interface ClosedAnswer {
   readonly documents: readonly Required<Pick<GrantsAnswer, 'id' | 'grants' | 'suspended'>>[]
-  /** Of the next page; absent on the last. */
+  /** The cursor for the next page. Absent on the last page. */
   readonly cursor?: string
 }
 
 /** The roles that documents grant. */
 export interface DocumentAccess {
   list(caller: Caller, id: string): Promise<GrantsAnswer>
-  /** Replaces a role; `none` takes it away. */
+  /** Sets a role. The role `none` revokes the grant. */
   set(caller: Caller, id: string, request: GrantRequest): Promise<GrantAnswer>
 }
 
 export interface InvitationRequest {
-  /** What whoever accepts it may do. */
+  /** The role granted to anyone who accepts the invitation. */
   readonly role: Role
-  /** How often it may be accepted. */
+  /** How many times the invitation can be accepted. */
   readonly uses: number
-  /** Seconds until it ends. */
+  /** Seconds until the invitation expires. */
   readonly expiresIn: number
 }
 
-/** An invitation as the document has it. */
+/** An invitation as stored in the document's attributes. */
 export interface Invitation {
   readonly id: string
   readonly role: Role
-  /** How often it may still be accepted. */
+  /** The number of remaining uses. */
   readonly uses: number
-  /** RFC 3339. */
+  /** An RFC 3339 timestamp. */
   readonly expiresAt: string
   /** SHA-256 of the token, hexadecimal. */
   readonly hash: string
-  /** Who made it; absent for callers that act for the tenant. */
+  /** The invitation's creator. Absent if the caller acted for the whole tenant. */
   readonly by?: string | undefined
-  /** Absent in invitations of earlier releases. */
+  /** Absent in invitations created by older releases. */
   readonly maker?: InvitationMaker | undefined
 }
 
-/** What may have made the maker of an invitation an owner, beside their name. */
+/** The credentials of an invitation's creator, kept to check later that the creator is still an owner. */
 export interface InvitationMaker {
   readonly key?: string | undefined
-  /** The role of their key or token. */
+  /** The role of the creator's key or token. */
   readonly role?: Role | undefined
-  /** Those of their groups that owned the document; absent for callers that act for the tenant. */
+  /** The creator's groups that owned the document. Absent if the caller acted for the whole tenant. */
   readonly groups?: readonly string[] | undefined
 }
 
@@ -85,7 +85,7 @@ export interface InvitationsAnswer extends DocumentState {
 
 export interface NewInvitation extends DocumentState {
   readonly invitation: ShownInvitation
-  /** What accepts it. It is not stored, so show it once. */
+  /** The secret needed to accept the invitation. It is not stored, so it cannot be retrieved later. */
   readonly token: string
 }
 
@@ -98,17 +98,17 @@ export interface DocumentInvitations {
 }
 
 export interface ExplainRequest {
-  /** Absent for the caller. */
+  /** Whose access to explain. Defaults to the caller. */
   readonly who?: string | undefined
   /** Groups that the person belongs to. */
   readonly groups?: readonly string[] | undefined
   readonly document: string
   readonly action: 'read' | 'write' | 'grant' | 'delete' | 'recover'
-  /** Of a write: the root field. */
+  /** The root field being written, if `action` is `write`. */
   readonly field?: string | undefined
 }
 
-/** Whether somebody may do something, and what decides. */
+/** Whether an action is allowed, and which grant, rule or credential determined that. */
 export interface Explanation {
   readonly allowed: boolean
   readonly role: Role
@@ -120,7 +120,7 @@ export interface Explanation {
 export interface TenantAccess {
   rules(caller: Caller): Promise<readonly TenantRule[]>
   setRule(caller: Caller, rule: TenantRule): Promise<void>
-  /** Answers false if there is no such rule. */
+  /** Resolves to false if there is no such rule. */
   removeRule(caller: Caller, rule: RuleKey): Promise<boolean>
   closed(caller: Caller, query: ClosedQuery): Promise<ClosedAnswer>
   explain(caller: Caller, request: ExplainRequest): Promise<Explanation>

@@ -1,8 +1,8 @@
-/** Errors at the start of the sync server that other hosts do not have, for the person who starts it. */
+/** Startup errors specific to the sync server, with advice for the operator. */
 export type ServerStartErrorCode =
-  /** Tokens cannot be checked as asked for: the issuer, the audience, and either a key set or a secret are needed. */
+  /** The token options are invalid. They need an issuer, an audience, and either a key set or a secret. */
   | 'START_TOKENS_INVALID'
-  /** The file of the key set for tokens cannot be read, or is no JSON Web Key Set. */
+  /** The token key set file cannot be read, or is not a JSON Web Key Set. */
   | 'START_KEY_SET_INVALID'
 
 export class ServerStartError extends Error {

@@ -1,4 +1,4 @@
-/** The HTTP application and its live connections, without a listener. Shared by `createServer` and `createSyncServer`. */
+/** The HTTP application and its sessions, without a listener. Shared by `createServer` and `createSyncServer`. */
 import { getHeapStatistics } from 'node:v8'
 import { type Connections, within } from '@joinery/http'
 import type { WebSocketUpgrades } from '@joinery/transport/websocket-server'
@@ -13,12 +13,12 @@ import { refreshKeys } from './keys-refresh.ts'
 import type { CurrentFigures } from './metrics/metrics.ts'
 
 export interface SyncApp extends Pick<App, 'fetch' | 'load'> {
-  /** Starts a session on a connection. The log uses the name. */
+  /** Starts a session on a connection. The name identifies it in the log. */
   readonly accept: App['sessions']['accept']
   readonly sockets: WebSocketUpgrades
-  /** Includes sessions over plain requests in the watched connections, and reports both as metrics. */
+  /** Adds long-polling sessions to the monitored connections, and registers the metrics gauges. */
   watch(connections: Connections): void
-  /** Asks the policy again about every subscription, and ends those that it no longer allows. */
+  /** Re-evaluates the policy for every subscription, and ends those that are no longer allowed. */
   review(): Promise<void>
   /** Stores and acknowledges what clients have sent, then asks them to reconnect. */
   farewell(): Promise<void>
@@ -63,7 +63,7 @@ export function createSyncApp({ version, logger, ...given }: SyncAppOptions): Sy
     async close(clean) {
       stopRefresh()
       app.grants.close()
-      // Commits under way become durable or fail as a whole; without this the store would close under them.
+      // Wait for commits in progress, so that the store is not closed while they are running.
       if (!clean) await within(limits.shutdownGraceMs, () => service.drain())
     },
   }

@@ -1,43 +1,43 @@
-/** Requests and answers about documents. Refusals are thrown as `ServerError`. */
+/** Request and response types for documents. Rejected requests throw `ServerError`. */
 import type { JsonValue } from '@joinery/core'
 import type { DocumentType, Operation, Principal, RefusalCode } from '@joinery/sync'
 
 export type { DocumentType, Operation }
 
-/** Who makes a request. */
+/** The identity behind a request. */
 export type Caller = Principal
 
-/** How a request came: one over HTTP that is answered once, a stream of events over HTTP, or a live session. */
+/** The interface through which a request arrived: plain HTTP, an HTTP event stream or a live session. */
 export type PolicyDoor = 'http' | 'stream' | 'session'
 
 /** Makes a retry safe: the key of the request and a hash of its body. */
 export interface Idempotency {
   readonly key: string
   readonly bodyHash: string
-  /** How long the answer is kept, if the key was made by a server. */
+  /** How long to keep the response. Set only for keys that a server generated. */
   readonly keptMs?: number
 }
 
-/** Part of every answer about a document. */
+/** The metadata included in every response about a document. */
 export interface DocumentState {
   readonly id: string
   readonly type: DocumentType
-  /** Grows by one per stored change, also across deletion and new creation. */
+  /** Increases by one per stored change, and keeps counting if the document is deleted and recreated. */
   readonly version: number
   readonly incarnation: string
   readonly storeId: string
 }
 
-/** Elements with consecutive counters: the first id, and their number. */
+/** A run of element ids with consecutive counters: the first id and the run's length. */
 export type IdRun = readonly [first: string, count: number]
 
 export interface DocumentValue extends DocumentState {
   readonly value: JsonValue
-  /** Ids of the elements, for `rga` and `text` when asked for. */
+  /** The element ids of an `rga` or `text` document, if requested. */
   readonly idRuns?: readonly IdRun[]
-  /** The same ids one by one, which takes long for large documents. */
+  /** `idRuns` expanded into individual ids. Slow for large documents. */
   readonly ids?: readonly string[]
-  /** The whole document for `Doc.load`, base64, when asked for. */
+  /** The base64-encoded document for `Doc.load`, if requested. */
   readonly bytes?: string
 }
 
@@ -45,7 +45,7 @@ export type JsonPatchOperation =
   | { readonly op: 'add' | 'replace'; readonly path: string; readonly value: JsonValue }
   | { readonly op: 'remove'; readonly path: string }
 
-/** A step from one value to the next: an operation of JSON Patch, or the replacement of a part of a text or list. */
+/** One change to a value: a JSON Patch operation, or a splice of a text or list. */
 export type ValueChange =
   | JsonPatchOperation
   | {
@@ -54,14 +54,14 @@ export type ValueChange =
       readonly index: number
       readonly count: number
       readonly value?: JsonValue
-      /** Of the new elements, in a document that is a list or text. */
+      /** The ids of the inserted elements, if the document is a list or text. */
       readonly idRuns?: readonly IdRun[]
     }
 
 export interface LoggedOperation {
   readonly version: number
   readonly node: string
-  /** RFC 3339, milliseconds. */
+  /** An RFC 3339 timestamp with millisecond precision. */
   readonly time: string
   readonly op: Operation
 }
@@ -80,13 +80,13 @@ export interface Since {
   readonly incarnation?: string | undefined
 }
 
-/** Checks the current document before a write, and throws to refuse the write. The document is undefined if it does not exist. */
+/** Checks a document before a write, and throws to reject it. `current` is undefined if there is no document. */
 export type Precondition = (current: DocumentState | undefined) => void
 
 export interface PutRequest {
   readonly type: DocumentType
   readonly value: JsonValue
-  /** Why, for the history. */
+  /** A description of the change, shown in the document's history. */
   readonly message?: string | undefined
   readonly idempotency?: Idempotency | undefined
   readonly precondition?: Precondition | undefined
@@ -96,13 +96,13 @@ export interface OpsRequest {
   readonly type: DocumentType
   readonly since: Since
   readonly ops: readonly Operation[]
-  /** Why, for the history. */
+  /** A description of the change, shown in the document's history. */
   readonly message?: string | undefined
-  /** Leave the snapshot out of the answer. */
+  /** Omits the snapshot from the response. */
   readonly withoutSnapshot?: boolean | undefined
-  /** Show element ids in the answer. */
+  /** Includes element ids in the response. */
   readonly withIds?: boolean | undefined
-  /** The version whose value the caller has. If there were no other writes since, the answer contains the changes instead of the snapshot. */
+  /** The version that the caller has. If it is still current, the response has `changes` instead of `snapshot`. */
   readonly changesFrom?: number | undefined
   readonly idempotency?: Idempotency | undefined
   readonly precondition?: Precondition | undefined
@@ -111,15 +111,15 @@ export interface OpsRequest {
 export interface OpsAnswer extends DocumentState {
   readonly snapshot?: JsonValue
   readonly idRuns?: readonly IdRun[]
-  /** The same ids one by one, which takes long for large documents. */
+  /** `idRuns` expanded into individual ids. Slow for large documents. */
   readonly ids?: readonly string[]
-  /** The ids of the records and nodes that `create` operations have made, in their order. */
+  /** The ids of the records and nodes created by `create` operations, in request order. */
   readonly createdIds?: readonly string[]
   /** The steps from the value at a version to the current value. */
   readonly changes?: { readonly from: number; readonly steps: readonly ValueChange[] }
-  /** Operations of others after `since`, oldest first; at most one page. */
+  /** Other nodes' operations after `since`, oldest first. At most one page. */
   readonly ops: readonly LoggedOperation[]
-  /** True when there is more after the last of `ops`, or when `since` is older than the kept history. */
+  /** True if more operations follow `ops`, or if `since` is older than the retained history. */
   readonly truncated: boolean
 }
 
@@ -133,22 +133,22 @@ export interface LogOptions {
   readonly since: Since
   readonly limit: number
   readonly waitMs?: number | undefined
-  /** Ends the wait. */
+  /** Cancels the wait for new operations. */
   readonly signal?: AbortSignal | undefined
 }
 
 export interface GetOptions {
-  /** Show element ids in the answer. */
+  /** Includes element ids in the response. */
   readonly ids?: boolean | undefined
-  /** Add the document as `Doc.load` reads it. */
+  /** Includes the encoded document, which `Doc.load` can read. */
   readonly bytes?: boolean | undefined
-  /** Give each record of a list its id, as the member `$id`. */
+  /** Adds an `$id` member to each record in a list. */
   readonly recordIds?: boolean | undefined
-  /** Return only the rich text at a path (a field, then keys, indices or ids) as the value, in a format. */
+  /** Returns only the rich text at `path` (a field, then keys, indices or ids), converted to `format`. */
   readonly richText?:
     | { readonly path: readonly (string | number)[]; readonly format: 'markdown' | 'html' | 'prosemirror' }
     | undefined
-  /** An earlier version, as it was. */
+  /** Reads the document as it was at this earlier version. */
   readonly version?: number | undefined
 }
 

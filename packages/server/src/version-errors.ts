@@ -1,4 +1,4 @@
-/** Refusals of requests for earlier versions, in a table of their own: released programs list all codes of `ServerErrorCode`. */
+/** Errors for earlier versions, in their own table because existing programs enumerate `ServerErrorCode`. */
 import { type RefusalClass, refusalClass } from '@joinery/http'
 
 export const versionErrors = {

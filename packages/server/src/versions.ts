@@ -1,10 +1,10 @@
-/** Versions of documents that outlive the log: those that somebody has named, and checkpoints that are kept by age. */
+/** Document versions kept after log compaction: named versions, and automatic checkpoints that expire with age. */
 import type { Caller, DocumentState, Precondition } from './types.ts'
 
 export interface VersionAuthor {
-  /** As the server verified it: `user:ID`, or `node:NAME` for a device with a key of its own. Absent for others. */
+  /** The authenticated author: `user:ID`, or `node:NAME` for a device with its own key. Otherwise absent. */
   readonly who?: string
-  /** The device. */
+  /** The name of the author's device. */
   readonly node: string
 }
 
@@ -12,17 +12,17 @@ export interface KeptVersion {
   readonly version: number
   /** When the version was stored. RFC 3339. */
   readonly time: string
-  /** Of a checkpoint: who edited the document since the checkpoint before it. */
+  /** For a checkpoint, the authors who edited the document since the previous checkpoint. */
   readonly authors: readonly VersionAuthor[]
   /** Absent for a checkpoint that nobody has named. */
   readonly name?: string
   readonly namedAt?: string
-  /** Absent after that person was erased. */
+  /** The person who named the version. Absent if they have been erased. */
   readonly namedBy?: VersionAuthor
 }
 
 export interface VersionsAnswer extends DocumentState {
-  /** The newest first. */
+  /** Newest first. */
   readonly versions: readonly KeptVersion[]
 }
 
@@ -33,13 +33,13 @@ export interface VersionRequest {
 
 export interface NameRequest extends Pick<VersionRequest, 'precondition'> {
   readonly name: string
-  /** The latest by default. */
+  /** Defaults to the latest version. */
   readonly version?: number | undefined
   /** Whether to replace a name that somebody else has given the version. */
   readonly replace?: boolean | undefined
 }
 
-/** `service.get(caller, id, { version })` reads a kept version. */
+/** Lists, names and deletes kept versions. To read one, use `service.get(caller, id, { version })`. */
 export interface DocumentVersions {
   list(caller: Caller, id: string): Promise<VersionsAnswer>
   /**

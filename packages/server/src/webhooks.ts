@@ -1,4 +1,4 @@
-/** Webhooks: requests to other programs about changes of documents. */
+/** Types for webhooks, which notify other programs of document changes over HTTP. */
 import type { Caller } from './types.ts'
 
 export interface WebhookOptions {
@@ -10,75 +10,75 @@ export interface WebhookOptions {
 export interface Webhook extends WebhookOptions {
   readonly id: string
   readonly createdAt: string
-  /** Why events wait; absent while all goes well. */
+  /** The reason that deliveries are failing. Absent if the webhook is healthy. */
   readonly failing?: WebhookFailure | undefined
-  /** Since when nothing is sent, because the receiver responded with 410 or accepted nothing for days. RFC 3339. */
+  /** When the webhook was disabled (RFC 3339), because its receiver returned 410 or accepted nothing for days. */
   readonly disabledAt?: string | undefined
 }
 
-/** An event that the receiver has refused, and later ones of the same document wait behind. */
+/** An event that the receiver refused. Later events for the same document are queued behind it. */
 export interface RefusedDelivery {
   readonly document: string
-  /** Such as `document.updated`. */
+  /** The event type, such as `document.updated`. */
   readonly type: string
   readonly version: number
-  /** RFC 3339. */
+  /** When the event was first refused, as an RFC 3339 timestamp. */
   readonly since: string
   readonly attempts: number
-  /** When it is sent again; absent where the server has given up. RFC 3339. */
+  /** The time of the next retry (RFC 3339). Absent if the server has given up. */
   readonly next?: string
   readonly reason: string
-  /** How the answer of the receiver begins. */
+  /** The start of the receiver's response body. */
   readonly answer?: string
 }
 
 export interface ReplayOptions {
-  /** Also sends events again that were accepted after this moment. RFC 3339. */
+  /** Also resends already accepted events for changes made since this RFC 3339 timestamp. */
   readonly since?: string | undefined
 }
 
 export interface WebhookFailure {
-  /** RFC 3339. */
+  /** When deliveries began to fail, as an RFC 3339 timestamp. */
   readonly since: string
   readonly reason: string
 }
 
 export interface NewWebhook extends Webhook {
-  /** What signs the requests. Show it once. */
+  /** The secret used to sign requests. It is returned only once. */
   readonly secret: string
 }
 
 export interface WebhookTrial {
   readonly delivered: boolean
-  /** The status of the answer; absent where there was none. */
+  /** The HTTP status, or undefined if there was no response. */
   readonly status?: number | undefined
   readonly reason?: string | undefined
-  /** How the answer begins, if the receiver did not accept the event. */
+  /** The start of the response body, if the receiver did not accept the event. */
   readonly text?: string | undefined
 }
 
-/** What operators watch. */
+/** Webhook health figures for monitoring. */
 export interface WebhookLoad {
-  /** How long the oldest event waits that is still to be sent. */
+  /** The age of the oldest undelivered event. */
   readonly waitingMs: number
   readonly disabled: number
 }
 
-/** The webhooks of a tenant, for whoever owns all its documents. */
+/** Manages a tenant's webhooks. The caller must own all of the tenant's documents. */
 export interface TenantWebhooks {
   list(caller: Caller): Promise<readonly Webhook[]>
-  /** Events begin with the next change. Throws `WEBHOOK_URL`, `LIMIT_EXCEEDED`. */
+  /** Adds a webhook, which receives events from the next change on. Throws `WEBHOOK_URL` or `LIMIT_EXCEEDED`. */
   add(caller: Caller, options: WebhookOptions): Promise<NewWebhook>
   /** Throws `WEBHOOK_UNKNOWN`. */
   remove(caller: Caller, id: string): Promise<void>
-  /** Sends an event without a document. Throws `WEBHOOK_UNKNOWN`. */
+  /** Sends a test event. Throws `WEBHOOK_UNKNOWN`. */
   try(caller: Caller, id: string): Promise<WebhookTrial>
   /** Throws `WEBHOOK_UNKNOWN`. */
   refused(caller: Caller, id: string): Promise<readonly RefusedDelivery[]>
-  /** Sends refused events at once, and begins again if the webhook was disabled. Throws `WEBHOOK_UNKNOWN`. */
+  /** Retries refused events immediately, and re-enables a disabled webhook. Throws `WEBHOOK_UNKNOWN`. */
   replay(caller: Caller, id: string, options?: ReplayOptions): Promise<void>
-  /** Of the webhooks of all tenants that this server sends. */
+  /** Health figures for all webhooks that this server delivers, across tenants. */
   readonly load: WebhookLoad
-  /** Tenants with events that wait, or with a disabled webhook. */
+  /** Returns the tenants that have a failing or disabled webhook. */
   failingTenants(): Promise<ReadonlySet<string>>
 }

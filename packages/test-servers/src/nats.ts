@@ -1,4 +1,4 @@
-/** Sites as operators have them: a hub, and leaf servers that reach each other through it. The servers themselves, on free ports. */
+/** Starts real NATS servers on free ports: a hub, and leaf nodes that communicate through it. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -13,13 +13,13 @@ const LOOK_MS = 20
 export interface NatsSite {
   readonly name: string
   readonly url: string
-  /** Where it keeps its streams. */
+  /** The JetStream storage directory. */
   readonly directory: string
-  /** Where the server tells of itself over HTTP. */
+  /** The URL of the HTTP monitoring endpoint. */
   readonly monitor: string
-  /** Ends the server in order, or at once as a crash does. */
+  /** Stops the server gracefully, or simulates a crash with `SIGKILL`. */
   stop(signal?: 'SIGTERM' | 'SIGKILL'): Promise<void>
-  /** Starts it again, with its data, at the same ports. Resolves when it answers. */
+  /** Restarts the server with the same data and ports. Resolves when it is healthy. */
   start(): Promise<void>
 }
 
@@ -28,21 +28,21 @@ export interface NatsSites {
   readonly leaves: readonly NatsSite[]
   /** Resolves once the hub sees all leaves. */
   linked(): Promise<void>
-  /** Ends all servers and removes their data. */
+  /** Stops all servers and removes their data. */
   remove(): Promise<void>
 }
 
 export interface NatsSitesOptions {
   readonly leaves: readonly string[]
-  /** Whether each site has a domain of JetStream; without, sites cannot fetch from each other. Default true. */
+  /** Whether each site has a JetStream domain, which sites need to fetch from each other. Default true. */
   readonly domains?: boolean
-  /** Whether links let operations through, as agents of other kinds need it. Default false where there are domains. */
+  /** Whether leaf links forward the operations subject, as other kinds of agent require. Defaults to `!domains`. */
   readonly isOpen?: boolean
-  /** The subject of operations, which is kept from crossing the links by itself. */
+  /** The subject on which operations are published. Leaf links block it unless `isOpen` is set. */
   readonly subject?: string
-  /** Another program than the installed one. */
+  /** The path of a `nats-server` binary to use instead of the installed one. */
   readonly program?: string
-  /** What the configuration of a leaf has beside the usual, by its name. */
+  /** Extra configuration for each site, by site name. */
   readonly settings?: Readonly<Record<string, string>>
 }
 
@@ -61,7 +61,7 @@ export async function startNatsSites({
     new Server({ name, port, monitor, more: `${links}\n${settings[name] ?? ''}`, program, directory, domains })
   const hub = server('hub', hubPort, hubMonitor, `leafnodes { listen: "127.0.0.1:${leafPort}" }`)
   const kept = `["${subject}", "${subject}.>"]`
-  // Without domains operations reach other sites by themselves only.
+  // Without domains, operations can reach other sites only over the links, so those are open by default.
   const denied = !isOpen ? `, deny_imports: ${kept}, deny_exports: ${kept}` : ''
   const remote = `url: "nats-leaf://127.0.0.1:${leafPort}"${denied}`
   const links = `leafnodes { reconnect: 1, remotes: [ { ${remote} } ] }`
@@ -91,7 +91,7 @@ interface ServerOptions {
   readonly name: string
   readonly port: number
   readonly monitor: number
-  /** The part of the configuration that joins it with the others, and what it has to itself. */
+  /** Additional configuration: the leaf node links and any site-specific settings. */
   readonly more: string
   readonly program: string
   readonly directory: string
@@ -136,7 +136,7 @@ class Server implements NatsSite {
       return await fetch(`${this.monitor}/healthz`).then(
         ({ ok }) => ok,
         () => {
-          // Not listening yet: `until` asks again.
+          // The server is not listening yet, so `until` retries.
           return false
         },
       )

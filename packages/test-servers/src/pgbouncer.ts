@@ -1,4 +1,4 @@
-/** A pool between clients and a PostgreSQL, as operators put it there: PgBouncer, on a free port of the loopback. */
+/** Runs the PgBouncer connection pooler in front of PostgreSQL, on a free loopback port. */
 import { chownSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,20 +6,20 @@ import { freePort } from './ports.ts'
 import { installed, nobody, startProgram } from './programs.ts'
 
 export interface PgBouncer {
-  /** As that of the server behind it. */
+  /** The PostgreSQL server's URL, with PgBouncer's port. */
   readonly url: string
-  /** Stops it, and removes what it wrote. */
+  /** Stops PgBouncer and removes its files. */
   remove(): Promise<void>
 }
 
 export interface PgBouncerOptions {
-  /** What a connection of the server is lent for. Default `session`. */
+  /** PgBouncer's `pool_mode` setting. Default `session`. */
   readonly poolMode?: 'session' | 'transaction' | 'statement'
-  /** More settings of the section `pgbouncer`. */
+  /** Additional settings for the `[pgbouncer]` section. */
   readonly settings?: Readonly<Record<string, string | number>>
 }
 
-/** Starts it before a server, whose URL is given. Throws where there is no PgBouncer, and says how to get it. */
+/** Starts PgBouncer in front of the server at a URL. Throws with installation advice if PgBouncer is missing. */
 export async function startPgBouncer(
   server: string,
   { poolMode = 'session', settings = {} }: PgBouncerOptions = {},

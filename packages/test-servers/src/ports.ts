@@ -1,9 +1,9 @@
 /**
- * Ports for servers that are told where to listen, and that may go away and come back there.
+ * Allocates ports for test servers that may be restarted on the same port.
  *
- * A port that the system chose (`listen(0)`) is free only until the next connection: the system gives it to any socket once the server
- * is down. So these lie below all that Linux (from 32,768) and others (from 49,152) choose by themselves. Each process has blocks of
- * its own, and holds the first port of a block for as long as it lives: that is how others see that the block is taken.
+ * An ephemeral port (`listen(0)`) can be given to any other socket while the server is down, so these ports lie below
+ * the ephemeral ranges of Linux (from 32,768) and other systems (from 49,152). Each process reserves blocks of ports by
+ * listening on the first port of each block until it exits.
  */
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
@@ -13,15 +13,15 @@ const BLOCK = 100
 const BLOCKS = 220
 const HOST = '127.0.0.1'
 
-/** Those of this process that were not handed out yet; whoever asks waits for those before. */
+/** This process's reserved ports that have not been handed out. `turn` serializes access to them. */
 let left: number[] = []
 let turn: Promise<unknown> = Promise.resolve()
 
-/** One port that nobody listens on and that no other caller gets, in this process or another. */
+/** Returns an unused port that no other caller will get, in this process or any other. */
 export function freePort(): Promise<number> {
   const next = turn.then(take)
   turn = next.catch(() => {
-    // The caller has the error.
+    // The caller gets the error from `next`.
   })
   return next
 }
@@ -38,7 +38,7 @@ async function take(): Promise<number> {
   }
 }
 
-/** Begins where few others do, since processes that start together have neighbouring numbers. */
+/** Reserves a block. Multiplying the PID spreads out processes that start together and have adjacent PIDs. */
 async function claimBlock(): Promise<number[]> {
   for (let i = 0; i < BLOCKS; i++) {
     const first = FIRST + ((process.pid * 7 + i) % BLOCKS) * BLOCK
@@ -58,7 +58,7 @@ async function isFree(port: number): Promise<boolean> {
   return true
 }
 
-/** Undefined where somebody else listens. */
+/** Listens on a port. Returns undefined if it is in use. */
 async function listen(port: number): Promise<Server | undefined> {
   const server = createServer()
   try {

@@ -1,6 +1,6 @@
 /**
- * A real PostgreSQL for tests: a server of its own on a free port of the loopback, in a temporary directory, gone with the test.
- * Nothing is shared with a PostgreSQL that the machine may run.
+ * Runs a real, disposable PostgreSQL server for tests, on a free loopback port and in a temporary directory. It shares
+ * nothing with any other PostgreSQL server on the machine.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,35 +11,35 @@ import { freePort } from './ports.ts'
 import { end, nobody } from './programs.ts'
 
 export interface PostgresServer {
-  /** Of a superuser, to the database `postgres` or that of the account. */
+  /** A superuser connection URL for the `postgres` database, or for the account's database if one was given. */
   readonly url: string
-  /** The folder of its programs. */
+  /** The directory that contains the PostgreSQL binaries. */
   readonly binaries: string
-  /** Kills the server as a crash does: connections break, nothing is flushed in order. */
+  /** Simulates a crash: connections break, and there is no clean shutdown. */
   crash(): Promise<void>
-  /** Starts it again after a crash or stop, on the same data and port. */
+  /** Restarts the server after a crash or stop, with the same data and port. */
   start(): Promise<void>
-  /** Stops it in order. */
+  /** Stops the server gracefully. */
   stop(): Promise<void>
-  /** Stops it and removes its data. */
+  /** Stops the server and removes its data. */
   remove(): Promise<void>
 }
 
 export interface PostgresServerOptions {
   /** Settings of `postgresql.conf`. */
   readonly settings?: Readonly<Record<string, string>>
-  /** Whom it lets in, by password. By default it trusts everybody. */
+  /** Requires password authentication for this account. By default all connections are trusted. */
   readonly account?: Account
 }
 
 export interface Account {
   readonly user: string
   readonly password: string
-  /** Made for the user. */
+  /** The database to create for the user. */
   readonly database: string
 }
 
-/** Starts a server. Throws when PostgreSQL is not installed, and says how it is. */
+/** Starts a server. Throws with installation advice if PostgreSQL is missing. */
 export async function startPostgres({ settings = {}, account }: PostgresServerOptions = {}): Promise<PostgresServer> {
   const binaries = findBinaries()
   const directory = mkdtempSync(join(tmpdir(), 'joinery-postgres-'))
@@ -54,7 +54,7 @@ export async function startPostgres({ settings = {}, account }: PostgresServerOp
   const initializing = ['-D', data, '-U', user, ...access, '-E', 'UTF8', '--no-locale', '--no-sync']
   await finished(join(binaries, 'initdb'), initializing, as)
   const port = await freePort()
-  // The machine survives these tests, so nothing is gained by waiting for its disk.
+  // Disable fsync, because these tests crash only the process, never the machine.
   const all = { listen_addresses: '127.0.0.1', unix_socket_directories: directory, fsync: 'off', ...settings }
   const args = [
     '-D',
@@ -92,7 +92,7 @@ export async function startPostgres({ settings = {}, account }: PostgresServerOp
   }
 }
 
-/** Where the server's programs are: Debian keeps them out of the path. */
+/** Finds the directory of the PostgreSQL binaries, which Debian does not put on the `PATH`. */
 function findBinaries(): string {
   const debian = '/usr/lib/postgresql'
   const versions = existsSync(debian) ? readdirSync(debian).sort((a, b) => Number(b) - Number(a)) : []
@@ -126,12 +126,12 @@ async function finished(file: string, args: readonly string[], as: RunAs): Promi
   if (code !== 0) throw new Error(`${file} failed: ${said}`)
 }
 
-/** Resolves when the server takes connections. */
+/** Resolves when the server accepts connections. */
 function ready(server: ChildProcess): Promise<void> {
   return new Promise((resolve, reject) => {
     let said = ''
     server.stderr!.on('data', (chunk) => {
-      // What it says later is the noise of the tests' own doing.
+      // Ignore output after startup, which is noise caused by the tests.
       if (said.includes('ready to accept connections')) return
       said += chunk
       if (said.includes('ready to accept connections')) resolve()

@@ -1,4 +1,4 @@
-/** Programs of the machine: where they are, whether they answer, and how they are ended. */
+/** Finds, starts and stops external programs for tests. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, rmSync } from 'node:fs'
@@ -7,14 +7,14 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 
-/** Where `make test-tools` unpacks what it does not install. */
+/** The directory into which `make test-tools` unpacks tools that are not installed system-wide. */
 const TOOLS = fileURLToPath(new URL('../../../.joinery-tools', import.meta.url))
 const READY_MS_MAX = 15_000
 
-/** PostgreSQL and PgBouncer refuse to run as root; this user owns nothing. */
+/** The uid of `nobody`, used because PostgreSQL and PgBouncer refuse to run as root. */
 export const nobody = 65_534
 
-/** The path of a program. Throws where it is missing, and says how to get it. */
+/** Returns the path of a program. Throws with installation advice if it is missing. */
 export function installed(program: string, variable: string): string {
   const unpacked = ['usr/bin', 'usr/sbin', 'conda/bin'].map((folder) => join(TOOLS, folder))
   const folders = [...unpacked, '/usr/sbin', ...(process.env.PATH ?? '').split(':')]
@@ -24,7 +24,7 @@ export function installed(program: string, variable: string): string {
   throw new Error(`${program} is missing: make test-tools gets it, or set ${variable}`)
 }
 
-/** Ends a process, by default as a crash does, and resolves when it has exited. */
+/** Sends a signal to a process, `SIGKILL` by default, and resolves when it has exited. */
 export async function end(child: ChildProcess | undefined, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
   if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null) return
   const exit = once(child, 'exit')
@@ -33,16 +33,16 @@ export async function end(child: ChildProcess | undefined, signal: NodeJS.Signal
 }
 
 export interface Running {
-  /** Where it runs; removed with it. */
+  /** The working directory, which is removed when the program is stopped. */
   readonly directory: string
-  /** It accepts connections here. */
+  /** The port on which the program listens. */
   readonly port: number
   readonly env?: NodeJS.ProcessEnv
   readonly uid?: number
   readonly gid?: number
 }
 
-/** Starts a server. Resolves when it accepts connections, to what stops it and removes its directory. */
+/** Starts a server and waits until it listens. Resolves to a function that stops it and removes its directory. */
 export async function startProgram(
   program: string,
   args: readonly string[],
@@ -62,7 +62,7 @@ export async function startProgram(
   }
 }
 
-/** Resolves when a server accepts connections on the loopback. Throws what it printed if it has ended. */
+/** Waits until a server accepts loopback connections. Throws with its stderr output if it exits or times out. */
 async function answers(server: ChildProcess, port: number): Promise<void> {
   let printed = ''
   server.stderr?.on('data', (chunk) => {

@@ -1,11 +1,11 @@
-/** A server that hangs up on everybody: for what must fail, and for what must not even ask. */
+/** A server that drops every connection, for testing failures or asserting that no connection is attempted. */
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 
 export interface RefusingServer {
   /** Host and port. */
   readonly address: string
-  /** How many have asked. */
+  /** The number of connections received. */
   readonly asked: number
   close(): Promise<void>
 }

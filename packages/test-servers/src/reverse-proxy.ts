@@ -1,4 +1,4 @@
-/** nginx and Caddy before a server, with the configuration that `deploy/server/` has for them, on a free port of the loopback. */
+/** Runs nginx or Caddy as a reverse proxy on a free loopback port, with the configuration from `deploy/server/`. */
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,9 +8,9 @@ import { installed, startProgram } from './programs.ts'
 import { selfSigned } from './self-signed.ts'
 
 export interface ReverseProxy {
-  /** `https:`, with a certificate that nobody has signed. */
+  /** The proxy's `https:` URL. Its certificate is self-signed. */
   readonly url: string
-  /** Stops it, and removes what it wrote. */
+  /** Stops the proxy and removes its files. */
   remove(): Promise<void>
 }
 
@@ -22,7 +22,7 @@ interface Ports {
 interface Kind {
   readonly variable: string
   readonly args: readonly string[]
-  /** The shipped file, with these ports. */
+  /** Returns the shipped configuration, adapted to the given ports. */
   readonly config: (ports: Ports) => string
 }
 
@@ -35,7 +35,7 @@ const kinds: Readonly<Record<'nginx' | 'caddy', Kind>> = {
   },
 }
 
-/** What nginx does after a minute by default it does after a second here: longer lasts only what the shipped file says. */
+/** Cuts nginx's default timeouts from 60 s to 1 s, so tests can verify that the shipped file overrides them. */
 function nginxConfig({ proxy, server }: Ports): string {
   const site = shipped('nginx.conf', {
     'listen 443': `listen 127.0.0.1:${proxy}`,
@@ -56,7 +56,7 @@ function caddyConfig({ proxy, server }: Ports): string {
   return `{\n\tadmin off\n\tauto_https disable_redirects\n}\n${site}`
 }
 
-/** Throws where there is nothing to change: the file says something else then. */
+/** Reads a shipped configuration file and applies replacements. Throws if a search string is not found. */
 function shipped(name: string, changes: Readonly<Record<string, string>>): string {
   const path = fileURLToPath(new URL(`../../../deploy/server/${name}`, import.meta.url))
   return Object.entries(changes).reduce(
@@ -68,7 +68,7 @@ function shipped(name: string, changes: Readonly<Record<string, string>>): strin
   )
 }
 
-/** Starts one before a server on the loopback. Throws where the program is missing, and says how to get it. */
+/** Starts a proxy in front of a local server. Throws with installation advice if the program is missing. */
 export async function startReverseProxy(name: 'nginx' | 'caddy', serverPort: number): Promise<ReverseProxy> {
   const { variable, args, config } = kinds[name]
   const program = installed(name, variable)

@@ -1,4 +1,4 @@
-/** An S3-compatible object store for tests: SeaweedFS on free ports of the loopback, which creates a bucket with its first object. */
+/** Runs SeaweedFS on free loopback ports as an S3-compatible test store. Buckets are created on first write. */
 import { mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,18 +6,18 @@ import { freePorts } from './ports.ts'
 import { installed, startProgram } from './programs.ts'
 
 export interface S3Server {
-  /** As `--files` takes it. */
+  /** The URL to pass to `--files`. */
   readonly url: string
-  /** The variables with the key that it lets in. */
+  /** Environment variables with the credentials that the server accepts. */
   readonly env: Readonly<Record<'AWS_ACCESS_KEY_ID' | 'AWS_SECRET_ACCESS_KEY', string>>
-  /** Stops it, and removes its data. */
+  /** Stops the server and removes its data. */
   remove(): Promise<void>
 }
 
 const key = { accessKey: 'joinery', secretKey: 'only-for-tests' }
 const identity = { name: 'joinery', credentials: [key], actions: ['Admin', 'Read', 'Write', 'List', 'Tagging'] }
 
-/** Throws where SeaweedFS is not installed, and says how to get it. */
+/** Starts the server. Throws with installation advice if SeaweedFS is missing. */
 export async function startS3(): Promise<S3Server> {
   const program = installed('weed', 'JOINERY_WEED')
   const directory = mkdtempSync(join(tmpdir(), 'joinery-s3-'))

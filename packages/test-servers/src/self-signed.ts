@@ -1,4 +1,4 @@
-/** A self-signed certificate, for localhost and 127.0.0.1 or for another name, written in DER by hand: Node can sign, but has no call that makes one. */
+/** Creates a self-signed certificate. The DER is encoded manually, because Node has no API to create one. */
 import { generateKeyPairSync, sign } from 'node:crypto'
 
 function der(tag: number, ...parts: Uint8Array[]): Buffer {
@@ -6,7 +6,7 @@ function der(tag: number, ...parts: Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.of(tag), lengthOf(content), content])
 }
 
-/** In the shortest form: other programs refuse longer ones. */
+/** Encodes a DER length in its shortest form, because parsers reject longer forms. */
 function lengthOf({ length }: Uint8Array): Buffer {
   if (length < 128) return Buffer.of(length)
   return length < 256 ? Buffer.of(0x81, length) : Buffer.of(0x82, length >> 8, length & 255)

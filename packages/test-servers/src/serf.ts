@@ -1,4 +1,4 @@
-/** Agents of Serf on this machine, that know each other: the program itself, for tests and benchmarks. */
+/** Runs a local cluster of real Serf agents for tests and benchmarks. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -8,27 +8,27 @@ import { freePorts } from './ports.ts'
 import { end, installed } from './programs.ts'
 
 export interface SerfAgents {
-  /** `HOST:PORT` of the RPC of each. */
+  /** Each agent's RPC address, as `HOST:PORT`. */
   readonly addresses: readonly string[]
-  /** Ends one as a crash does. */
+  /** Kills an agent to simulate a crash. */
   kill(index: number): Promise<void>
-  /** Starts one again, at the same addresses. */
+  /** Restarts an agent on the same addresses. */
   restart(index: number): Promise<void>
-  /** Ends all. */
+  /** Stops all agents. */
   stop(): Promise<void>
 }
 
 export interface SerfAgentsOptions {
   readonly count: number
-  /** What the agents ask of who connects to their RPC. */
+  /** The key that RPC clients must present. */
   readonly authKey?: string
-  /** Beside `-tag NAME=VALUE` of each. */
+  /** Tags to set on every agent, as with `-tag NAME=VALUE`. */
   readonly tags?: Readonly<Record<string, string>>
 }
 
 const program = (): string => installed('serf', 'JOINERY_SERF')
 
-/** Undefined where there is no Serf. */
+/** Returns the installed Serf version, or undefined if Serf is missing. */
 export async function serfVersion(): Promise<string | undefined> {
   try {
     const { stdout } = await promisify(execFile)(program(), ['version'])
@@ -39,7 +39,7 @@ export async function serfVersion(): Promise<string | undefined> {
   }
 }
 
-/** Resolves when all of them answer. */
+/** Starts the agents, and resolves when all are running. */
 export async function startSerfAgents({ count, authKey, tags = {} }: SerfAgentsOptions): Promise<SerfAgents> {
   const directory = mkdtempSync(join(tmpdir(), 'joinery-serf-'))
   const config = join(directory, 'agent.json')
@@ -67,7 +67,7 @@ export async function startSerfAgents({ count, authKey, tags = {} }: SerfAgentsO
   return { addresses: addresses.slice(0, count), kill, restart: start, stop }
 }
 
-/** Runs `serf agent …`; resolves when it answers. Throws where there is no Serf, and says how to get it. */
+/** Runs `serf agent …` and resolves when it is running. Throws with installation advice if Serf is missing. */
 export async function startSerf(args: readonly string[]): Promise<ChildProcess> {
   const agent = spawn(program(), args)
   let said = ''

@@ -50,14 +50,14 @@ import { signOutPerson } from './sign-out.ts'
 import { tenantWebhooks } from './webhooks.ts'
 import { Writer } from './writer.ts'
 
-/** Idle documents are looked for several times in `residentIdleMsMax`. */
+/** The number of sweeps for idle documents per `residentIdleMsMax`. */
 const SWEEPS = 3
 
 type Writes = Pick<Writer, 'put' | 'ops' | 'remove'>
 
 type Editors = Pick<DocumentService, 'access' | 'invitations' | 'rules' | 'people'>
 
-/** What the service has beside the documents. */
+/** The members of the service other than document reads and writes. */
 type Offered = Editors & Pick<DocumentService, 'lists' | 'collections' | 'quotas' | 'webhooks' | 'once' | typeof DAMAGE>
 
 interface Lists {
@@ -184,7 +184,7 @@ function compactorOf(
   })
 }
 
-/** The other servers, if this one is connected with them. The parts exist when the first message arrives. */
+/** Creates the link to other servers, if there is a network. `parts` is lazy because they are created later. */
 function peersOf(
   { network, store, lease, newIncarnation, observer, tracer, onWarning }: DocumentServiceOptions,
   parts: () => Pick<Parts, 'registry' | 'writer' | 'live'>,
@@ -204,7 +204,7 @@ function peersOf(
   })
 }
 
-/** The home of each document carries them out. */
+/** Wraps the write methods so that each write is forwarded to the document's home server. */
 function writesOf(writer: Writer, peers: DocumentPeers | undefined): Writes {
   if (peers === undefined) return writer
   const { forwarding } = peers
@@ -215,7 +215,7 @@ function writesOf(writer: Writer, peers: DocumentPeers | undefined): Writes {
   }
 }
 
-/** What owners of a tenant see and change. */
+/** Creates the quota and webhook APIs for tenant owners. */
 function forTenants(
   { quotas, webhooks, audit }: DocumentServiceOptions,
   rights: { readonly permissions: Permissions; readonly gate: Gate },
@@ -226,7 +226,7 @@ function forTenants(
   }
 }
 
-/** Asks the policy of the application. */
+/** Creates the gate that evaluates the application's policy. */
 function gateOf(
   { policy, onWarning }: DocumentServiceOptions,
   { scheduler, policyMsMax, retryAfterMs }: { readonly scheduler: Scheduler } & ServiceLimits & SessionLimits,
@@ -248,7 +248,7 @@ function sweepEach(idle: readonly { sweep(): void }[], scheduler: Scheduler, eve
   return () => cancel()
 }
 
-/** What tells clients which documents there are, and keeps that up to date. */
+/** Creates the live document lists and collections that clients subscribe to. */
 function listsOf(parts: Omit<CollectionsOptions, 'directories' | 'newHandle'> & DirectoriesOptions): Lists {
   const directories = new Directories(parts)
   const newHandle = (): number => parts.registry.newHandle()
@@ -263,7 +263,7 @@ interface EditorParts extends ServiceContext {
   readonly reader: Reader
 }
 
-/** What changes permissions. */
+/** Creates the APIs that change permissions: grants, invitations, rules and people. */
 function editorsOf(
   { keys, signOuts, rules: book, newIncarnation }: DocumentServiceOptions,
   parts: EditorParts,

@@ -3,7 +3,7 @@ import { newActor } from '@joinery/core/system'
 import { documentValue, type StoredDocument } from '@joinery/sync'
 import { documentAttributes } from '../documents/attributes.ts'
 
-/** The value of a stored document as in the HTTP API; undefined if it is deleted, or if this version cannot read it. */
+/** Returns a stored document's value in HTTP API form, or undefined if it is deleted or cannot be decoded. */
 export function documentShown(document: StoredDocument): unknown {
   try {
     return document.head.deleted ? undefined : valueIn(document)

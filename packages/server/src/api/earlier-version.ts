@@ -13,7 +13,7 @@ export interface VersionOptions extends GetOptions {
   readonly version: number
 }
 
-/** Throws `VERSION_UNKNOWN`, `VERSION_GONE`, and as `readStored`. */
+/** Throws `VERSION_UNKNOWN`, `VERSION_GONE` and the errors of `readStored`. */
 export function readVersion(
   options: StoredReading & Pick<ServiceContext, 'keptVersions'>,
   caller: Caller,
@@ -28,8 +28,8 @@ export function readVersion(
 }
 
 /**
- * A version from the log, or one that was kept beyond it; undefined if the log was compacted meanwhile.
- * Throws `VERSION_UNKNOWN`, `VERSION_GONE`.
+ * Loads a version from the log or from the versions kept after compaction. Returns undefined if the log was compacted
+ * concurrently. Throws `VERSION_UNKNOWN` or `VERSION_GONE`.
  */
 export async function documentAt(
   { log, keptVersions }: { readonly log: Pick<DocumentLoader, 'at'> } & Pick<ServiceContext, 'keptVersions'>,

@@ -22,14 +22,14 @@ import type { Prepared } from './prepare.ts'
 
 /** The current time, and how far ahead a timestamp may be. */
 export interface Moment {
-  /** Why the document is changed, for its history. */
+  /** A description of the change, shown in the document's history. */
   readonly message?: string | undefined
   readonly nowMs: number
   readonly driftMsMax: number
 }
 
 export function entryAttributes(caller: Caller, op: Operation, { nowMs }: Moment): string {
-  // The entry that ends a document stays for ever, and the name could not be erased from it.
+  // A deletion entry is kept forever, so it omits the subject, which could never be erased from it.
   const by = op.type === 'delete' ? undefined : caller.subject
   return writeEntryAttributes({ node: caller.node, time: new Date(nowMs).toISOString(), op, by })
 }
@@ -44,7 +44,7 @@ function noteOf({ message }: Moment): ChangeNote {
   return message === undefined ? {} : { message }
 }
 
-/** An entry even if nothing changes, because the caller is told its version. */
+/** Creates a log entry even if nothing changes, because the response reports the entry's version. */
 export function entryOf(
   caller: Caller,
   doc: Doc,
@@ -72,7 +72,7 @@ interface Made {
   readonly effective: Operation
 }
 
-/** The entries of an operation: none if it changes nothing, and several if its parts merge in different ways. */
+/** Applies an operation and returns its log entries: none for a no-op, several if its parts merge differently. */
 export function entriesOf(
   caller: Caller,
   doc: Doc,
@@ -104,7 +104,7 @@ function changesOf(caller: Caller, doc: Doc, task: Task & Part, moment: Moment):
   return made
 }
 
-/** Changes the copy, and then writes to the document what merging that change does not bring about. */
+/** Applies the operation to the copy, then writes to the document any effects that the merge does not produce. */
 function changeBoth(
   caller: Caller,
   doc: Doc,
@@ -128,7 +128,7 @@ function changeBoth(
   return [made, { change, effective: { type: 'none' } }]
 }
 
-/** Compares values with the present ones. The indices of a path still refer to `since`. */
+/** Returns a view that compares values with the current document. Path indices still refer to `since`. */
 const seeingAll = (view: Prepared): Prepared => ({ ...view, observed: undefined, past: undefined })
 
 function changePresent(caller: Caller, doc: Doc, { type, op, view }: Task, moment: Moment): Made {
@@ -146,20 +146,20 @@ function changePresent(caller: Caller, doc: Doc, { type, op, view }: Task, momen
   return { change, effective }
 }
 
-/** Undefined for an operation that needs the present document, such as one that names an element added later. */
+/** Changes the copy. Returns undefined if the operation needs the current document, e.g. for a newer element. */
 function changeCopy(caller: Caller, doc: Doc, copy: OfflineCopy, task: Task, moment: Moment): Made | undefined {
   const { type, op, view } = task
   const { tests, rest } = splitTests(op)
   if (tests !== undefined) changePresent(caller, doc, { ...task, op: tests }, moment)
   const context: WriteContext = {
     ...contextOf(caller, doc, moment, { converters: view.converters, examples: view.examples }),
-    // So that the log has ids instead of indices.
+    // Makes the log record element ids instead of indices.
     ...(!isPatch(op) && { seenIds: (sequence) => ({ ids: new IdList(sequence) }) }),
     onRights: refuseRights,
   }
   const made = copy.attempt((earlier) => applyTo(earlier, type, rest, context), noteOf(moment))
   if ('result' in made) return { change: made.change, effective: tests === undefined ? made.result : op }
-  // Written over the present record, its values would revert the edits of others.
+  // Do not fall back to the current record: overwriting it would revert other users' edits.
   if (setsRecord(op) && targetOf(copy.doc, type, op) !== undefined) throw made.refusal
   return undefined
 }

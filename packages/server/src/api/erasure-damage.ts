@@ -1,4 +1,4 @@
-/** The damage that an erasure has passed over, for its receipt. */
+/** Collects the damaged records that an erasure skipped, for the erasure receipt. */
 import { DamagedStoreError, type OnDamaged } from '@joinery/sync'
 import { ownerOf } from '@joinery/sync/internal'
 
@@ -13,7 +13,7 @@ export class ErasureDamage {
     else if (record.type !== 'value') this.#documents.add(ownerOf(record).id)
   }
 
-  /** Runs a task on a document, and notes the document if the task meets damage. */
+  /** Runs a task on a document, and records the document as damaged if the task throws `DamagedStoreError`. */
   async attempt(id: string, task: () => Promise<void>): Promise<void> {
     try {
       await task()
@@ -23,7 +23,7 @@ export class ErasureDamage {
     }
   }
 
-  /** Other requests do not name damaged documents, but whoever erases people owns all documents of the tenant. */
+  /** The ids of the damaged documents. Safe to disclose here, because the caller owns all documents of the tenant. */
   get documents(): readonly string[] {
     return [...this.#documents]
   }

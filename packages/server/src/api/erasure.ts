@@ -1,6 +1,6 @@
 /**
- * Erases what names one person, device or key: roles, invitations, rules, keys, remembered answers, and the authors in the history of documents. Changes are
- * never rewritten, so a history that names somebody is compacted whole.
+ * Erases references to one person, device or key: roles, invitations, rules, keys, idempotency receipts and authorship
+ * in document histories. Changes are immutable, so a history that mentions the person is fully compacted.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { DamagedRecordError, type DocumentHead, type OnDamaged } from '@joinery/sync'
@@ -41,7 +41,7 @@ export interface ErasureOptions extends PersonSearchOptions {
 
 type Counts = { -readonly [Kind in keyof Erased]: number }
 
-/** One request of an erasure. */
+/** The progress of one erasure request. */
 interface Progress {
   readonly who: string
   readonly erased: Counts
@@ -61,7 +61,7 @@ const STALLED_SERVERS =
 const NOT_SCRUBBED =
   'the database keeps deleted rows in its files: in PostgreSQL until VACUUM FULL, and in its WAL, archives and replicas'
 
-/** The pattern of all documents. */
+/** The pattern that matches all documents. */
 const EVERYTHING = '*'
 /** Time for other servers to read a revocation, and to store what they had accepted before. */
 const OTHER_SERVERS_SETTLE_MS = 1_000
@@ -69,7 +69,7 @@ const PAGE = 1_000
 const LISTED_MAX = 1_000
 const LAST_OWNER = { title: 'Documents would have no owner', advice: 'Make somebody else an owner of them first.' }
 
-/** @param cursor of the receipt before, where there was more to do than fits a request. */
+/** @param cursor from the previous receipt, if the erasure did not finish in one request. */
 export async function erasePerson(
   options: ErasureOptions,
   caller: Caller,
@@ -106,7 +106,7 @@ export async function erasePerson(
   }
 }
 
-/** Removes what was erased from the files of the store. Returns what may remain in them. */
+/** Removes erased data from the store's files. Returns a description of any data that may remain. */
 async function scrub({ store, onWarning }: ErasureOptions): Promise<string | undefined> {
   if (store.scrub === undefined) return NOT_SCRUBBED
   try {
@@ -158,7 +158,7 @@ async function eraseFromTenant(
   { who, erased, damage }: Progress,
 ): Promise<void> {
   const { tenant } = caller
-  // Other servers may have just added some.
+  // Another server may have just added rules or keys.
   await Promise.all([options.ruleBook?.refresh(), options.keys?.refresh()])
   for (const rule of rulesNaming(options, tenant, who)) {
     const isRemoved = await options.rules?.removeRule(caller, rule).catch((error: unknown) => {
@@ -175,7 +175,7 @@ async function eraseFromTenant(
     await options.keys?.revoke(id, { isErased: true, by: callerOfEntry(caller) })
     erased.keys += 1
   }
-  // A token would let the person in again.
+  // Sign the person out, because an existing token would still give access.
   if (who.startsWith('user:')) await options.signOuts?.add({ tenant, who })
   await lastWrites(options, tenant)
   erased.answers = await forgetReceipts(options.store, tenant, who, damage.note)
@@ -183,12 +183,12 @@ async function eraseFromTenant(
 
 /** Resolves when nothing more can be stored with the credentials that were just revoked. */
 async function lastWrites({ store, registry }: ErasureOptions, tenant: string): Promise<void> {
-  // Other servers accept them until their next look at the store.
+  // Other servers accept the revoked credentials until they next poll the store.
   if (store.watch !== undefined) await sleep(defaultServerLimits.keysRefreshMs + OTHER_SERVERS_SETTLE_MS)
   await registry.settled(tenant)
 }
 
-/** Answers where to go on, if there is more than fits a request. */
+/** Returns the cursor to resume from if the work does not fit in one request. */
 async function eraseFromDocuments(
   options: ErasureOptions,
   caller: Caller,
@@ -208,7 +208,7 @@ async function eraseFromDocuments(
     }
     if (changes > CHANGES_MAX && cursor !== undefined) return cursor
   }
-  // A backup may have left out a document, which a device can still bring back.
+  // A document omitted from a backup can still be recovered from a device, so erase from its versions too.
   await options.keptVersions?.forgetInMissing(caller.tenant, who, damage.note)
   return undefined
 }
@@ -231,18 +231,18 @@ async function eraseFromDocument(
   }
   const isInVersions = await keptVersions?.mentions(key, who, damage.note)
   if (!isNamed && !traces.isInHistory && !isInVersions) return false
-  // Before the compaction, which removes the traces that make a repeated erasure find the document.
+  // Do this before compacting, which removes the traces that a retried erasure needs to find the document.
   await keptVersions?.forget(key, who)
   if (await compactor.forget(key, who)) erased.histories += 1
   // A background compaction may have taken checkpoints in between.
   await keptVersions?.discardUnnamed(key)
   registry.live(key)?.authors.forget(who)
-  // The document in memory still has the name.
+  // Evict the cached document, which still contains the name.
   await registry.locked(key, async () => registry.drop(key))
   return true
 }
 
-/** Webhooks read the log, and may not have reached the compacted part. An empty change gives them the latest version. */
+/** Commits an empty change so that webhooks, which may not have read the compacted log, see the latest version. */
 async function announce({ committer, nowMs, limits }: ErasureOptions, head: DocumentHead): Promise<void> {
   const { key } = head
   await committer.commit(key, (loaded) => {

@@ -1,4 +1,7 @@
-/** The roles that documents grant. Each change of them is an entry of the log, so it has one order with the changes that it allows or forbids. */
+/**
+ * Edits the roles that documents grant. Each grant change is a log entry, so it is ordered with respect to the edits
+ * that it allows or forbids.
+ */
 import { type DocumentHead, includesRole, type Role } from '@joinery/sync'
 import { entryBy } from '../audit/audit.ts'
 import { grantsOf, invitationsOf, stateOf, suspendedOf } from '../documents/attributes.ts'
@@ -25,7 +28,7 @@ export interface GrantEditorOptions extends ServiceContext {
   readonly gate: Gate
   readonly committer: Committer
   readonly keys: KeyRing | undefined
-  /** Runs a task on a document that the caller may read, while it holds its lock. */
+  /** Checks that the caller may read a document, then runs a task under the document's lock. */
   readonly read: <A>(caller: Caller, id: string, task: (existing: ExistingDocument) => Promise<A>) => Promise<A>
 }
 
@@ -64,7 +67,7 @@ export class GrantEditor implements DocumentAccess {
         role: grantsOf(next)?.[who] ?? 'none',
       })
       const outcome = { doc, type: stateOf(head, '').type, entries: [], answer }
-      // Giving up a role that a rule gives must not count as the first grant, which would make the caller the owner.
+      // Giving up a rule-based role must not count as the first grant, which would make the caller the owner.
       const isSame = (grantsOf(head)?.[who] ?? 'none') === role
       if (isSame && withoutSuspended(head, request).suspended === undefined) return outcome
       const changed = this.#changed(caller, head, request)
@@ -84,20 +87,20 @@ export class GrantEditor implements DocumentAccess {
     const { suspended = suspendedOf(head) } = withoutSuspended(head, { who, role })
     const held = before?.[who] ?? suspendedOf(head)?.[who] ?? 'none'
     const ended = includesRole(role, held) ? undefined : { who, role: held }
-    // They are removed, not only ignored, so that they do not count again if their maker gets the role back.
+    // Delete the invitations of former owners, so that they stay invalid if their creator regains the role.
     const setting = { permissions, keys, tenant, document, grants: withSuspended(access, suspended ?? undefined) }
     const invitations = invitationsOf(head).filter((invitation) => hasOwningMaker(invitation, setting, ended))
     return {
       access,
       ...(invitations.length < invitationsOf(head).length && { invitations }),
       ...withoutSuspended(head, { who, role }),
-      // Reopening a document lets its invitations count again.
+      // Reopening a document reactivates its invitations, so it does not count as a revocation.
       isRevocation: ended !== undefined && includesRole(before?.[who] ?? 'none', role) && suspended !== null,
       audit: entryBy(caller, { event: 'grant', document, who, role, ...(owner !== undefined && { owner }) }),
     }
   }
 
-  /** Everybody may give up a role of their own. */
+  /** Requires the owner role, except when callers give up their own role. */
   #requireAllowed(caller: Caller, id: string, { who, role }: Grant, loaded: LoadedDocument | undefined): void {
     const permission = this.#options.permissions.of(caller, id, grantsOf(loaded?.head))
     const isLeaving = role === 'none' && who === ownNameOf(caller)
@@ -114,7 +117,7 @@ export const listOf = (grants: Grants): Grant[] => Object.entries(grants).map(([
 export const grantListOf = (head: DocumentHead): Grant[] =>
   listOf(grantsOf(head) ?? {}).filter(({ who }) => who !== RULES)
 
-/** A decision about somebody replaces their suspended role. With the last one, the document counts as reopened. */
+/** Removes the suspended role that a grant replaces. Removing the last one reopens the document. */
 export function withoutSuspended(head: DocumentHead, { who, role }: Grant): Pick<Outcome<never>, 'suspended'> {
   const suspended = suspendedOf(head)
   if (suspended === undefined || (role === 'none' && suspended[who] === undefined)) return {}
@@ -127,13 +130,13 @@ const LAST_OWNER = { title: 'The document would have no owner', advice: 'Make so
 const GRANTS_MAX = 1_000
 
 /**
- * The grants of a document after one has changed. Throws `PRECONDITION_FAILED`, `LIMIT_EXCEEDED`.
- * @param caller becomes the owner with the first grant.
+ * Returns a document's grants with one grant changed. Throws `PRECONDITION_FAILED` or `LIMIT_EXCEEDED`.
+ * @param caller becomes the owner if this is the first grant.
  */
 export function withGrant(before: Grants | undefined, { who, role }: Grant, caller: string | undefined): Grants {
   const { [who]: _, ...others } = before ?? {}
   const after: Grants = role === 'none' ? others : { ...others, [who]: role }
-  // The first grant closes the document to all others, and whoever gives it must be able to correct it.
+  // The first grant locks out everyone else, so the caller becomes an owner to be able to correct it.
   if (before === undefined) return caller === undefined ? after : { ...after, [caller]: 'owner' }
   if (hasOwner(before) && !hasOwner(after)) {
     throw new ServerError('PRECONDITION_FAILED', `${who} is the last owner of this document`, { words: LAST_OWNER })

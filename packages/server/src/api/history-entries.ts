@@ -1,4 +1,4 @@
-/** Makes entries for people of the log: what somebody types in a minute is one of them. */
+/** Groups log entries into history entries for display. An author's edits under a minute apart form one entry. */
 import { isReservedActor, isSnapshot, openChange, type Patch } from '@joinery/core'
 import type { LogEntry } from '@joinery/sync'
 import { authorOf } from '../documents/attributes.ts'
@@ -21,14 +21,14 @@ interface OpenGroup {
 }
 
 const TOGETHER_MS = 60_000
-/** A device that edits again within this time was still at work while others edited. */
+/** Two edits by one device within this time count as overlapping with other devices' edits between them. */
 const OVERLAP_MS = 5_000
-/** Groups that are searched for an earlier edit of the same device. */
+/** The maximum number of groups searched for an earlier edit by the same device. */
 const OVERLAPPING_MAX = 50
 
 /**
- * @param log oldest first.
- * @param together also joins the edits of devices that were at work at the same time.
+ * @param log the entries, oldest first.
+ * @param together whether to also group edits that different devices made at the same time.
  */
 export function groupEntries(log: readonly LogEntry[], together = false): readonly EntryGroup[] {
   const groups: OpenGroup[] = []
@@ -43,7 +43,7 @@ export function groupEntries(log: readonly LogEntry[], together = false): readon
   return groups
 }
 
-/** The index of the group in which the same device edited a moment ago. A message keeps groups apart. */
+/** Returns the index of a recent group with an edit by the same device. Groups with a message are never merged. */
 function overlapOf(groups: readonly EntryGroup[], next: Shown): number | undefined {
   if (next.message !== undefined) return undefined
   for (let i = groups.length - 1; i >= Math.max(0, groups.length - OVERLAPPING_MAX); i -= 1) {
@@ -76,7 +76,7 @@ const isSameAuthor = (one: VersionAuthor, other: VersionAuthor): boolean =>
 function describe(entry: LogEntry): Shown {
   const { author, node, time } = authorOf(entry)
   const { version, change } = entry
-  // A snapshot that was brought back has changes of many.
+  // A snapshot recovered from a client contains changes by many authors, so it has no header.
   const header = isSnapshot(change) ? undefined : openChange(change).header
   const isTimed = header !== undefined && !isReservedActor(header.actor)
   return {
@@ -93,11 +93,11 @@ function describe(entry: LogEntry): Shown {
 function belongsTo(before: Shown, { who, node, message, time }: Shown): boolean {
   if (before.who !== who || before.node !== node || before.message !== message) return false
   const ms = Date.parse(time) - Date.parse(before.time)
-  // With a message, only what was written by the same request.
+  // Entries with a message are grouped only if the same request wrote them.
   return message === undefined ? ms < TOGETHER_MS : ms === 0
 }
 
-/** The ids that changes used. A snapshot that was brought back says nothing of them. */
+/** Returns the id ranges that the changes used. Recovered snapshots are skipped. */
 export function idsOf(log: readonly LogEntry[]): readonly IdRange[] {
   const ranges: IdRange[] = []
   for (const { change } of log) {
@@ -111,7 +111,7 @@ export function idsOf(log: readonly LogEntry[]): readonly IdRange[] {
   return ranges
 }
 
-/** The same patches, with those in one that continue each other, such as typed characters. */
+/** Merges adjacent patches where one continues the other, such as typed characters. */
 export function joinPatches(patches: readonly Patch[]): readonly Patch[] {
   const joined: Patch[] = []
   for (const patch of patches) {

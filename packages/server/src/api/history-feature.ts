@@ -1,4 +1,4 @@
-/** How history beyond the log attaches to the document service. */
+/** The interface between the document service and the feature that keeps versions after log compaction. */
 import type { Scheduler } from '@joinery/sync'
 import type { ServiceContext } from '../documents/context.ts'
 import type { KeptVersions } from '../documents/kept-versions.ts'
@@ -14,6 +14,6 @@ export interface HistoryParts extends StoredReading, Pick<ServiceContext, 'limit
 export interface HistoryFeature {
   readonly keptVersions: KeptVersions
   readonly versions: DocumentVersions
-  /** Ends the timers. */
+  /** Cancels the timers. */
   stop(): void
 }

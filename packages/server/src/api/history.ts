@@ -1,4 +1,4 @@
-/** Reads who changed a document, the newest first. */
+/** Reads a document's edit history, newest first. */
 import type { Patch } from '@joinery/core'
 import { type DocumentHead, type LogEntry, readLog, type Store } from '@joinery/sync'
 import { documentAttributes, stateOf } from '../documents/attributes.ts'
@@ -7,16 +7,16 @@ import type { DocumentHistory, HistoryAnswer, HistoryEntry, HistoryQuery } from 
 import { type EntryGroup, groupEntries, idsOf, joinPatches } from './history-entries.ts'
 import { readStored, type StoredReading } from './read-stored.ts'
 
-/** Versions that are read first, and at most, for one page. Only an entry of more changes than that is split. */
+/** The initial and maximum number of versions read per page. Only entries larger than the maximum are split. */
 const [VERSIONS_STEP, VERSIONS_MAX] = [1_000, 10_000]
-/** Bytes of the changes on a page, if it has more than one entry. */
+/** The maximum size of the changes on a page. A page with a single entry may exceed it. */
 const BYTES_MAX = 1_048_576
 
 export function documentHistory(options: StoredReading): DocumentHistory {
   return { read: (caller, id, query) => readStored(options, caller, id, (head) => readPage(options, head, query)) }
 }
 
-/** Undefined if the history was compacted meanwhile. */
+/** Reads one page of history. Returns undefined if the log was compacted concurrently. */
 async function readPage(
   { store, loader }: StoredReading,
   head: DocumentHead,
@@ -34,7 +34,7 @@ async function readPage(
   if (past?.doc === undefined) return undefined
   const { doc } = past
   let patches: Patch[] = []
-  // The value of a document of one type is its only field.
+  // A single-type document stores its value in one field, so omit that field from paths.
   const skipped = type === 'doc' ? 0 : 1
   doc.subscribe((event) => {
     for (const patch of event.patches) patches.push({ ...patch, path: patch.path.slice(skipped) })
@@ -44,7 +44,7 @@ async function readPage(
     for (const { change } of changes) doc.apply(change)
     return { ...shown, patches: joinPatches(patches), ...(ids && { ids: idsOf(changes) }) }
   })
-  // Roles and invitations are entries of the log, too, and change nothing in the document.
+  // Hide log entries that do not change the content, such as grants and invitations.
   const visible = entries.filter((entry) => entry.patches.length > 0 || entry.message !== undefined)
   return { ...state, entries: visible.reverse(), ...(from > oldest && { next: from + 1 }) }
 }
@@ -56,7 +56,7 @@ interface Range {
   readonly together: boolean
 }
 
-/** Reads backwards until the page is full, so that its oldest entry is whole. Undefined if the log was compacted. */
+/** Reads backwards until the page is full and its oldest group complete. Returns undefined if the log was compacted. */
 async function readGroups(store: Store, head: DocumentHead, range: Range): Promise<readonly EntryGroup[] | undefined> {
   const { upTo, limit, together } = range
   const oldest = Math.max(range.oldest, upTo - VERSIONS_MAX)

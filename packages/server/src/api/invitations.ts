@@ -1,6 +1,6 @@
 /**
- * Invitations: whoever has the token of one can take a role in a document, until it ends or is used up. They are kept with the grants of the document, so
- * an invitation for one person cannot be used by two who come at the same time.
+ * An invitation lets the holder of its token claim a role in a document until it expires or is used up. Invitations are
+ * stored with the document's grants, so two concurrent requests cannot both redeem a single-use invitation.
  */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { readHeads } from '@joinery/storage/archive'
@@ -41,7 +41,7 @@ const ID_UNITS = 8
 
 interface Changed extends Pick<Outcome<never>, 'access' | 'invitations' | 'suspended' | 'isRevocation'> {
   readonly op: Operation
-  /** Absent where the caller has recorded the action. */
+  /** The audit event. Absent if the caller has already recorded one. */
   readonly event?: PermissionEvent
 }
 
@@ -81,7 +81,7 @@ export class InvitationEditor implements DocumentInvitations {
         throw new ServerError('LIMIT_EXCEEDED', `a document has at most ${INVITATIONS_MAX} open invitations`)
       }
       const before = grantsOf(existing.head)
-      // The first grant closes an open document to all others, so its owner has to be known by then.
+      // The first grant locks everyone else out of an open document, so record its owner now.
       const isOpen = before === undefined && permissions.rules.of(caller.tenant) === undefined
       const owner = isOpen ? by : undefined
       const access: Grants | undefined = owner === undefined ? before : { [owner]: 'owner' }
@@ -103,7 +103,7 @@ export class InvitationEditor implements DocumentInvitations {
     })
   }
 
-  /** Removes the invitations whose makers are no longer owners, so that they stay ended if a rule is set again. */
+  /** Removes invitations whose creators are no longer owners, so that restoring the rule does not revive them. */
   async removeOrphaned(caller: Caller, rule: TenantRule): Promise<void> {
     for await (const head of readHeads(this.#options.store, { tenant: caller.tenant })) {
       if (head.deleted) continue
@@ -122,7 +122,7 @@ export class InvitationEditor implements DocumentInvitations {
     }
   }
 
-  /** Takes the role. Somebody who has a stronger one keeps it, and uses nothing up. */
+  /** Grants the invitation's role. A caller already granted at least that role keeps it, and no use is consumed. */
   async accept(caller: Caller, id: string, token: string): Promise<GrantAnswer> {
     const who = ownNameOf(caller)
     if (who === undefined) throw new ServerError('PERMISSION_DENIED', 'sign in first: an invitation is for a person')
@@ -134,7 +134,7 @@ export class InvitationEditor implements DocumentInvitations {
       if (suspendedOf(existing.head) !== undefined) {
         throw new ServerError('PERMISSION_DENIED', 'the document is closed after a restore', { words: CLOSED })
       }
-      // The maker may have left a group, or lost the role of their token. Only their present credential shows that.
+      // The creator may have left a group or lost their token's role, which only their current credential shows.
       if (invitation.by === who && this.#denial(caller, existing) !== undefined) {
         return this.#without(caller, existing, invitation.id)
       }
@@ -151,7 +151,7 @@ export class InvitationEditor implements DocumentInvitations {
     return { ...state, who, role: (accepted ?? invalid()).role }
   }
 
-  /** Takes away the role of somebody, and the invitations that they have made. */
+  /** Removes a person's role and the invitations they created. */
   async remove(caller: Caller, id: string, who: string): Promise<void> {
     await this.#change(caller, id, (existing) => {
       this.#requireOwner(caller, existing)
@@ -163,7 +163,7 @@ export class InvitationEditor implements DocumentInvitations {
     })
   }
 
-  /** @param change undefined where nothing is to be stored. */
+  /** @param change returns undefined if there is nothing to store. */
   async #change(
     caller: Caller,
     id: string,
@@ -214,7 +214,7 @@ export class InvitationEditor implements DocumentInvitations {
 const CLOSED = { title: 'The invitation cannot be used yet', advice: 'Ask an owner to reopen the document.' }
 const EXPIRED = { title: 'The invitation cannot be used', advice: 'Ask for a new one.' }
 
-/** The same for a document that does not exist: nobody can find out by trying. */
+/** Throws the same error for a bad token and a missing document, so that callers cannot probe for documents. */
 function invalid(): never {
   throw new ServerError('PERMISSION_DENIED', 'there is no such invitation, or it has ended or was used', {
     words: EXPIRED,

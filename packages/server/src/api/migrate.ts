@@ -1,4 +1,4 @@
-/** Migrations of documents: changes that clients make for everybody, of which a document takes the first of each name. */
+/** Applies migrations that clients submit. A document accepts only the first migration with a given name. */
 import { type Change, CoreError, encodeBundle, isMigration, openChange } from '@joinery/core'
 import { storedMigration } from '@joinery/core/internal'
 import { quotaExceeded, SessionRefusal } from '@joinery/sync'
@@ -8,9 +8,9 @@ import type { SessionDocuments } from '../session-documents.ts'
 import type { Caller } from '../types.ts'
 
 /**
- * Takes a migration. Returns false if the document had taken another one of this name, or began with it. Throws
- * `BODY_INVALID` for any other change, `NOT_FOUND`, `PRECONDITION_FAILED` if the change depends on others that are not
- * here, and `PERMISSION_DENIED`.
+ * Applies a migration. Returns false if the document already has a migration with this name or was created with it.
+ * Throws `BODY_INVALID` if the change is not a migration, `PRECONDITION_FAILED` if its dependencies are missing,
+ * `NOT_FOUND` or `PERMISSION_DENIED`.
  */
 export async function migrateDocument(
   live: Pick<SessionDocuments, 'open'>,

@@ -10,7 +10,7 @@ export interface NewsOptions {
   readonly signal?: AbortSignal | undefined
 }
 
-/** Resolves when there is a later version, when the document is deleted, after `waitMs`, or when the signal is aborted. */
+/** Resolves when a newer version exists, the document is deleted, `waitMs` elapses or the signal aborts. */
 export function news({ feed }: LiveDocument, { after, scheduler, waitMs, signal }: NewsOptions): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {

@@ -1,13 +1,13 @@
 /**
- * `Idempotency-Key` for settings, where a late repetition would undo what somebody else has changed since. Unlike a
- * write to a document, such a request is never refused for its key, and only the fact that it was executed is stored.
+ * Implements `Idempotency-Key` for settings, where a late retry would undo someone else's newer change. Unlike a
+ * document write, such a request is never rejected because of its key, and no response is stored.
  */
 import { createHash } from 'node:crypto'
 import type { ServiceContext } from '../documents/context.ts'
 import { answered, receiptLock, receiptOfExecution } from '../documents/receipts.ts'
 import type { Caller, Idempotency } from '../types.ts'
 
-/** Resolves to the result of the action, or to undefined if the same request with the same key has run it before. */
+/** Runs the action and resolves to its result, or to undefined if this request already ran with the same key. */
 export type Once = <A>(caller: Caller, idempotency: Idempotency, action: () => Promise<A>) => Promise<A | undefined>
 
 export function executingOnce(context: Pick<ServiceContext, 'store' | 'mutex' | 'nowMs' | 'limits'>): Once {

@@ -1,4 +1,4 @@
-/** What names one person, device or key, for the owners of a tenant and for the person. */
+/** Finds all references to one person, device or key. Available to tenant owners and to that person. */
 import { cursorAfter } from '@joinery/sync'
 import type { ServiceContext } from '../documents/context.ts'
 import { tracesOf } from '../documents/traces.ts'
@@ -16,7 +16,7 @@ export interface PersonSearchOptions extends ServiceContext {
   readonly keys: KeyRing | undefined
 }
 
-/** Changes examined for one request. The history of one document is examined whole. */
+/** The limit on changes examined per request. A document's history is never split across requests. */
 export const CHANGES_MAX = 100_000
 
 export async function findPerson(
@@ -58,7 +58,7 @@ export function rulesNaming({ permissions }: PersonSearchOptions, tenant: string
   return (permissions.rules.of(tenant) ?? []).filter((rule) => rule.who === who)
 }
 
-/** Keys of a person have the person's name. */
+/** Returns the keys that match `who` by name, id or node. A person's keys are named after the person. */
 export function keysNaming(
   { keys }: PersonSearchOptions,
   tenant: string,

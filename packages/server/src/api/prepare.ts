@@ -1,4 +1,4 @@
-/** Loads what the operations of a request need, because a change of a document cannot wait for anything. */
+/** Preloads the data that a request's operations need, because `doc.change()` is synchronous. */
 import type { Doc, JsonValue } from '@joinery/core'
 import type { ServiceContext } from '../documents/context.ts'
 import type { ExistingDocument } from '../documents/loaded-document.ts'
@@ -37,7 +37,7 @@ export async function convertersFor(value: JsonValue): Promise<Converters | unde
   return hasContent(value) ? loadConverters() : undefined
 }
 
-/** A restore is a request with the one operation `revert`. */
+/** Loads the version to restore, if the request consists of a single `revert` operation. */
 async function restoredVersion(
   { pasts, keptVersions }: Sources,
   { head }: ExistingDocument,

@@ -15,7 +15,7 @@ interface TenantQuotasOptions {
 export function tenantQuotas(quotas: Quotas, { permissions, gate }: TenantQuotasOptions): TenantQuotas {
   return {
     async show(caller) {
-      // The number of documents would tell of those that the caller may not read.
+      // The document count would reveal documents that the caller may not read.
       requireNone(
         permissions.administers(caller) ? undefined : 'only owners of all documents of the tenant see its limits',
       )

@@ -1,4 +1,4 @@
-/** Reads what is stored of a document for a caller. It holds no lock, so other requests go on meanwhile. */
+/** Reads a document from the store on behalf of a caller. Takes no lock, so other requests are not blocked. */
 import { type DocumentHead, readConsistently, type Store } from '@joinery/sync'
 import { grantsOf } from '../documents/attributes.ts'
 import type { DocumentLoader } from '../documents/loaded-document.ts'
@@ -18,8 +18,8 @@ export interface StoredReading {
 }
 
 /**
- * Throws if the caller may not read the document, or if there is none.
- * @param read is repeated if it answers undefined, because the history was compacted meanwhile.
+ * Throws if the document does not exist or the caller may not read it.
+ * @param read is retried if it returns undefined, which means that the history was compacted concurrently.
  */
 export async function readStored<Answer>(
   { store, gate, permissions }: StoredReading,

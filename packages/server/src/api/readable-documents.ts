@@ -1,6 +1,6 @@
 /**
- * Lists the documents that a policy allows the caller to read. Pages are as if the other documents did not exist, cursors included. A cursor of the store
- * could contain the id of a hidden document, and callers could find all such ids by trying prefixes.
+ * Lists the documents that a policy lets the caller read. Pages and cursors behave as if the others did not exist: a
+ * raw store cursor could contain a hidden document's id, letting callers enumerate such ids by trying prefixes.
  */
 import { cursorAfter, type DocumentHead, type ListOptions, type Page, type Store } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
@@ -13,7 +13,7 @@ export interface ReadableDocumentsOptions extends ListOptions {
   readonly hiddenDocumentsMax: number
 }
 
-/** If few documents are readable, larger pages are read. */
+/** The maximum size that store pages grow to when few documents are readable. */
 const READ_AT_ONCE = 1000
 
 /** Throws `LIMIT_EXCEEDED`. */

@@ -131,7 +131,7 @@ export class Reader {
         scheduler: this.#options.scheduler,
         // The lock is held now, and again for every later read.
         now: this.#valueOf(existing),
-        // For all who follow the document, so it does not depend on what this caller may do.
+        // All subscribers share this function, so it must not depend on this caller's permissions.
         read: () => this.#locked(key, async (now) => this.#valueOf(requireExisting(now, id, this.#storeId))),
       })
       return () => {
@@ -145,7 +145,7 @@ export class Reader {
     return showDocument(existing, this.#storeId)
   }
 
-  /** The value at an earlier version; undefined for versions of other incarnations and stores, and for those that are compacted. */
+  /** Returns the value at an earlier version; undefined if compacted or from another incarnation or store. */
   async #valueAt(existing: ExistingDocument, since: Since): Promise<DocumentValue | undefined> {
     const { head } = existing
     const { base, type } = documentAttributes(head)
@@ -179,7 +179,7 @@ export class Reader {
     return denial(this.#options.permissions.of(caller, id, grantsOf(head)), 'reader') === undefined
   }
 
-  /** The entries of documents that the built-in rules let the caller read. */
+  /** Filters log entries to the documents that the built-in rules let the caller read. */
   async #permitted(caller: Caller, entries: readonly LogEntry[]): Promise<readonly LogEntry[]> {
     if (caller.documents === undefined && !isDescribed(caller)) return entries
     const keys = new Map(entries.map(({ key }) => [key.id, key]))
@@ -188,7 +188,7 @@ export class Reader {
     return entries.filter(({ key }) => permitted.has(keys.get(key.id) as DocumentKey))
   }
 
-  /** The items that the policy lets the caller read. It is asked once about each document. */
+  /** Returns the items that the policy lets the caller read. Calls the policy once per document. */
   async #readable<T extends { readonly key: DocumentKey }>(caller: Caller, all: readonly T[]): Promise<readonly T[]> {
     if (this.#options.gate.isOpen) return all
     const ids = [...new Set(all.map(({ key }) => key.id))]
@@ -209,7 +209,7 @@ export class Reader {
     })
   }
 
-  /** Runs a task while it holds the document's lock. Writes commit before they release the lock, so the task only sees durable data. */
+  /** Runs a task under the document's lock. Writes commit before unlocking, so the task sees only durable data. */
   #locked<A>(key: DocumentKey, task: (loaded: LoadedDocument | undefined) => Promise<A>): Promise<A> {
     const { registry } = this.#options
     return registry.locked(key, async () => {

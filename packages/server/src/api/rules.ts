@@ -1,4 +1,4 @@
-/** The rules of a tenant, and what decides about a request. */
+/** Reads and edits a tenant's access rules, and explains why a request is allowed or denied. */
 import { isDeepStrictEqual } from 'node:util'
 import { includesRole, type Principal, type Role, type Store } from '@joinery/sync'
 import { type AuditLog, audited, auditedRevocation, entryBy, type PermissionEvent } from '../audit/audit.ts'
@@ -38,7 +38,7 @@ const needed = { read: 'reader', delete: 'owner', grant: 'owner', recover: 'owne
   Role
 >
 
-/** Documents examined for one page of the closed ones. */
+/** The number of documents scanned per page when listing documents closed after a restore. */
 const PAGE = 1_000
 
 export class RuleEditor implements TenantAccess {
@@ -84,7 +84,7 @@ export class RuleEditor implements TenantAccess {
       ?.find(({ documents, who }) => documents === rule.documents && who === rule.who)
     const run = takesAway(before, event) ? auditedRevocation : audited
     const answer = await run(audit, entryBy(caller, event), () => change(rules))
-    // Changes that were admitted under the earlier rules are stored before the answer, and none after it.
+    // Wait for changes accepted under the old rules, so that none is stored after the response.
     await registry.settled(caller.tenant)
     if (before?.role === 'owner' && rule.role !== 'owner') await invitations.removeOrphaned(caller, before)
     return answer
@@ -129,7 +129,7 @@ export class RuleEditor implements TenantAccess {
   }
 }
 
-/** Whether a rule that lets people in is removed, or only its role is lowered. */
+/** Returns whether a change only reduces access: it removes a granting rule, or only lowers a rule's role. */
 function takesAway(before: TenantRule | undefined, event: PermissionEvent): boolean {
   if (event.event !== 'rule') return before?.role !== 'none'
   const { role, fields = {} } = event.rule
@@ -142,7 +142,7 @@ function denialOf(permission: Permission, { action, field }: ExplainRequest): st
   return includesRole(permission.role, 'writer') ? undefined : writeDenial(permission, 'all')
 }
 
-/** Somebody whose credential names no role. */
+/** Builds a principal for `who`, as if its credential carried no role. */
 function principalNamed(tenant: string, who: string, groups: readonly string[]): Principal {
   if (!isWho(who)) throw new ServerError('BODY_INVALID', `${JSON.stringify(who)} is nobody`)
   const id = who.slice(who.indexOf(':') + 1)

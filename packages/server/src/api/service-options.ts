@@ -1,4 +1,4 @@
-/** What the document service is made of. */
+/** The dependencies and settings of the document service. */
 import type { Actor, ActorId } from '@joinery/core'
 import type { Scheduler, SessionLimits, Store } from '@joinery/sync'
 import type { AccessLease } from '../access/lease.ts'
@@ -22,7 +22,7 @@ export interface DocumentServiceOptions {
   readonly actor: Actor
   /** Actors of all servers on the store; see `serverActors`. No client can write as one of them. */
   readonly servers?: readonly ActorId[]
-  /** A new random text of 96 bits or more. */
+  /** Returns a new random string with at least 96 bits of entropy. */
   readonly newIncarnation: () => string
   /** The wall clock in milliseconds. */
   readonly nowMs: () => number
@@ -32,23 +32,23 @@ export interface DocumentServiceOptions {
   readonly sessionLimits?: Partial<SessionLimits>
   /** Decides what a caller may do. By default, everything within its tenant. */
   readonly policy?: PreviewingPolicy
-  /** Rules of the tenants about who may do what. By default, there are none. */
+  /** The tenants' access rules. Defaults to none. */
   readonly rules?: RuleBook
-  /** Keys of the tenants, for what names a person. */
+  /** The tenants' API keys, used to find and erase references to a person. */
   readonly keys?: KeyRing
-  /** Tokens that were taken back. */
+  /** Revoked tokens. */
   readonly signOuts?: SignOuts
-  /** @internal Where other servers can change keys, rules and sign-outs. */
+  /** @internal Set when other servers share the store and can change keys, rules and sign-outs. */
   readonly lease?: AccessLease | undefined
   /** Limits of the tenants. By default, there are none. */
   readonly quotas?: Quotas
   /** Sends events about changes of documents. */
   readonly webhooks?: Webhooks
-  /** Records what becomes of edits. */
+  /** Records traces of edits. */
   readonly tracer?: EditTracer | undefined
-  /** Where files of documents are kept. Without it there are none. */
+  /** Storage for files attached to documents. If omitted, files are disabled. */
   readonly files?: FileOptions | undefined
-  /** Keeps versions beyond the log. Without it, none is kept. */
+  /** Creates the feature that keeps versions after log compaction. If omitted, none are kept. */
   readonly openHistory?: (parts: HistoryParts) => HistoryFeature
   /** Connections to the other servers on the store. Without them, each server works alone. */
   readonly network?: PeerNetwork | undefined

@@ -1,6 +1,6 @@
 /**
- * The document service: every route of the HTTP API without HTTP. Requests for one document run one after the other. Answers contain only durable data, and
- * a refused request has changed nothing.
+ * The document service implements the operations of the HTTP API, independently of HTTP. Requests for one document run
+ * serially. Responses contain only durable data, and a rejected request changes nothing.
  */
 
 import { within } from '@joinery/http'
@@ -14,7 +14,7 @@ import type { OperationName } from '../metrics/observer.ts'
 import { assemble } from './assemble.ts'
 import type { DocumentServiceOptions } from './service-options.ts'
 
-/** How long a server that stops waits for background work on files. The next search finds what is left. */
+/** How long shutdown waits for background file cleanup. The next scan picks up any unfinished work. */
 const LAST_FILES_MS = 5_000
 
 export function createDocumentService(

@@ -1,4 +1,4 @@
-/** A document as a GET answers it. */
+/** Builds the body of a GET response for a document. */
 import { documentValue, rootOf } from '@joinery/sync'
 import { documentAttributes, stateOf } from '../documents/attributes.ts'
 import { idsOf, withLazyIds } from '../documents/ids.ts'
@@ -23,7 +23,7 @@ export function showDocument(
   })
 }
 
-/** The same, or only the rich text that the options name. The document must not change meanwhile. */
+/** Like `showDocument`, but supports the `richText` option. The document must not change until this resolves. */
 export async function showAsked(
   existing: Pick<ExistingDocument, 'head' | 'doc'>,
   storeId: string,

@@ -1,4 +1,4 @@
-/** Takes tokens of a person back: all that were issued until now, or one. */
+/** Revokes a person's tokens: either one token, or all issued so far. */
 import type { SignOuts } from '../access/sign-outs.ts'
 import { type AuditLog, auditedRevocation, entryBy } from '../audit/audit.ts'
 import type { ServiceContext } from '../documents/context.ts'
@@ -18,7 +18,7 @@ export interface SignOutOptions extends Pick<ServiceContext, 'permissions' | 'on
   readonly audit: AuditLog | undefined
 }
 
-/** @param token the `jti` of the only token that is taken back. */
+/** @param token the `jti` of a single token to revoke. If undefined, all tokens are revoked. */
 export async function signOutPerson(
   { permissions, signOuts, gate, registry, audit, onWarning }: SignOutOptions,
   caller: Caller,
@@ -40,7 +40,7 @@ export async function signOutPerson(
   const what = { who, ...(token !== undefined && { token }) }
   const entry = entryBy(caller, { event: 'signed out', ...what })
   const atMs = await auditedRevocation(audit, entry, async () => signOuts?.add({ tenant, who, token }))
-  // What the person had sent before is stored before the answer, and nothing after it.
+  // Wait for the person's pending writes, so that none is stored after the response.
   await registry.settled(tenant)
   return { ...what, time: new Date(atMs ?? 0).toISOString() }
 }

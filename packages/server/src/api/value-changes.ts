@@ -1,4 +1,4 @@
-/** The changes that a request makes to the value of a document, for callers that have the value before it. */
+/** Records how a request changes a document's value, for callers that already have the previous value. */
 import type { Doc, JsonValue } from '@joinery/core'
 import { idRunsOf } from '@joinery/core/internal'
 import { documentValue } from '@joinery/sync'
@@ -8,11 +8,11 @@ import type { DocumentType, ValueChange } from '../types.ts'
 
 export interface Recorded<R> {
   readonly result: R
-  /** Undefined if only the whole value describes the result. */
+  /** Undefined if the changes cannot be expressed incrementally, so the full value must be sent. */
   readonly changes: readonly ValueChange[] | undefined
 }
 
-/** Runs a task that changes a document. */
+/** Runs a task that edits a document, and returns its result with the changes to the value. */
 export function recordChanges<R>(doc: Doc, type: DocumentType, run: () => R): Recorded<R> {
   const sequence = sequenceOf(doc, type)
   if (sequence === undefined) {
@@ -23,7 +23,7 @@ export function recordChanges<R>(doc: Doc, type: DocumentType, run: () => R): Re
   const changes: ValueChange[] = []
   let isWhole = true
   const stop = doc.subscribe(({ patches }) => {
-    // Ids are read after the change. With several insertions in one change, only the position of the last would still be right.
+    // Ids are read after the change, so with several insertions only the last one's position would be correct.
     isWhole &&= patches.length === 1 || patches.every((patch) => patch.type === 'delete')
     for (const patch of patches) {
       if (patch.type === 'delete') changes.push({ op: 'splice', path: '', index: patch.index, count: patch.count })

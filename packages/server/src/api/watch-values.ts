@@ -1,4 +1,4 @@
-/** Sends the value of a document to one HTTP client: first what it lacks, then every change. */
+/** Streams a document's value to one HTTP client: first a snapshot or catch-up patch, then every change. */
 import type { Scheduler } from '@joinery/sync'
 import { diffJson } from '../documents/json-patch.ts'
 import type { LiveDocument } from '../documents/live-document.ts'

@@ -1,4 +1,4 @@
-/** The webhooks of tenants, for whoever owns all documents. */
+/** Manages a tenant's webhooks. Only owners of all the tenant's documents have access. */
 import { type AuditEntry, type AuditLog, audited, auditedRevocation, entryBy } from '../audit/audit.ts'
 import type { Permissions } from '../permissions/permissions.ts'
 import { requireNone } from '../permissions/require.ts'
@@ -27,7 +27,7 @@ export function tenantWebhooks(
   webhooks: Webhooks,
   { permissions, gate, audit }: TenantWebhooksOptions,
 ): TenantWebhooks {
-  /** Events tell of all documents. */
+  /** Requires access to all documents, because events can reveal any of them. Returns the tenant. */
   const require = async (caller: Caller): Promise<string> => {
     const isAllowed = permissions.administers(caller)
     requireNone(isAllowed ? undefined : 'only owners of all documents of the tenant manage its webhooks')

@@ -94,7 +94,7 @@ export class Writer {
       requireNone(denial(this.#rights(id, loaded).of(caller), 'owner'))
       const { head, doc } = this.#require(loaded, id)
       precondition?.(this.#state(head))
-      // The tombstone records how much of the incarnation had been seen when it ended.
+      // The tombstone records the document's version vector at the time of deletion.
       const change = new Uint8Array(Buffer.from(JSON.stringify(doc.version())))
       const entries = [{ change, attributes: entryAttributes(caller, { type: 'delete' }, this.#moment()) }]
       const { type } = documentAttributes(head)
@@ -107,7 +107,7 @@ export class Writer {
   }
 
   async #ops(caller: Caller, id: string, request: OpsRequest): Promise<OpsAnswer> {
-    // The answer shows the document, and what others did to it.
+    // Read access is required too, because the response contains the document and other nodes' operations.
     await this.#options.gate.require(reading(caller, id, 'http'))
     await this.#options.gate.require(operating(caller, id, request), () => this.#previewOps(caller, id, request))
     if (request.ops.length > this.#options.limits.requestOpsMax) {
@@ -150,7 +150,7 @@ export class Writer {
       if (since.version < existing.head.version && since.version > 0) {
         this.#options.observer?.merged(entries.length, type)
       }
-      // A repeatable request needs a version of its own, and a new document needs a first change.
+      // A request with an idempotency key needs its own version, and a new document needs a first change.
       const isRepeatable = request.idempotency !== undefined && request.idempotency.keptMs === undefined
       if (entries.length === 0 && (isRepeatable || loaded === undefined)) {
         entries.push(entryOf(caller, doc, { type: 'none' }, moment, () => {}))
@@ -175,7 +175,7 @@ export class Writer {
     return this.#options.previews.of({ tenant: caller.tenant, id }, { type, write })
   }
 
-  /** The document to change: the existing one, or a new one if the author has not seen any. */
+  /** Returns the document to change. Creates one if none exists and `since` is 0. */
   #forOps(loaded: LoadedDocument | undefined, id: string, { type, since }: OpsRequest): ExistingDocument {
     if (loaded === undefined && since.version === 0) {
       const doc = this.#newDocument()
@@ -188,7 +188,7 @@ export class Writer {
     return existing
   }
 
-  /** Operations of other nodes after a version. */
+  /** Returns the operations that other nodes made after version `since`. */
   async #others(
     caller: Caller,
     { head }: ExistingDocument,
@@ -212,8 +212,8 @@ export class Writer {
   }
 
   /**
-   * Throws `QUOTA_EXCEEDED` where the tenant cannot store more. Asked before a document is changed, because it has to be loaded again after a refusal, and with
-   * the changes once their size is known.
+   * Throws `QUOTA_EXCEEDED` if the tenant is out of storage. Called before a document is changed, because a later
+   * rejection forces a reload, and again with the entries once their size is known.
    */
   async #requireRoom({ tenant }: Caller, isNew: boolean, entries: readonly NewEntry[] = []): Promise<void> {
     const bytes = entries.reduce((sum, { change }) => sum + change.length, 0)
@@ -240,7 +240,7 @@ export class Writer {
   }
 }
 
-/** The document as the answer to operations contains it. */
+/** Returns the snapshot and ids to include in the response to an operations request. */
 function shown(doc: Doc, { type, withoutSnapshot, withIds }: OpsRequest): Pick<OpsAnswer, 'snapshot' | 'idRuns'> {
   return {
     ...(withoutSnapshot ? {} : { snapshot: documentValue(doc, type) }),

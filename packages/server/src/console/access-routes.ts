@@ -1,4 +1,4 @@
-/** Tenants, their keys, and their rules about who may do what. */
+/** Console routes for tenants, API keys and access rules. */
 import { isUsableText } from '@joinery/http'
 import { roles } from '@joinery/sync'
 import { z } from 'zod'
@@ -37,7 +37,7 @@ function addTenants(to: ConsoleEndpoints, connections: ConnectionList): void {
   })
 }
 
-/** The first key closes an open server, so it comes from a command, whose user owns the store. */
+/** Requires an operator key. The first key turns on authentication, so only the CLI may create it. */
 function requireKeyManager({ tenant, key }: Viewer): void {
   if (tenant === undefined && key !== undefined) return
   throw new ServerError('PERMISSION_DENIED', 'only operators with a key manage keys', {

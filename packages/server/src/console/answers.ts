@@ -1,64 +1,64 @@
-/** What the console page gets. Page and server are released together, so this is no public API. */
+/** Response types of the console API. Not public, because the page and the server are released together. */
 import type { DocumentType } from '@joinery/sync'
 import type { KeyRecord } from '../keys.ts'
 import type { RefusedDelivery, Webhook } from '../webhooks.ts'
 
-/** In seconds. */
+/** Duration quantiles in seconds. */
 export interface Quantiles {
   readonly p50: number
   readonly p95: number
   readonly p99: number
 }
 
-/** The load within a step. What is counted is per second. */
+/** The load during one time step. Counts are per second. */
 export interface LoadPoint {
-  /** When the step began, since the epoch. */
+  /** The start of the step, in milliseconds since the Unix epoch. */
   readonly timeMs: number
   readonly reads: number
   readonly writes: number
   readonly failed: number
-  /** Of operations; null without any. */
+  /** Operation latency, or null if there were no operations. */
   readonly latency: Quantiles | null
   /** Time until commits were durable. */
   readonly commits: Quantiles | null
   readonly changes: number
-  /** From the arrival of changes until they were stored and sent on. */
+  /** Time from the arrival of a change until it was stored and broadcast. */
   readonly convergence: Quantiles | null
-  /** The part of the changes that were merged with others that their author had not seen; null without changes. */
+  /** The fraction of changes that were merged with concurrent changes, or null if there were no changes. */
   readonly conflicts: number | null
   readonly heapBytes: number
   readonly heapLimitBytes: number
-  /** Documents in memory. */
+  /** The size of the documents in memory. */
   readonly documentBytes: number
 }
 
 export interface LoadAnswer {
   readonly nowMs: number
-  /** Length of the steps that are kept. */
+  /** The duration of each recorded step. */
   readonly stepMs: number
-  /** How many are kept. */
+  /** The maximum number of steps retained. */
   readonly stepsMax: number
   /** Types of documents that were in use. */
   readonly types: readonly DocumentType[]
   /** Oldest first. */
   readonly points: readonly LoadPoint[]
-  /** Servers that did not answer, and are missing here. */
+  /** Servers that did not respond, so their load is not included. */
   readonly silent?: readonly string[]
 }
 
 /** A server on the same store. */
 export interface ServerRow {
-  /** `HOST:PORT` of its `--peer-addr`. */
+  /** The server's `--peer-addr`, as `HOST:PORT`. */
   readonly name: string
   readonly isReachable: boolean
 }
 
 export interface ServersAnswer {
-  /** This one first; none if it works alone. */
+  /** All servers, starting with this one. Empty for a standalone server. */
   readonly servers: readonly ServerRow[]
 }
 
-/** Who looks at the console. */
+/** Describes the current console user. */
 export interface ViewerAnswer {
   readonly version: string
   /** The only tenant that the viewer sees; absent for operators, who see all. */
@@ -71,10 +71,10 @@ export interface ViewerAnswer {
 
 /** Who made the last change of a document, and when. */
 export interface LastChange {
-  /** RFC 3339. */
+  /** An RFC 3339 timestamp. */
   readonly time: string
   readonly node: string
-  /** As the server verified it: `user:ID` or `node:NAME`. */
+  /** The authenticated identity: `user:ID` or `node:NAME`. */
   readonly who?: string
 }
 
@@ -82,17 +82,17 @@ export interface DocumentRow {
   readonly id: string
   readonly type: DocumentType
   readonly version: number
-  /** Of its snapshot and the changes after it. Absent where that would have taken too long. */
+  /** The size of the snapshot plus later changes. Absent if measuring it would have taken too long. */
   readonly bytes?: number
-  /** Absent if the history was compacted up to it. */
+  /** Absent if the last change has been compacted. */
   readonly changed?: LastChange
-  /** Connections that follow it. */
+  /** The number of connections subscribed to the document. */
   readonly connections: number
 }
 
 export interface DocumentPage {
   readonly documents: readonly DocumentRow[]
-  /** Documents that a search has examined. */
+  /** The number of documents that the search scanned. */
   readonly examined: number
   /** Absent on the last page. */
   readonly cursor?: string
@@ -101,29 +101,29 @@ export interface DocumentPage {
 export interface ConnectionRow {
   readonly id: string
   readonly tenant: string
-  /** The device. */
+  /** The device name. */
   readonly node: string
-  /** As the server verified it: `user:ID` or `node:NAME`. */
+  /** The authenticated identity: `user:ID` or `node:NAME`. */
   readonly who?: string
   readonly key?: { readonly id: string; readonly name: string }
-  /** RFC 3339. */
+  /** When the connection opened, as an RFC 3339 timestamp. */
   readonly since: string
-  /** Some of the documents that it follows. */
+  /** The first few documents that the connection is subscribed to. */
   readonly documents: readonly string[]
   readonly documentCount: number
 }
 
 export interface ConnectionPage {
-  /** The newest first. */
+  /** Newest first. */
   readonly connections: readonly ConnectionRow[]
-  /** How many match, also those beyond the page. */
+  /** The number of matching connections, including those not on this page. */
   readonly total: number
-  /** Servers that did not answer, and are missing here. */
+  /** Servers that did not respond, so their connections are not included. */
   readonly silent?: readonly string[]
 }
 
 export interface KeyPage {
-  /** Valid ones first, then the newest. */
+  /** Valid keys before revoked or expired ones, each group newest first. */
   readonly keys: readonly KeyRecord[]
   readonly total: number
 }
@@ -134,7 +134,7 @@ export interface TenantRow {
   readonly connections: number
   /** Keys that were not revoked. */
   readonly keys: number
-  /** Whether events for a webhook wait, because the receiver refuses them. */
+  /** Whether a webhook has pending events that its receiver is rejecting. */
   readonly hasFailingWebhook: boolean
 }
 
@@ -147,7 +147,7 @@ export interface WebhooksAnswer {
 }
 
 export interface TenantsAnswer {
-  /** By name. */
+  /** Sorted by name. */
   readonly tenants: readonly TenantRow[]
   readonly hasMore: boolean
 }

@@ -1,4 +1,4 @@
-/** Who is connected, and closing a connection. */
+/** Console routes that list and close connections. */
 import { z } from 'zod'
 import { addConsoleEndpoint, type ConsoleEndpoints } from './endpoint.ts'
 import type { ServerGroup } from './server-group.ts'

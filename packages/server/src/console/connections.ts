@@ -1,4 +1,4 @@
-/** The live connections, and which documents they follow. */
+/** Lists live connections and the documents they are subscribed to. */
 import type { Principal } from '@joinery/sync'
 import type { OpenSession, Sessions } from '../http/sessions.ts'
 import type { KeyRing } from '../keys.ts'
@@ -6,17 +6,17 @@ import type { ConnectionPage, ConnectionRow } from './answers.ts'
 import { consoleLimits } from './limits.ts'
 
 export interface ConnectionQuery {
-  /** All tenants if it is undefined. */
+  /** Undefined selects all tenants. */
   readonly tenant: string | undefined
-  /** Part of a name of the device, person or key. */
+  /** A substring of the device, person or key name. */
   readonly text?: string | undefined
-  /** Only those that follow this document. */
+  /** Selects only connections subscribed to this document. */
   readonly document?: string | undefined
 }
 
 type Admitted = OpenSession & { readonly principal: Principal }
 
-/** Documents that are named for each connection. */
+/** The maximum number of document ids listed per connection. */
 const NAMED_MAX = 3
 
 export class ConnectionList {
@@ -28,7 +28,7 @@ export class ConnectionList {
     this.#keys = keys
   }
 
-  /** How many connections follow each document of a tenant. */
+  /** Counts the connections subscribed to each of a tenant's documents. */
   followers(tenant: string): ReadonlyMap<string, number> {
     const counts = new Map<string, number>()
     for (const { session } of this.#of(tenant)) {
@@ -69,7 +69,7 @@ export class ConnectionList {
     return { connections: newest.slice(0, consoleLimits.consolePageMax), total: found.length }
   }
 
-  /** Ends a connection. The client connects again after a moment. Returns whether there was one. */
+  /** Closes a connection and returns whether it existed. The client reconnects after a short delay. */
   close(id: string, tenant: string | undefined): boolean {
     const found = this.#of(tenant).find(({ session }) => session.name === id)
     if (found !== undefined) end(found)
@@ -96,7 +96,7 @@ function end({ session }: OpenSession): void {
   session.end(1013, 'unavailable', 'an operator closed the connection', retry)
 }
 
-/** Lists of documents are followed in the same way, and left out. */
+/** Returns the ids of a session's subscribed documents, excluding subscriptions to document lists. */
 function documentsOf({ followed }: OpenSession['session']): readonly string[] {
   return followed.filter(({ query }) => query === undefined).map(({ id }) => id)
 }

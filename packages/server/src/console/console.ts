@@ -1,4 +1,4 @@
-/** The console of the server: its routes beside the page, which is built from `apps/console`. */
+/** Registers the API routes of the server console. The page itself is built from `apps/console`. */
 import type { Store } from '@joinery/sync'
 import type { PeerNetwork } from '../peers/network.ts'
 import { addAccessRoutes } from './access-routes.ts'
@@ -12,7 +12,7 @@ import { addLoadRoutes } from './load-routes.ts'
 import { ServerGroup } from './server-group.ts'
 import { addWebhookRoutes } from './webhook-routes.ts'
 
-/** Without it, a server has no console. */
+/** The console's dependencies. A server without them has no console. */
 export interface ServerConsole {
   /** The folder of the built pages. */
   readonly folder: string
@@ -24,7 +24,7 @@ export interface ServerConsole {
 }
 
 export function addConsole(to: ConsoleEndpoints): void {
-  // The page refers to its files relative to a folder.
+  // The page uses relative URLs, so its own URL needs a trailing slash.
   to.app.get(CONSOLE_PATH, (c) => c.redirect('console/', 308))
   const connections = new ConnectionList(to.sessions, to.options.keys)
   const group = new ServerGroup({ ...to.console, connections })

@@ -1,4 +1,4 @@
-/** An endpoint of the console. It takes parameters in its query and JSON in its body, and answers with JSON. */
+/** Defines console endpoints, which accept query parameters and a JSON body, and return JSON. */
 import {
   type BodyReader,
   checkMediaType,
@@ -61,7 +61,7 @@ export function addConsoleEndpoint<Query, Body = undefined>(
   })
 }
 
-/** Throws `UNAUTHENTICATED`. */
+/** Authenticates a request and returns the viewer. Throws `UNAUTHENTICATED`. */
 export function admitted(c: Context<HttpEnv>, { options }: ConsoleEndpoints): Viewer {
   const viewer = viewerOf(c.req.header('x-api-key'), options)
   c.get('state').about = { tenant: viewer.tenant, keyId: viewer.key }

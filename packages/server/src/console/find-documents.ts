@@ -1,11 +1,11 @@
-/** Finds documents by a part of their id. Ids are in order in the store, so it examines all, some thousands per request. */
+/** Finds documents by id substring. The store has no index for this, so each request scans thousands of ids. */
 import { cursorAfter } from '@joinery/sync'
 import type { DocumentService } from '../document-service.ts'
 import type { Caller, DocumentState } from '../types.ts'
 import { consoleLimits } from './limits.ts'
 
 export interface DocumentSearch {
-  /** Part of the id, in any case. Empty for all. */
+  /** A case-insensitive substring of the id. An empty string matches all documents. */
   readonly text: string
   readonly cursor?: string | undefined
 }

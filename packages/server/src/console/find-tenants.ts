@@ -1,4 +1,4 @@
-/** Tenants by a part of their name: those that have documents, and those that have only keys. */
+/** Finds tenants by a substring of their name, including tenants that have keys but no documents. */
 import { compareIds } from '@joinery/http'
 import type { Store } from '@joinery/sync'
 import { isCompanionTenant } from '@joinery/sync/internal'
@@ -11,7 +11,7 @@ export interface TenantSources {
   readonly keys: Pick<KeyRing, 'list'>
   /** How many connections each tenant has. */
   readonly connections: ReadonlyMap<string, number>
-  /** Those whose webhooks fail. */
+  /** Tenants with a failing webhook. */
   readonly failing: ReadonlySet<string>
 }
 

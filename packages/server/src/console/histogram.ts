@@ -1,21 +1,21 @@
-/** Durations in buckets that grow by a quarter, so that quantiles of several histograms together are off by an eighth at most. */
-/** Shorter ones are not told apart: durations are differences of whole milliseconds. */
+/** A histogram of durations. Buckets grow by 25%, so quantiles of merged histograms are accurate to about 12.5%. */
+/** Durations are measured in whole milliseconds, so shorter ones cannot be distinguished. */
 const SMALLEST_SECONDS = 0.001
 const GROWTH = 1.25
-/** Up to a minute and a half. */
+/** Enough buckets for durations of about 90 seconds. */
 const BUCKETS = 52
 
 export class Histogram {
-  /** Created for the first duration: most steps of most types have none. */
+  /** Allocated lazily, because most histograms stay empty. */
   #counts: Uint32Array | undefined
   #total = 0
 
-  /** The counts of its buckets; none without durations. */
+  /** The bucket counts. Empty if no duration was recorded. */
   get counts(): readonly number[] {
     return [...(this.#counts ?? [])]
   }
 
-  /** @param counts of another histogram. */
+  /** Adds the bucket counts of another histogram. */
   addCounts(counts: readonly number[]): void {
     if (counts.length === 0) return
     this.#counts ??= new Uint32Array(BUCKETS)
@@ -32,12 +32,12 @@ export class Histogram {
     this.#total += 1
   }
 
-  /** Takes in the durations of another one. */
+  /** Merges another histogram into this one. */
   join(other: Histogram): void {
     this.addCounts(other.counts)
   }
 
-  /** The duration in seconds that a part of all, such as 0.99, does not exceed; undefined without any. */
+  /** Returns a quantile, such as 0.99, in seconds, or undefined if the histogram is empty. */
   quantile(part: number): number | undefined {
     if (this.#counts === undefined) return undefined
     const wanted = part * this.#total

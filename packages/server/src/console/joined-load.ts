@@ -1,21 +1,21 @@
-/** The load of several servers as one. */
+/** Aggregates the load of several servers. */
 import type { DocumentType } from '@joinery/sync'
 import type { LoadAnswer, LoadPoint, Quantiles } from './answers.ts'
 import { Histogram } from './histogram.ts'
 import type { LoadPart } from './load-step.ts'
 
-/** What one server remembers of its load. */
+/** One server's recorded load. */
 export interface ServerLoad {
   readonly nowMs: number
   readonly stepMs: number
   readonly stepsMax: number
-  /** Length of the parts. Their borders are the same on all servers. */
+  /** The duration of each part. Part boundaries are the same on all servers. */
   readonly partMs: number
   readonly types: readonly DocumentType[]
   readonly parts: readonly LoadPart[]
 }
 
-/** @param own decides about times. */
+/** @param own this server's load, which supplies the current time and the interval lengths. */
 export function joinedLoad(own: ServerLoad, others: readonly ServerLoad[] = []): LoadAnswer {
   const { nowMs, stepMs, stepsMax, partMs } = own
   const all = [own, ...others]

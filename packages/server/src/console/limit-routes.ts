@@ -1,4 +1,4 @@
-/** The limits of tenants, and blocking a tenant. */
+/** Console routes that show and set a tenant's limits, and block tenants. */
 import { z } from 'zod'
 import { ServerError } from '../errors.ts'
 import { limitSettings } from '../http/schemas/quotas.ts'
@@ -40,7 +40,7 @@ export function addLimitRoutes(
       requireOperator(viewer)
       const tenant = tenantFor(viewer, query.tenant)
       const quota = await quotas.block(tenant, isBlocked)
-      // Limits leave open connections alone.
+      // Blocking does not affect open connections, so close them explicitly.
       if (isBlocked) await servers.closeAll(tenant)
       return quota
     },

@@ -1,22 +1,22 @@
-/** Every limit of the console: name with its unit last, default, reason. Collected in `docs/reference/limits.md`. */
+/** The console's limits and their defaults. They are also listed in `docs/reference/limits.md`. */
 export const consoleLimits = {
-  /** The load is kept in steps of this length. A shorter one shows bursts, and takes more memory. */
+  /** Load is recorded in steps of this length. Shorter steps show bursts but use more memory. */
   loadStepMs: 10_000,
-  /** Steps that are kept: six hours. Each takes up to one kilobyte. */
+  /** The number of steps retained, which covers six hours. Each uses up to one kilobyte. */
   loadStepsMax: 2_160,
-  /** Points of a chart. More cannot be told apart on a screen, so longer ranges have longer steps. */
+  /** Points per chart. More would be indistinguishable on screen, so longer ranges use longer steps. */
   loadPointsMax: 180,
-  /** Entries of a page: documents, connections, keys. */
+  /** Documents, connections or keys per page. */
   consolePageMax: 50,
-  /** Documents that a search for a part of an id examines in one request. */
+  /** Documents scanned per request when searching by id substring. */
   searchedDocumentsMax: 20_000,
-  /** Tenants to choose from. More are found by a part of their name. */
+  /** Tenants shown in the tenant list. Others can be found by searching for their name. */
   listedTenantsMax: 1_000,
-  /** Tenants that such a search examines. */
+  /** Tenants scanned when searching by name. */
   searchedTenantsMax: 100_000,
-  /** Bytes that are read to tell the sizes of the documents on a page. Beyond this, sizes are left out. */
+  /** Bytes read to measure the documents on one page. Beyond this, sizes are omitted. */
   measuredBytesMax: 16_777_216,
-  /** Documents whose size is remembered until they change. */
+  /** Documents whose size is cached until they change. */
   measuredDocumentsMax: 10_000,
 } as const
 

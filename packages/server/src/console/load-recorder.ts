@@ -1,4 +1,4 @@
-/** Keeps the load of the last hours in memory, so that the console has charts without a monitoring system. It counts what the metrics count. */
+/** Keeps the last few hours of load metrics in memory, so the console can chart them without a monitoring system. */
 import { getHeapStatistics } from 'node:v8'
 import type { DocumentType } from '@joinery/sync'
 import type { DocumentService } from '../document-service.ts'
@@ -17,7 +17,7 @@ export interface LoadRecorderOptions {
 }
 
 export interface LoadQuery {
-  /** How far back, in steps. */
+  /** The length of the time range, in steps before now. */
   readonly steps: number
   readonly type?: DocumentType | undefined
 }
@@ -25,7 +25,7 @@ export interface LoadQuery {
 const writes: ReadonlySet<OperationName> = new Set(['put', 'apply', 'delete', 'change'])
 
 export class LoadRecorder {
-  /** The same metrics. What they are told is recorded, too. */
+  /** A wrapper around the given metrics that also records each measurement here. */
   readonly metrics: ServerMetrics
   readonly #options: LoadRecorderOptions
   readonly #limits: ConsoleLimits
@@ -46,7 +46,7 @@ export class LoadRecorder {
         if (writes.has(operation)) step.writes += 1
         else step.reads += 1
         if (outcome === 'failed') step.failed += 1
-        // A poll waits for news on purpose.
+        // Long polls wait by design, so they would distort the latency.
         if (operation !== 'poll') step.latency.add(seconds)
       },
       stored: (door, changes, seconds, type) => {
@@ -69,7 +69,7 @@ export class LoadRecorder {
     }
   }
 
-  /** Begins a step every `loadStepMs`. Returns a function that ends this. */
+  /** Starts a new step every `loadStepMs`. Returns a function that stops the timer. */
   start(service: Pick<DocumentService, 'resident'>): () => void {
     const timer = setInterval(() => this.endStep(service), this.#limits.loadStepMs).unref()
     return () => clearInterval(timer)
@@ -96,7 +96,7 @@ export class LoadRecorder {
     return joinedLoad(this.load(query))
   }
 
-  /** The same, so that it can be joined with that of other servers. */
+  /** Returns this server's load in a form that can be aggregated with other servers' load. */
   load({ steps, type }: LoadQuery): ServerLoad {
     const { loadStepMs, loadStepsMax, loadPointsMax } = this.#limits
     const length = Math.min(steps, loadStepsMax)
@@ -114,7 +114,7 @@ export class LoadRecorder {
   }
 }
 
-/** Adds up the steps that began in the same interval. Its borders are fixed, so that a chart moves and does not flicker. */
+/** Sums the steps that start in the same interval. Boundaries are fixed, so that charts scroll without flicker. */
 function joined(steps: readonly LoadStep[], intervalMs: number): readonly LoadStep[] {
   const sums = new Map<number, LoadStep>()
   for (const step of steps) {

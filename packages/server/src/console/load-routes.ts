@@ -1,4 +1,4 @@
-/** Who looks, what the server does, and when to look again. */
+/** Console routes for the current viewer, server load and refresh events. */
 import { EVENT_STREAM_HEADERS, eventStream } from '@joinery/http'
 import { documentTypes } from '@joinery/sync'
 import { z } from 'zod'
@@ -33,7 +33,7 @@ export function addLoadRoutes(to: ConsoleEndpoints, group: ServerGroup): void {
   addEvents(to)
 }
 
-/** An event says that there is something to read. The page also reads again from time to time, so there is only the first one. */
+/** Adds the event stream that prompts the page to refresh. It sends one `reset` only, since the page also polls. */
 function addEvents(to: ConsoleEndpoints): void {
   const { app, options, load, grants } = to
   app.get(`${CONSOLE_PATH}/api/events`, async (c) => {

@@ -1,4 +1,4 @@
-/** What a server did within a step of time. Steps can be added up, so a chart of a long time has as many points as one of a short time. */
+/** A server's activity during one time step. Steps can be summed, so long ranges need no more chart points. */
 import type { DocumentType } from '@joinery/sync'
 import { Histogram } from './histogram.ts'
 
@@ -11,7 +11,7 @@ export interface LoadPart {
   readonly failed: number
   readonly heapBytes: number
   readonly heapLimitBytes: number
-  /** Counts of a histogram. */
+  /** Histogram bucket counts. */
   readonly latency: readonly number[]
   readonly commits: readonly number[]
   readonly changes: number
@@ -20,7 +20,7 @@ export interface LoadPart {
   readonly convergence: readonly number[]
 }
 
-/** Changes of documents, of all types or of one. */
+/** Change statistics for all documents, or for one document type. */
 interface Tally {
   changes: number
   merged: number
@@ -50,7 +50,7 @@ export class LoadStep {
     return this.#types.keys()
   }
 
-  /** Changes the tally of all documents, and that of their type. */
+  /** Applies `change` to the overall tally and to the tally for `type`. */
   count(type: DocumentType | undefined, change: (tally: Tally) => void): void {
     change(this.#all)
     if (type !== undefined) change(this.#tallyOf(type))
@@ -62,7 +62,7 @@ export class LoadStep {
     return tally
   }
 
-  /** Adds a later step. Memory is what it was at the end. */
+  /** Merges a later step into this one. Memory figures are replaced instead of summed. */
   join(later: LoadStep): void {
     this.lengthMs += later.lengthMs
     this.reads += later.reads
@@ -77,7 +77,7 @@ export class LoadStep {
     for (const [type, tally] of later.#types) joinTally(this.#tallyOf(type), tally)
   }
 
-  /** @param type of the documents; undefined for all. */
+  /** @param type the document type to report, or undefined for all types. */
   part(type: DocumentType | undefined): LoadPart {
     const { changes, merged, convergence, documentBytes } =
       type === undefined ? this.#all : (this.#types.get(type) ?? newTally())

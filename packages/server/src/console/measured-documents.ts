@@ -1,4 +1,4 @@
-/** Sizes and last changes of documents, which stores do not keep by themselves. They are remembered until the document changes. */
+/** Measures each document's size and last change, which stores do not track. Results are cached per version. */
 import { type DocumentHead, type DocumentKey, type LogEntry, readContent, readLog, type Store } from '@joinery/sync'
 import { authorOf } from '../documents/attributes.ts'
 import { nameOf } from '../documents/document-name.ts'
@@ -9,7 +9,7 @@ export type Measured = Pick<DocumentRow, 'bytes' | 'changed'>
 
 interface Known extends Measured, Pick<DocumentHead, 'version' | 'incarnation' | 'snapshotVersion'> {}
 
-/** Documents that are read at the same time. */
+/** The number of documents read concurrently. */
 const AT_ONCE = 10
 
 export class MeasuredDocuments {
@@ -20,7 +20,7 @@ export class MeasuredDocuments {
     this.#store = store
   }
 
-  /** One for each document. If too much would have to be read, the last ones are as they were, or empty. */
+  /** Returns one result per document. Once the read budget is spent, the remaining results are stale or empty. */
   async of(documents: readonly { readonly key: DocumentKey; readonly version: number }[]): Promise<Measured[]> {
     const { measuredBytesMax } = consoleLimits
     const all: Measured[] = []
@@ -51,7 +51,7 @@ export class MeasuredDocuments {
     return measured
   }
 
-  /** Reads only the changes since the last time. Undefined if the document has another snapshot now. */
+  /** Updates a cached measurement from the newer changes. Returns undefined if the snapshot has been replaced. */
   async #catchUp(head: DocumentHead, known: Known): Promise<Measured | undefined> {
     const { incarnation, snapshotVersion, version } = head
     if (incarnation !== known.incarnation || snapshotVersion !== known.snapshotVersion) return undefined

@@ -1,4 +1,4 @@
-/** Parameters that several endpoints of the console take. */
+/** Parameter schemas shared by several console endpoints. */
 import { z } from 'zod'
 
 export const wholeNumber: z.ZodType<number> = z

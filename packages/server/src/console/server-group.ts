@@ -1,4 +1,4 @@
-/** What the console shows of the servers on one store: this one, and those that it is connected with. Each answers for itself. */
+/** Collects console data from this server and from the connected servers that share its store. */
 import type { PeerNetwork } from '../peers/network.ts'
 import type { ConnectionPage, LoadAnswer, ServerRow } from './answers.ts'
 import type { ConnectionList, ConnectionQuery } from './connections.ts'
@@ -9,17 +9,17 @@ import type { LoadQuery, LoadRecorder } from './load-recorder.ts'
 export interface ServerGroupOptions {
   readonly load: Pick<LoadRecorder, 'load'>
   readonly connections: ConnectionList
-  /** Absent if this server works alone. */
+  /** Absent for a standalone server. */
   readonly network?: PeerNetwork | undefined
 }
 
-/** What a server is asked; each part on its own. The answer is JSON. */
+/** A console request to one server. Its fields are handled independently, and the response is JSON. */
 interface Question {
   readonly load?: LoadQuery
   readonly connections?: ConnectionQuery
-  /** Ends one connection. */
+  /** Closes one connection. */
   readonly close?: { readonly id: string; readonly tenant?: string | undefined }
-  /** Ends all connections of a tenant. */
+  /** Closes all connections of this tenant. */
   readonly closeAll?: string
 }
 
@@ -45,7 +45,7 @@ export class ServerGroup {
     }
   }
 
-  /** None if this server works alone. The first one is this server. */
+  /** All servers, starting with this one. Empty for a standalone server. */
   get servers(): readonly ServerRow[] {
     const { network } = this.#options
     if (network === undefined) return []
@@ -56,7 +56,7 @@ export class ServerGroup {
     return [{ name: shownAddress(network.address), isReachable: true }, ...others]
   }
 
-  /** @param server empty for all. */
+  /** @param server the address of one server, or an empty string for all. */
   async load(query: LoadQuery, server: string): Promise<LoadAnswer> {
     const { answers, silent } = await this.#ask({ load: query }, server)
     const [first = this.#options.load.load({ steps: 0 }), ...others] = answers.flatMap(({ load }) => load ?? [])
@@ -71,7 +71,7 @@ export class ServerGroup {
     return { connections: newest.slice(0, consoleLimits.consolePageMax), total, silent }
   }
 
-  /** Ends a connection, whichever server has it. Returns whether there was one. */
+  /** Closes a connection on whichever server holds it. Returns whether it existed. */
   async close(id: string, tenant: string | undefined): Promise<boolean> {
     const { answers } = await this.#ask({ close: { id, tenant } }, '')
     return answers.some(({ isClosed }) => isClosed)
@@ -112,7 +112,7 @@ export class ServerGroup {
   }
 }
 
-/** `HOST:PORT`, as `--peer-addr` has it. */
+/** Formats an address as `HOST:PORT`, the form used by `--peer-addr`. */
 function shownAddress(address: string): string {
   return address.replace('tcp://', '')
 }

@@ -1,4 +1,4 @@
-/** The pages of a server: those of its application, and the console. */
+/** Loads the static pages that a server hosts: the application's site and the console. */
 import { readSite, type Site, type SiteOptions } from '@joinery/http'
 import type { ServerConsole } from './console.ts'
 import { CONSOLE_PATH } from './endpoint.ts'

@@ -1,13 +1,13 @@
-/** Who may use the console: operators, who see every tenant, and whoever has an unlimited key, for its tenant. */
+/** Authenticates console users. Operators see every tenant; an unrestricted tenant key sees only its tenant. */
 import type { Access } from '../access/access.ts'
 import { ServerError } from '../errors.ts'
 import type { KeyRing } from '../keys.ts'
 import type { Caller } from '../types.ts'
 
 export interface Viewer {
-  /** Id of the key. Absent where the server requires none. */
+  /** The API key's id. Absent if the server requires no keys. */
   readonly key?: string
-  /** The only tenant; absent for operators. */
+  /** The tenant that the viewer is restricted to. Absent for operators. */
   readonly tenant?: string
 }
 
@@ -32,7 +32,7 @@ export function viewerOf(sent: string | undefined, { access, keys, loopbackOnly 
   )
 }
 
-/** The tenant that a request is about. Throws `FORBIDDEN` for those of others. */
+/** Returns the tenant that a request targets. Throws `FORBIDDEN` if the viewer belongs to another tenant. */
 export function tenantFor({ tenant }: Viewer, asked: string | undefined): string {
   const chosen = asked ?? tenant
   if (chosen === undefined) throw new ServerError('BODY_INVALID', 'name a tenant')
@@ -42,7 +42,7 @@ export function tenantFor({ tenant }: Viewer, asked: string | undefined): string
   return chosen
 }
 
-/** How the console appears to policies and in the audit log: as a device of its own with the key of its viewer. */
+/** The device name under which the console appears to policies and in the audit log, with the viewer's key. */
 const NODE = 'console'
 
 export function callerFor({ key }: Viewer, tenant: string): Caller {

@@ -1,4 +1,4 @@
-/** The webhooks of a tenant, what their receivers have refused, and sending it again. */
+/** Console routes that list a tenant's webhooks and rejected deliveries, and replay those deliveries. */
 import { z } from 'zod'
 import type { TenantWebhooks } from '../webhooks.ts'
 import type { WebhooksAnswer } from './answers.ts'

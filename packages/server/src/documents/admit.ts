@@ -1,6 +1,7 @@
 /**
- * Admission: author, type, dependencies and clock are checked once, where a change first becomes durable for others. No replica refuses a change after that.
- * The policy was asked before, by `policy/judge.ts`; its refusals arrive with the batch. The changes of a batch are applied in order until one is refused.
+ * Admission checks a change's author, type, dependencies and clock once, before the server stores it. No replica
+ * rejects the change after that. `policy/judge.ts` has already evaluated the policy, and its refusals arrive with the
+ * batch. A batch's changes are applied in order until one is refused.
  */
 import {
   type Change,
@@ -42,12 +43,12 @@ import { successorOf } from './successor.ts'
 /** Changes that a client sent together. */
 export interface Batch {
   readonly submission: Submission
-  /** Or the snapshot that brings back what this server has lost. */
+  /** The encoded changes, or a snapshot that recovers changes this server has lost. */
   readonly changes: readonly Uint8Array[]
   readonly judgement: Judgement
 }
 
-/** What became of a batch, before its version is known. */
+/** The result of admitting a batch, before its version is known. */
 export type Decision = Omit<Verdict, 'version'>
 
 export interface AdmitOptions {
@@ -58,21 +59,21 @@ export interface AdmitOptions {
   readonly permissions: Permissions
   /** Id of the document. */
   readonly document: string
-  /** Why the tenant cannot store more; absent where it can. */
+  /** The refusal to return if the tenant's storage quota is exhausted; otherwise undefined. */
   readonly full: SessionRefusal | undefined
   readonly recovery: Pick<RecoveryTurn, 'lostAuthors' | 'isGuest'>
-  /** For a missing document: whether kept versions or files of an incarnation may have outlived its grants. */
+  /** Returns whether versions or files may survive from an incarnation whose document and grants were lost. */
   readonly hasRemains?: ((incarnation: string) => boolean) | undefined
 }
 
 interface Admitted {
-  /** The answer is the version after the commit. */
+  /** The data to commit. Its `answer` returns the version after the commit. */
   readonly outcome: Outcome<number>
-  /** One for each batch. */
+  /** One decision per batch, in order. */
   readonly decisions: readonly Decision[]
 }
 
-/** Applies the changes of all batches that are allowed. */
+/** Applies the permitted changes of every batch. */
 export function admitAll(
   loaded: LoadedDocument | undefined,
   batches: readonly Batch[],
@@ -85,7 +86,7 @@ export function admitAll(
   const type = loaded === undefined ? (first?.type as DocumentType) : documentAttributes(loaded.head).type
   const lossAt = loaded === undefined && lostAuthors !== undefined ? scheduler.nowMs() : undefined
   const doc = loaded === undefined ? first && afterLoss(newDocument(first.incarnation), lossAt) : loaded.doc
-  // What remains may be later than the sender's copy, and the grants that protected it are lost.
+  // Surviving versions or files may be newer than the sender's copy, and the grants that protected them are lost.
   const isUnprotected = first !== undefined && hasRemains?.(first.incarnation) === true
   const arrivals = loaded?.doc === undefined ? new Arrivals() : loaded.arrivals
   const entries: NewEntry[] = []
@@ -98,7 +99,7 @@ export function admitAll(
     const { principal, source } = submission
     const by = { node: principal.node, time }
     const op = { type: 'change' } as const
-    // Without a spread, which is slow if properties follow it.
+    // Avoid spreading `by`: an object spread followed by more properties is slow.
     const attributes = writeEntryAttributes({ node: by.node, time, op, subject: principal.subject })
     const attributesOf = ({ actor }: ChangeHeader): string =>
       isReservedActor(actor) ? writeEntryAttributes({ ...by, op, by: principal.subject }) : attributes
@@ -107,7 +108,7 @@ export function admitAll(
     const rules = { principal, type, nowMs, driftMsMax, arrivals, rights, full }
     return admitBatch(doc, { changes, judgement, rules }, (change, applied) => {
       const isChange = 'actor' in applied
-      // A lost document may also come back as single changes, from a client that sends no snapshot.
+      // A client that sends no snapshot can also recover a lost document as individual changes.
       const isFirst = loaded === undefined && entries.length === 0
       const lost = isChange ? (isFirst ? lostAuthors : undefined) : applied.map(([actor]) => actor)
       const left =
@@ -129,12 +130,12 @@ export function admitAll(
   const isWhole = decisions.every(({ refusal }) => refusal === undefined)
   const answer: Outcome<number>['answer'] = ({ version }) => version
   const made = { doc: doc ?? newDocument(''), type, entries, access: rights.created, sources, headers, lossAt }
-  // Closing depends on the stored grants, so it is never repeated as it is.
+  // Closing the document depends on the stored grants, so this commit must not be retried unchanged.
   const closed = rights.closed && { ...rights.closed, audit: closing, isWhole: false }
   return { outcome: { answer, isWhole, ...made, ...closed }, decisions }
 }
 
-/** A lost document may have changes of this server's actor, which would refuse them as a fork of its own history. */
+/** Gives a recovered document a new server actor. The old actor would reject its own lost changes as a fork. */
 function afterLoss(doc: Doc, lossAt: number | undefined): Doc {
   if (lossAt === undefined) return doc
   return new Doc({ actor: successorOf(doc.actor, lossAt), incarnation: doc.incarnation, ...RESIDENT })
@@ -145,7 +146,10 @@ interface FirstChange {
   readonly incarnation: string
 }
 
-/** What a new document begins with: the first change that is allowed and readable, or else any, so that its sender is told why it is refused. */
+/**
+ * Returns a new document's type and incarnation, taken from the first permitted, readable change. Falls back to any
+ * change, so that its sender gets a specific refusal.
+ */
 function firstOf(batches: readonly Batch[], rights: Rights): FirstChange | undefined {
   const filled = batches.filter(({ changes }) => changes.length > 0)
   const allowed = filled.filter(
@@ -179,7 +183,7 @@ interface Rules {
   readonly full: SessionRefusal | undefined
 }
 
-/** The header of a change that was applied, or the dots that a snapshot brought back. */
+/** The header of an applied change, or the dots recovered from a snapshot. */
 type Applied = ChangeHeader | readonly Arrived[]
 
 function admitBatch(
@@ -203,17 +207,17 @@ function admitBatch(
 }
 
 interface ChangeRules extends Rules {
-  /** The refusal of the policy. */
+  /** The policy's refusal of this change, if any. */
   readonly denied: SessionRefusal | undefined
 }
 
-/** Applies a change if it is allowed; undefined if it was known. Throws `SessionRefusal`, and then nothing has changed. */
+/** Applies a permitted change. Returns undefined for a duplicate. Throws `SessionRefusal` without side effects. */
 function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undefined {
   const timeMaxMicros = (rules.nowMs + rules.driftMsMax) * 1000
   try {
     if (isSnapshot(bytes)) {
       if (rules.denied !== undefined) throw rules.denied
-      // It contains changes of others, and the server has to trust the client about them.
+      // A snapshot contains other authors' changes, which the server cannot verify, so check the sender's role.
       refuse(denial(rules.rights.of(rules.principal), roleToRecover(rules.rights.exists)))
       const arrived = recover(doc, bytes, { type: rules.type, timeMaxMicros })
       return arrived.length === 0 ? undefined : arrived
@@ -230,7 +234,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
       return undefined
     }
     checkMigration(change, doc)
-    // Checked only now: a change that was once admitted is never refused.
+    // Checked after the duplicate test, so that a previously admitted change is never refused.
     if (rules.denied !== undefined) throw rules.denied
     checkPermission(change, rules)
     if (rules.full !== undefined) throw rules.full
@@ -238,7 +242,7 @@ function admit(doc: Doc, bytes: Uint8Array, rules: ChangeRules): Applied | undef
     if (header.timeMicros > timeMaxMicros) tooFarAhead(rules)
     checkFields(change, rules.type)
     if (!doc.apply(bytes, { timeMaxMicros }).changed) return undefined
-    // At once, since the next batch of the same commit may come from somebody else.
+    // Bind the actor immediately, because the next batch in this commit may come from someone else.
     bindAuthor(change, rules.principal, rules.arrivals)
     return header
   } catch (error) {
@@ -258,14 +262,14 @@ function refuse(reason: string | undefined): void {
   if (reason !== undefined) throw new SessionRefusal('permission_denied', reason)
 }
 
-/** The log of recovered changes is gone, but the last change of each actor can still be distinguished from another one. */
+/** Detects a fork at an actor's latest change by its chain check. This works even for changes not in the log. */
 function checkSame(doc: Doc, bytes: Uint8Array, { actor, first, length }: ChangeHeader): void {
   if (first + length - 1 === doc.known(actor) && readChange(bytes).check !== doc.checkOf(actor)) {
     throw new SessionRefusal('forked', 'this actor has made another change here')
   }
 }
 
-/** Documents never hold changes that wait for others: the sender has what is missing, and sends in order. */
+/** Rejects a change with missing dependencies. The server never buffers one, because clients send in order. */
 function checkDependencies(doc: Doc, header: ChangeHeader): void {
   const gap = header.first > doc.known(header.actor) + 1
   if (gap || header.deps.some(({ actor, counter }) => doc.known(actor) < counter)) {
@@ -273,7 +277,7 @@ function checkDependencies(doc: Doc, header: ChangeHeader): void {
   }
 }
 
-/** A document of one type has one root field, which has that type. */
+/** Checks that a change to a single-type document touches only its root field, with the matching type. */
 function checkFields(change: Change, type: DocumentType): void {
   if (type === 'doc') return
   const { tag } = specOf(type)

@@ -1,9 +1,10 @@
 /**
- * The version at which each dot arrived in the store, and to whom each actor belongs. A removal over HTTP affects what its author had seen at version n. That depends on the order of arrival
- * here, not on causality. Stored as ascending runs of dots by actor. Compaction keeps the runs of live tags, so answers stay exact.
+ * Tracks the version at which each dot was stored, and who owns each actor. A removal over HTTP affects only the
+ * elements its author had seen at version n, which depends on arrival order, not causality. Dots are kept as ascending
+ * runs per actor. Compaction keeps the runs of live tags, so lookups stay exact.
  *
- * An actor belongs to the subject of the first change that names one, or to a server that has made changes for requests over HTTP. Changes of clients without
- * a subject bind nobody.
+ * An actor is owned by the first subject that sends a change for it, or by the server that used it for HTTP requests.
+ * Changes from clients without a subject do not establish ownership.
  */
 import type { ActorId, Dot } from '@joinery/core'
 import { isSuccessor } from './successor.ts'
@@ -14,10 +15,10 @@ interface Run {
   readonly version: number
 }
 
-/** Counter and version of dots, ascending, by actor. */
+/** For each actor, the `[counter, version]` pairs of its dots in ascending order. */
 export type ArrivalsJson = Readonly<Record<ActorId, readonly (readonly [number, number])[]>>
 
-/** No subject has these names: all begin with `user:` or `node:`. */
+/** Reserved owner names. They cannot collide with subjects, which begin with `user:` or `node:`. */
 const ERASED = 'erased'
 export const SERVER = 'server'
 
@@ -35,23 +36,23 @@ export class Arrivals {
     return this.#hasServerChanges
   }
 
-  /** The subject that an actor belongs to; undefined while it belongs to nobody. */
+  /** Returns the subject that owns an actor, or undefined if it has no owner yet. */
   ownerOf(actor: ActorId): string | undefined {
     return this.#owners.get(actor) ?? (isSuccessor(actor) ? SERVER : undefined)
   }
 
-  /** Gives an actor to a subject, unless it belongs to one already. */
+  /** Makes a subject the owner of an actor, unless the actor already has one. */
   bind(actor: ActorId, subject: string): void {
     if (!this.#owners.has(actor)) this.#owners.set(actor, subject)
     if (subject === SERVER && this.#runs.has(actor)) this.#hasServerChanges = true
   }
 
-  /** Removes the name of a subject. Its actors still belong to somebody, so nobody else can write as them. */
+  /** Erases a subject's name. Its actors stay marked as owned, so nobody else can write as them. */
   forget(subject: string): void {
     for (const [actor, owner] of this.#owners) if (owner === subject) this.#owners.set(actor, ERASED)
   }
 
-  /** Dots `first .. last` of an actor arrived at a version. Called in ascending order per actor. */
+  /** Records the version at which a run of dots arrived. Must be called in ascending order per actor. */
   add(actor: ActorId, run: Run): void {
     const runs = this.#runs.get(actor)
     if (runs === undefined) this.#runs.set(actor, [run])
@@ -59,7 +60,7 @@ export class Arrivals {
     if (runs === undefined && this.ownerOf(actor) === SERVER) this.#hasServerChanges = true
   }
 
-  /** The version at which a dot arrived; 0 for one that is older than everything kept. O(log n). */
+  /** Returns the version at which a dot arrived, or 0 if the dot has been pruned. O(log n). */
   versionOf({ actor, counter }: Dot): number {
     const runs = this.#runs.get(actor) ?? []
     let low = 0
@@ -73,7 +74,7 @@ export class Arrivals {
     return run !== undefined && run.first <= counter ? run.version : 0
   }
 
-  /** A copy without dots that arrived up to a version, except these tags: only live and recent dots are needed. */
+  /** Returns a copy that keeps only the given live tags and the dots that arrived after `version`. */
   pruned(tags: readonly Dot[], version: number): Arrivals {
     const kept = new Arrivals(this.#owners)
     const old = tags.filter((tag) => this.versionOf(tag) <= version).sort((a, b) => a.counter - b.counter)
@@ -84,7 +85,7 @@ export class Arrivals {
     return kept
   }
 
-  /** Runs kept. */
+  /** The total number of runs. */
   get size(): number {
     let size = 0
     for (const runs of this.#runs.values()) size += runs.length
@@ -103,7 +104,7 @@ export class Arrivals {
     return Object.fromEntries(byActor)
   }
 
-  /** What `toJSON` wrote. */
+  /** Deserializes the output of `toJSON`. */
   static of(byActor: ArrivalsJson, owners?: ReadonlyMap<ActorId, string>): Arrivals {
     const arrivals = new Arrivals(owners)
     for (const [actor, list] of Object.entries(byActor)) {

@@ -8,12 +8,12 @@ import type { DocumentState, DocumentType, LoggedOperation, Operation } from '..
 /** Root fields of a document with plain values, by name. */
 export type ListedFields = Readonly<Record<string, PlainValue>>
 
-/** What lists show of a document. */
+/** The field values that document lists display, cached in the document's attributes. */
 export interface Listing {
   readonly fields: ListedFields
   /**
-   * The version that these are of. Only where several servers share a store: one that had loaded the document before it was in a list writes to it without
-   * renewing them.
+   * The version that `fields` reflects. Set only on a shared store, where a server that loaded the document before it
+   * was listed may write to it without updating `fields`.
    */
   readonly at?: number | undefined
 }
@@ -24,41 +24,41 @@ export interface DocumentAttributes {
   readonly base: number
   /** All earlier incarnations, if they are known. */
   readonly predecessors?: readonly string[] | undefined
-  /** The last version before its last repair. Log positions up to it do not say what a client has. */
+  /** The last version before the latest repair. Positions up to it no longer identify a client's state. */
   readonly repairedAt?: number
-  /** Identifies its last loss of changes: the version before that repair, or the time when it came back. See `successor.ts`. */
+  /** Identifies the latest data loss: the version before the repair, or the time of recovery. See `successor.ts`. */
   readonly lossAt?: number | undefined
-  /** The roles that the document grants. Each change of them is an entry of the log. */
+  /** The roles that the document grants. Every change to them is recorded as a log entry. */
   readonly access?: Grants | undefined
   readonly invitations?: readonly Invitation[] | undefined
-  /** Of a document that was closed after a restore: the grants that an owner has yet to confirm. */
+  /** Grants awaiting an owner's confirmation, if the document was closed after a restore. */
   readonly suspended?: Grants | undefined
 }
 
-/** @param listed comes last, so that the rest can be read without it. */
+/** @param listed is serialized last, so that the other attributes can be parsed without it. */
 export function writeDocumentAttributes(attributes: DocumentAttributes, listed?: Listing): string {
   return JSON.stringify({ ...attributes, ...(listed && { listed: { ...listed, last: true } }) })
 }
 
-/** How the part begins that differs from document to document. Nothing else has an object under this name. */
+/** Marks the start of the listing in the serialized attributes. No other object uses this key. */
 const LISTED = ',"listed":{'
-/** How it ends, unless a server of an earlier release has added something behind it. */
+/** Marks the end of the listing, unless a server from an older release has appended other attributes. */
 const LAST = ',"last":true}}'
 
-/** What lists show of a document; undefined where it is in none. */
+/** Returns the document's cached list fields, or undefined if it is not in any list. */
 export function listingOf({ attributes }: Pick<DocumentHead, 'attributes'>): Listing | undefined {
   const at = attributes.indexOf(LISTED)
   if (at < 0 || !attributes.endsWith(LAST)) return undefined
   return (JSON.parse(`{${attributes.slice(at + 1)}`) as { listed: Listing }).listed
 }
 
-/** What lists show of a document, unless another server has written to it without renewing that. */
+/** Returns the cached list fields, or undefined if they are missing or another server's write left them stale. */
 export function currentListing(head: Pick<DocumentHead, 'attributes' | 'version'>): ListedFields | undefined {
   const listing = listingOf(head)
   return listing?.at === undefined || listing.at === head.version ? listing?.fields : undefined
 }
 
-/** The same without what lists show of the document. */
+/** Removes the listing from serialized attributes. */
 export function withoutListing(attributes: string): string {
   const end = attributes.indexOf(LISTED)
   if (end < 0) return attributes
@@ -66,7 +66,7 @@ export function withoutListing(attributes: string): string {
   return JSON.stringify({ ...(JSON.parse(attributes) as object), listed: undefined })
 }
 
-/** Whether two versions of a document differ at most in what lists show of it. */
+/** Returns whether two heads have equal attributes, ignoring the listing. */
 export function isSameButListing(
   one: Pick<DocumentHead, 'attributes'>,
   other: Pick<DocumentHead, 'attributes'>,
@@ -74,7 +74,7 @@ export function isSameButListing(
   return withoutListing(one.attributes) === withoutListing(other.attributes)
 }
 
-/** Parsed attributes by text. Nearly all documents have the same, and they are needed several times for each edit. */
+/** Caches parsed attributes by JSON text. Most documents share one text, and each edit reads it several times. */
 const known = new Map<string, DocumentAttributes>()
 const KNOWN_MAX = 256
 
@@ -94,7 +94,7 @@ export function grantsOf(head: DocumentHead | undefined): Grants | undefined {
   return head && documentAttributes(head).access
 }
 
-/** Undefined unless the document was closed after a restore, and has not been reopened. */
+/** Returns the suspended grants of a document that is still closed after a restore; otherwise undefined. */
 export function suspendedOf(head: DocumentHead | undefined): Grants | undefined {
   return head && documentAttributes(head).suspended
 }
@@ -117,11 +117,11 @@ interface EntryAttributes {
   readonly node: string
   readonly time: string
   readonly op: Operation
-  /** The dots that a recovered snapshot brought back: see `recovery.ts`. */
+  /** The dots recovered from a client's snapshot. See `recovery.ts`. */
   readonly arrived?: readonly Arrived[]
-  /** Who sent the change, where somebody vouches for more than the tenant. Its actor belongs to them: see `arrivals.ts`. */
+  /** The authenticated user or device that sent the change, and so owns its actor. See `arrivals.ts`. */
   readonly subject?: string | undefined
-  /** The same for a request over HTTP, whose change is made by the actor of the server. */
+  /** The authenticated sender, if it does not own the actor: HTTP requests write as the server's actor. */
   readonly by?: string | undefined
 }
 
@@ -133,27 +133,27 @@ export function arrivedWith({ attributes }: LogEntry): readonly Arrived[] {
   return (JSON.parse(attributes) as EntryAttributes).arrived ?? []
 }
 
-/** Who sent an entry. Most entries say nothing of it, so they are not parsed. */
+/** Returns the subject that sent an entry. Most entries have none, so a substring test avoids parsing them. */
 export function subjectOf({ attributes }: LogEntry): string | undefined {
   return attributes.includes('"subject":') ? (JSON.parse(attributes) as EntryAttributes).subject : undefined
 }
 
-/** Whether a server made the change, for a request over HTTP. Clients send changes whole, of which the entry says nothing else. */
+/** Returns whether a server created the change for an HTTP request. Client changes have the op type `change`. */
 export function isOfServer({ attributes }: LogEntry): boolean {
   return !attributes.includes('"op":{"type":"change"}')
 }
 
-/** How the entry of a client's change ends, if it names the sender. */
+/** Matches the end of a client change's attributes and captures the sender. */
 const SENDER = /"op":\{"type":"change"\},"subject":"([^"\\]*)"\}$/
 
-/** The name of who made a change; undefined for none. Nearly all entries need not be parsed. */
+/** Returns the author of a change, if recorded. Avoids parsing JSON for nearly all entries. */
 export function authorNameOf(entry: LogEntry): string | undefined {
   const { attributes } = entry
   if (!attributes.includes('"subject":') && !attributes.includes('"by":')) return undefined
   return SENDER.exec(attributes)?.[1] ?? authorOf(entry).author
 }
 
-/** Who made a change, where somebody vouches for more than the tenant, and when it was stored. */
+/** Returns a change's authenticated author, if any, its node and the time it was stored. */
 export function authorOf({ attributes }: LogEntry): Pick<EntryAttributes, 'node' | 'time'> & {
   readonly author: string | undefined
 } {

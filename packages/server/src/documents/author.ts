@@ -1,4 +1,4 @@
-/** Whose the actors of a document are: who may write as one, and what others are told of its changes. */
+/** Actor ownership: who may write as an actor, and which author is reported for its changes. */
 import {
   type Change,
   type Doc,
@@ -15,8 +15,8 @@ import { authorNameOf } from './attributes.ts'
 import { hasRivalMigration } from './lost-migrations.ts'
 
 /**
- * Refuses a change that is not the sender's, before anything is said of the actor's history: nobody is told `forked` because of somebody else.
- * Seeds and migrations are everybody's.
+ * Rejects a change whose actor does not belong to the sender. This runs before the history checks, so nobody gets
+ * `forked` because of someone else's change. Anyone may send seeds and migrations.
  */
 export function checkAuthor(change: Change, { node, subject }: Principal, arrivals: Arrivals): void {
   const { actor } = change.header
@@ -35,21 +35,21 @@ export function checkAuthor(change: Change, { node, subject }: Principal, arriva
   }
 }
 
-/** Remembers to whom an actor belongs from its first change on. */
+/** Records the sender of an actor's first change as the actor's owner. */
 export function bindAuthor({ header: { actor } }: Change, { subject }: Principal, arrivals: Arrivals): void {
   if (subject !== undefined && !isReservedActor(actor)) arrivals.bind(actor, subject)
 }
 
-/** Refuses a migration that the document has taken already, with another outcome: what both add would be there twice. */
+/** Rejects a migration if the document has a different result of it, since applying both would duplicate data. */
 export function checkMigration({ header: { actor } }: Change, doc: Doc): void {
   if (hasRivalMigration(doc, [actor])) throw new SessionRefusal('forked', 'the document has been migrated')
 }
 
-/** Takes note of who made the changes of these entries. */
+/** Records the authors of the given log entries. */
 export function nameAuthors(board: AuthorBoard, entries: readonly LogEntry[]): void {
   for (const entry of entries) {
     const who = authorNameOf(entry) ?? ''
-    // Where nobody has a name, no change need be read.
+    // Skip decoding changes as long as all authors are anonymous.
     if ((who === '' && board.count === 0) || isSnapshot(entry.change)) continue
     const { actor, first } = openChange(entry.change).header
     board.add({ actor, first, who })

@@ -1,6 +1,7 @@
 /**
- * Compares a document with what a client has of it. What the client lacks is sent: changes if the log has them, else a snapshot, which may be slightly old;
- * the changes after it follow. A document that is not in memory is sent as it is stored. `isLacking` is the reverse: the server lacks something.
+ * Computes the data that a client is missing: changes if the log still has them, otherwise a snapshot, possibly
+ * slightly old and followed by the later changes. A document that is not in memory is sent in its stored form.
+ * `isLacking` detects the reverse case, in which the server is missing changes.
  */
 import { type ActorId, readBundle as changesOf, openChange, VersionVector } from '@joinery/core'
 import {
@@ -20,26 +21,26 @@ import { actorOf } from './session-refusal.ts'
 import { isShortTail, readBundle, readStoredState } from './stored-state.ts'
 import type { Transfers } from './transfer-cache.ts'
 
-/** What is remembered of a document that was sent as it is stored. */
+/** Cached metadata of a document that was sent in its stored form, without being loaded. */
 interface Served {
   readonly incarnation: string
   readonly version: number
   readonly chain: ReadonlyMap<ActorId, Known>
 }
 
-/** For an actor without stored changes. */
+/** The result for an actor with no stored changes. */
 export const UNKNOWN: Known = { known: 0, knownCheck: 0 }
 
 const NOTHING = new Uint8Array(0)
 
-/** The catch-ups of one document. The caller holds its lock, except where noted. */
+/** Builds catch-up payloads for one document. The caller must hold the document's lock, except where noted. */
 export class CatchUps {
   readonly #store: Pick<Store, 'identity' | 'log' | 'snapshot'>
   readonly #transfers: Transfers
   readonly #limits: Pick<SessionLimits, 'updateChangesMax'>
-  /** Gets the entries whose changes a client is sent one by one. */
+  /** Called with the log entries that are read to send a client individual changes. */
   readonly #onRead: ((entries: readonly LogEntry[]) => void) | undefined
-  /** Name of the last snapshot that was made or read. */
+  /** The transfer id of the last snapshot created or read. */
   #base: string | undefined
   #served: Served | undefined
 
@@ -55,7 +56,7 @@ export class CatchUps {
     this.#limits = limits
   }
 
-  /** The payload of an interrupted transfer, if it is still kept and fits what the client has. Needs no lock. */
+  /** Returns an interrupted transfer's payload if it is still cached and matches the client's state. Needs no lock. */
   resumed(name: string, from: From): CatchUp | undefined {
     const known = this.#transfers.get(name)
     if (known?.after === undefined) return known
@@ -63,7 +64,7 @@ export class CatchUps {
     return from.by === 'position' && from.storeId === storeId && from.version >= known.after ? known : undefined
   }
 
-  /** What a client lacks, or the first part of it. Throws `SessionRefusal`. */
+  /** Returns the data that a client is missing, or the first part of it. Throws `SessionRefusal`. */
   async from(from: From, found: FoundDocument): Promise<CatchUp> {
     const { head } = found
     if (from.by === 'nothing') return this.#snapshot(found, 0)
@@ -78,7 +79,7 @@ export class CatchUps {
     return (await this.#sincePosition(from.version, head)) ?? this.#snapshot(found, from.version)
   }
 
-  /** How much of an actor's changes is stored. */
+  /** Returns an actor's last stored counter and its chain check. */
   async known(author: ActorId, found: FoundDocument): Promise<Known> {
     if (found.head.deleted) return UNKNOWN
     if (found.opened !== undefined) {
@@ -91,7 +92,7 @@ export class CatchUps {
     return this.#served?.chain.get(author) ?? UNKNOWN
   }
 
-  /** Whether this server lacks changes that the client had received from it, because it was restored from a backup. */
+  /** Returns whether the server has lost changes that it once sent to the client, as after a restore from backup. */
   async isLacking(from: From, found: FoundDocument | undefined): Promise<boolean> {
     if (from.by !== 'vector') return false
     if (found === undefined) return from.entries.length > 0
@@ -99,8 +100,8 @@ export class CatchUps {
   }
 
   /**
-   * Whether a position means what it did when the client was there. It does not in a store that was set back and
-   * written to since: then the client has changes that are missing here, or lacks some from before its position.
+   * Returns whether the client's log position is still valid. It is invalid if the store was rolled back and then
+   * written to: the client has changes that the server lost, or is missing some from before its position.
    * @param own the client's actor. The client may not have seen the acknowledgement of its last changes.
    */
   async isSameLog(from: From, own: string, found: FoundDocument): Promise<boolean> {
@@ -110,7 +111,7 @@ export class CatchUps {
     const stored = await this.#counters(found)
     if (from.entries.some(([actor, counter]) => counter > (stored.get(actor) ?? 0))) return false
     const later = await this.#sincePosition(from.version, head)
-    // The client is sent the whole document.
+    // The client will receive a full snapshot, so its position does not matter.
     if (later === undefined) return true
     for (const change of later.payload.length === 0 ? [] : changesOf(later.payload).toReversed()) {
       const { actor, first } = openChange(change).header
@@ -128,7 +129,7 @@ export class CatchUps {
     return new Map((opened ?? (await found.load()))?.doc?.version().entries())
   }
 
-  /** The store was set back, so its versions will get other content. */
+  /** Clears cached state after a store rollback, because version numbers will be reused for other content. */
   forget(): void {
     this.#base = undefined
     this.#served = undefined
@@ -158,12 +159,12 @@ export class CatchUps {
     const vector = new VersionVector(entries.map(([actor, counter]) => [actorOf(actor), counter]))
     const order = doc.version().compare(vector)
     if (order === 'equal' || order === 'before') return { payload: NOTHING, version, transfer: '' }
-    // Without a name the transfer cannot be resumed: a version vector does not identify the payload.
+    // The transfer gets no id and cannot be resumed, because a version vector does not identify the payload.
     const payload = doc.changesSince(vector)
     return payload && payload.length <= vectorCatchUpBytesMax ? { payload, version, transfer: '' } : undefined
   }
 
-  /** The document, possibly without its last changes, at a later version than the client has. */
+  /** Returns a snapshot newer than version `after`. It may not include the latest changes. */
   async #snapshot(found: FoundDocument, after: number): Promise<CatchUp> {
     const { head, opened } = found
     const kept = this.#base === undefined ? undefined : this.#transfers.get(this.#base)
@@ -190,7 +191,7 @@ export class CatchUps {
     return this.#served?.version === version && this.#served.incarnation === incarnation
   }
 
-  /** Reads the stored document, and keeps it for other clients; undefined if the document should be loaded. */
+  /** Reads the stored bytes and caches them for other clients. Returns undefined if the document must be loaded. */
   async #serve(head: DocumentHead): Promise<CatchUp | undefined> {
     const stored = await readStoredState(this.#store, head)
     if (stored === undefined) return undefined
@@ -205,7 +206,7 @@ export class CatchUps {
   }
 }
 
-/** Whether a version vector has changes that the same incarnation lacks here. */
+/** Returns whether the client's version vector includes changes of this incarnation that the server is missing. */
 export async function isAhead(from: From, found: FoundDocument): Promise<boolean> {
   if (from.by !== 'vector' || found.head.incarnation !== from.incarnation) return false
   // Catching up from a version vector needs the loaded document anyway.
@@ -218,7 +219,7 @@ function knownOf(loaded: LoadedDocument | undefined, author: ActorId): Known {
   return doc === undefined ? UNKNOWN : { known: doc.known(author), knownCheck: doc.checkOf(author) }
 }
 
-/** Whether the changes after a snapshot are still in the log, and few. */
+/** Returns whether a cached snapshot is usable: the changes after it are few and still in the log. */
 function leadsTo({ incarnation, version, compactedVersion }: DocumentHead, base: CatchUp): boolean {
   return (
     base.transfer.startsWith(`${incarnation}/`) &&

@@ -1,4 +1,4 @@
-/** The documents with one prefix, with the fields that lists show of them. */
+/** Tracks the documents with a given id prefix, and the field values that lists display for them. */
 
 import { type DocumentKey, type ListQuery, type Scheduler, SessionRefusal, type Store } from '@joinery/sync'
 import { askAll } from '../policy/ask-all.ts'
@@ -27,9 +27,9 @@ export interface CollectionOptions {
 
 interface Read {
   readonly head: Known
-  /** Undefined until the fields of the document were read. */
+  /** Undefined until the document's fields have been read. */
   readonly row: Row | undefined
-  /** Whether all fields are there, as they are now. */
+  /** Whether all requested fields are present and up to date. */
   readonly isComplete: boolean
 }
 
@@ -38,20 +38,20 @@ interface Joined {
   readonly directory: Directory
 }
 
-/** Documents that a new query is told of before other work gets its turn. */
+/** The number of documents added to a new query before yielding to the event loop. */
 const AT_ONCE = 2_000
 
 export class Collection {
   readonly prefix: string
   readonly #options: CollectionOptions
   readonly #fields = new Set<string>()
-  /** Queries of lists that are open, by what they ask. */
+  /** The queries of open lists, keyed by their serialized parameters. */
   readonly #queries = new Map<string, SharedQuery>()
   #directory: Directory | undefined
-  /** Resolve when all documents were looked at. */
+  /** For each query, a promise that resolves once all documents have been evaluated. */
   readonly #filled = new WeakMap<SharedQuery, Promise<void>>()
   #rows = new Map<string, Read>()
-  /** The documents could not be read, or are too many. */
+  /** Whether loading failed, because the documents were unreadable or too many. */
   #hasFailed = false
   #unwatch: () => void = () => {}
   #cancelRest: () => void = () => {}
@@ -70,12 +70,12 @@ export class Collection {
     return this.#queries.size > 0
   }
 
-  /** Documents in the answers to all queries, which take memory for each. */
+  /** The total number of results across all queries. Each result uses memory. */
   get matches(): number {
     return [...this.#queries.values()].reduce((sum, { size }) => sum + size, 0)
   }
 
-  /** From now on these fields are kept beside the documents. Throws `SessionRefusal`. */
+  /** Adds fields to the set cached in document attributes. Throws `SessionRefusal` if there are too many. */
   #include(fields: readonly string[]): void {
     const { collectionFieldsMax } = this.#options.limits
     const all = new Set([...this.#fields, ...fields])
@@ -88,7 +88,7 @@ export class Collection {
     this.#rows = new Map()
   }
 
-  /** The answer to a query, once it is complete. It stays up to date until the caller leaves it. Throws `SessionRefusal`. */
+  /** Resolves to a query's complete result, which stays up to date until `leave`. Throws `SessionRefusal`. */
   async join(query: ListQuery): Promise<Joined> {
     this.#include(Object.keys(query.fields))
     const { fields, where, sort, locale } = query
@@ -109,7 +109,7 @@ export class Collection {
     }
   }
 
-  /** The rows stay for a while: requests over HTTP come one after the other, and clients come back. */
+  /** Releases a query. The rows stay cached for a while, for later HTTP requests and reconnecting clients. */
   leave(shared: SharedQuery): void {
     shared.holders -= 1
     if (shared.holders > 0) return
@@ -153,14 +153,14 @@ export class Collection {
   #changed(id: string, isListing: boolean): void {
     const before = this.#rows.get(id)?.row
     if (this.#isMissing(id)) void this.#describeAll([id])
-    // Where several servers write, each edit has other attributes.
+    // On a shared store every edit changes the attributes, so skip edits that leave the row unchanged.
     if (isListing && before !== undefined && this.#row(id) === before) return
     for (const shared of this.#queries.values()) {
       if (shared.put(id, this.#row(id))) for (const listener of [...shared.listeners]) listener.look(id)
     }
   }
 
-  /** The document as lists show it; undefined where there is none, or its fields are still to be read. */
+  /** Returns a document's list row, or undefined if it does not exist or its fields have not been read. */
   #row(id: string): Row | undefined {
     return this.#read(id)?.row
   }
@@ -176,14 +176,14 @@ export class Collection {
     if (head === undefined || known?.head === head) return head && known
     const fields = this.#fields.size === 0 ? {} : currentListing(head)
     const isComplete = fields !== undefined && [...this.#fields].every((name) => Object.hasOwn(fields, name))
-    // Until fields are read again, what they were is better than nothing.
+    // Keep showing the stale row until its fields have been reloaded.
     const row = fields === undefined || isSame(fields, known?.row?.fields) ? known?.row : { id, fields }
     const read = { head, row, isComplete }
     this.#rows.set(id, read)
     return read
   }
 
-  /** Resolves when the fields of all documents are there. */
+  /** Resolves once the fields of all documents are available. */
   async #complete(directory: Directory): Promise<void> {
     try {
       await directory.loaded
@@ -198,23 +198,23 @@ export class Collection {
 
   async #describeAll(ids: readonly string[]): Promise<void> {
     await askAll(ids, async (id) => {
-      // Another list may have asked for it, too.
+      // Another list may have loaded these fields in the meantime.
       if (!this.#isMissing(id)) return
       const key = { tenant: this.#options.tenant, id }
       await this.#describe(key).catch((error: unknown) => {
-        // It is tried again with the next list, or the next edit.
+        // The next list or edit triggers a retry.
         this.#options.onWarning?.(`the fields of ${labelOf(key)} are missing from lists`, error)
       })
     })
   }
 
-  /** Stores the fields of a document that was last written before there was a list, or by a server that does not know of it. */
+  /** Backfills list fields for a document last written before the list existed, or by a server unaware of it. */
   #describe(key: DocumentKey): Promise<void> {
     const { store, registry, loader, directories } = this.#options
     return registry.locked(key, async () => {
       const peeked = registry.peek(key)
       const resident = (await registry.isOutdated(key, peeked)) ? undefined : peeked
-      // Not kept: documents in use would have to make room.
+      // Bypass the cache, to avoid evicting documents that are in use.
       const loaded = resident ?? (await loader.load(key))
       if (loaded?.doc === undefined) return
       const wanted = { fields: [...this.#fields], isShared: store.watch !== undefined }

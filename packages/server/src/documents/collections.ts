@@ -1,6 +1,6 @@
 /**
- * Which fields of which documents are in lists. Clients ask for them: the first list of a prefix has the fields of its documents stored beside them, and each
- * commit keeps these up to date.
+ * Tracks which fields of which documents appear in lists. When a client first lists a prefix, the requested fields are
+ * copied into the documents' attributes, and every later commit keeps them up to date.
  */
 import { type DocumentKey, type Opened, type Principal, SessionRefusal } from '@joinery/sync'
 import type { DocumentCollections, ListAnswer, ListRequest } from '../session-documents.ts'
@@ -15,13 +15,13 @@ export interface CollectionsOptions
   extends Omit<CollectionOptions, 'tenant' | 'prefix'>,
     Pick<LiveListOptions, 'permissions' | 'gate' | 'scheduler' | 'sessionLimits' | 'presence'> {
   readonly limits: ServiceLimits
-  /** Names a list in frames. */
+  /** Allocates the handle that identifies a list in protocol frames. */
   readonly newHandle: () => number
 }
 
 export class Collections implements DocumentCollections {
   readonly #options: CollectionsOptions
-  /** By tenant, then by prefix; the one that was used last comes last. */
+  /** Collections by tenant and prefix, with the most recently used prefix last. */
   readonly #tenants = new Map<string, Map<string, Collection>>()
 
   readonly #unwatch: () => void
@@ -31,7 +31,7 @@ export class Collections implements DocumentCollections {
     this.#unwatch = options.permissions.rules.watch((tenant) => this.review(tenant))
   }
 
-  /** What lists show of a document. Called for each commit. */
+  /** Returns the fields that lists need from a document. Called for each commit. */
   wantedOf({ tenant, id }: DocumentKey): Wanted {
     const { store } = this.#options
     const all = this.#tenants.get(tenant)?.values() ?? []
@@ -85,7 +85,7 @@ export class Collections implements DocumentCollections {
     throw new SessionRefusal('payload_too_large', message)
   }
 
-  /** Permissions have changed for reasons that are in no document. */
+  /** Rechecks access to open lists after a permission change outside any document, such as a new rule. */
   review(tenant?: string): void {
     for (const [name, all] of this.#tenants) {
       if (tenant === undefined || tenant === name) for (const collection of all.values()) collection.review()

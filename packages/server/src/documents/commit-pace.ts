@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Store } from '@joinery/sync'
 import { commitGatherMsMax } from './limits.ts'
 
-/** Rounds that are still spaced after the last one during which several clients wrote. */
+/** The number of rounds for which pacing continues after clients last wrote concurrently. */
 const PACED_ROUNDS = 4
 
 export class CommitPace {
@@ -23,24 +23,24 @@ export class CommitPace {
     return this.#pause
   }
 
-  /** Notes a batch from a client. */
+  /** Records the arrival of a batch from a client. */
   arrived(source: object): void {
     if (this.#waiting > 0 && this.#source !== source) this.#pacedRounds = PACED_ROUNDS
     this.#waiting += 1
     this.#source = source
   }
 
-  /** Notes that batches are stored or refused. */
+  /** Records that batches were stored or refused. */
   settled(batches: number): void {
     this.#waiting -= batches
     if (this.#waiting === 0) this.#source = undefined
   }
 
-  /** Notes the start of a commit. The first of a round starts the pause before the next round. */
+  /** Records the start of a commit. The first commit in a round starts the pause before the next round. */
   begin(): void {
     if (this.#pause !== undefined || this.#pacedRounds === 0) return
     this.#pacedRounds -= 1
-    // Unlike the scheduler's timers, this one keeps the process alive for the edits that wait.
+    // Unlike the scheduler's timers, this one keeps the process alive while edits are pending.
     this.#pause = sleep(commitGatherMsMax).then(() => {
       this.#pause = undefined
     })
@@ -48,8 +48,8 @@ export class CommitPace {
 }
 
 /**
- * Returns a function that gives a document its pace. All share one, unless several servers can use the store: such a
- * store gathers for longer than a round, and waiting for both would only add delay.
+ * Returns a function that supplies a document's `CommitPace`. All documents share one, except on a multi-server store,
+ * which already batches writes for longer than a round, so shared pacing would only add latency.
  */
 export function commitPaces(store: Pick<Store, 'watch'>): () => CommitPace {
   const shared = store.watch === undefined ? new CommitPace() : undefined

@@ -1,6 +1,7 @@
 /**
- * The only way of a write into the store. Writes to one document run one after the other. An answer follows the commit, and so do the updates to everybody
- * who follows the document. If another server has written first, the write is made again; if a commit fails, the document is dropped from memory.
+ * The write path for all document changes. Writes to one document run serially, and the response and subscriber updates
+ * are sent only after the commit. A write is retried if another server committed first. If a commit fails, the document
+ * is evicted from memory.
  */
 import { Refusal } from '@joinery/http'
 import {
@@ -40,10 +41,10 @@ export interface CommitterOptions extends ServiceContext {
   readonly collections: Pick<Collections, 'wantedOf'>
 }
 
-/** Each attempt loses only to one that succeeded. */
+/** An attempt conflicts only when another server's commit succeeded, so some writer always makes progress. */
 const COMMIT_ATTEMPTS_MAX = 30
 
-/** The full answer to a repeated request, given what is remembered of the first answer and the document as it is now. */
+/** Rebuilds the response to a retried request from its stored summary and the current document. */
 export type Again<A> = (before: ShortAnswer, loaded: LoadedDocument | undefined) => Promise<A>
 
 export interface WriteRequest<A> {
@@ -51,7 +52,7 @@ export interface WriteRequest<A> {
   readonly id: string
   readonly idempotency: Idempotency | undefined
   readonly again: Again<A>
-  /** Runs before the document is locked. A repetition skips it, because the first request may have ended the role that it needs. */
+  /** Runs before locking the document. Retries skip it, since the first request may have revoked the needed role. */
   readonly authorize?: () => Promise<void>
 }
 
@@ -73,12 +74,12 @@ export class Committer {
     this.#options = options
   }
 
-  /** Runs a write while it holds the lock of the document. */
+  /** Runs a write and commits it under the document's lock. */
   commit<A>(key: DocumentKey, write: WriteTask<A>): Promise<A> {
     return this.#options.registry.locked(key, () => this.#commit(key, write))
   }
 
-  /** The same for a request, which gets its first answer again if it is repeated. */
+  /** Commits an HTTP request's write. A retry with the same idempotency key gets the original response. */
   async commitRequest<A extends DocumentState>(request: WriteRequest<A>, task: WriteTask<A>): Promise<A> {
     if (this.draining) throw new ServerError('SHUTTING_DOWN', 'the server is stopping')
     const { caller, id } = request
@@ -118,7 +119,7 @@ export class Committer {
     return again(before, (await registry.isOutdated(key, loaded)) ? await registry.load(key) : loaded)
   }
 
-  /** Tries until no other server was faster. Changes of clients are then stored after those of the other server, unchanged. */
+  /** Commits, retrying on conflicts. Client changes are stored unmodified after the other server's changes. */
   async #commit<A>(key: DocumentKey, write: WriteTask<A>, request?: Repeatable<A>): Promise<A> {
     const { turns, registry, observer } = this.#options
     let made: Outcome<A> | undefined
@@ -149,20 +150,20 @@ export class Committer {
     }
   }
 
-  /** Brings a document up to date. Answers the outcome of the last attempt if it can still be stored as it is. */
+  /** Applies other servers' commits. Returns the previous attempt's outcome if it can still be stored unchanged. */
   async #takeIn<A>(key: DocumentKey, made: Outcome<A> | undefined): Promise<Outcome<A> | undefined> {
     const { registry } = this.#options
     const granted = grantsOf(registry.peek(key)?.head)
     try {
       const missed = await takeIn(key, this.#options)
-      // What was allowed before may be forbidden since the other server has written.
+      // The other server's commit may have changed the grants that allowed this write.
       const isStillAllowed = grantsOf(registry.peek(key)?.head) === granted
       if (made === undefined || (missed !== undefined && isStillAllowed && canFollow(made, missed))) return made
     } catch (error) {
       registry.drop(key)
       throw error
     }
-    // The document in memory contains the outcome already.
+    // Evict the cached document, because it already contains the discarded outcome.
     registry.drop(key)
     return undefined
   }
@@ -170,7 +171,8 @@ export class Committer {
   async #attempt<A>(key: DocumentKey, write: WriteTask<A>, request: Repeatable<A> | undefined): Promise<A> {
     const { store, registry, audit } = this.#options
     const loaded = await registry.load(key)
-    // Another server may have stored this request. If it did so before the document was loaded, its receipt is found here; if later, this commit fails.
+    // Another server may have stored this request. If it did so before the document was loaded, its receipt is found
+    // here; if later, this commit fails.
     const before = store.watch === undefined ? undefined : await request?.before()
     if (request !== undefined && before !== undefined) {
       return 'answer' in before ? before.answer : this.#again(key, before.short, request)
@@ -182,7 +184,7 @@ export class Committer {
       const answer = outcome.answer(next.head)
       if (outcome.entries.length === 0) {
         await this.#requireCurrent(key, loaded)
-        // A repetition might change something by the time it comes.
+        // Store a receipt even for a no-op, because a late retry could otherwise have an effect.
         if (request !== undefined) await store.importReceipts([request.receipt(answer)])
         return answer
       }
@@ -194,7 +196,7 @@ export class Committer {
       return answer
     } catch (error) {
       if (isConflict(error)) throw error
-      // The document in memory may be ahead of the store. Most refusals change nothing.
+      // Evict the document if it may contain uncommitted changes. Most refusals leave it untouched.
       if (!isRefusal(error) || revisionOf(loaded?.doc) !== revision) registry.drop(key)
       if (!(error instanceof StoreError)) await this.#requireCurrent(key, loaded)
       throw await this.#refusal(error, key)
@@ -219,14 +221,14 @@ export class Committer {
     return stored
   }
 
-  /** A store that was written for an earlier release ignores new attributes, and a role that was taken away would come back with the next start. */
+  /** Verifies that new attributes were stored. Older store adapters ignore them, which would undo a revocation. */
   async #requireDescribed({ key, version, attributes }: DocumentHead): Promise<void> {
     const there = await this.#options.store.head(key)
     if (there?.version !== version || there.attributes === attributes) return
     throw new Error('the store does not keep permissions: it ignores the attributes of a commit that appends')
   }
 
-  /** Sends what was stored to everybody who follows the document, and keeps its new state in memory. */
+  /** Broadcasts committed entries to the document's subscribers and caches its new state. */
   #publish(
     loaded: LoadedDocument | undefined,
     head: DocumentHead,
@@ -254,14 +256,14 @@ export class Committer {
     compactor.consider(head)
   }
 
-  /** Throws `STORE_CONFLICT` if another server was faster, so that the write is made again. */
+  /** Throws `STORE_CONFLICT`, which triggers a retry, if another server has written since the document was loaded. */
   async #requireCurrent(key: DocumentKey, loaded: LoadedDocument | undefined): Promise<void> {
     if (await this.#options.registry.isOutdated(key, loaded)) {
       throw new StoreError('STORE_CONFLICT', `another server has written to ${key.id}`)
     }
   }
 
-  /** What the caller is told. A `since` that is too old is refused with the current document. */
+  /** Converts an error for the caller. A `SINCE_COMPACTED` error gets the current document attached. */
   async #refusal(error: unknown, key: DocumentKey): Promise<unknown> {
     const refusal =
       error instanceof OperationError

@@ -1,5 +1,6 @@
 /**
- * Compacts old history into snapshots, in the background and one document at a time. Acknowledged changes do not depend on it.
+ * Compacts old history into snapshots in the background, one document at a time. The durability of acknowledged changes
+ * does not depend on it.
  */
 
 import type { DocumentHead, DocumentKey, Store, StoredSnapshot } from '@joinery/sync'
@@ -15,31 +16,31 @@ export interface CompactorOptions {
   readonly store: Store
   readonly limits: ServiceLimits
   readonly nowMs: () => number
-  /** Whether something follows the log of a tenant, and may be behind. */
+  /** Returns whether a tenant's log has consumers, such as webhooks, that may be lagging. */
   readonly hasLogReaders?: ((tenant: string) => boolean) | undefined
   readonly keptVersions?: Pick<KeptVersions, 'beforeCut'> | undefined
-  /** The store has a new snapshot of a document, and its log begins after a version. */
+  /** Called after a new snapshot was stored and the log was truncated up to `keepAfter`. */
   readonly onDone: (key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number) => void
   readonly onFailed: () => void
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
-/** A log that exceeds its length this many times is compacted without delay. */
+/** A log that reaches this multiple of the retained length is compacted immediately. */
 const LONG = 50
 
-/** A document that took long to compact is left alone for so many times as long. */
+/** After a compaction, wait this multiple of its duration before compacting the same document again. */
 const REST = 20
 
-/** If all history is kept, snapshots are made about this many versions behind the latest, so that loading need not replay everything. */
+/** If all history is kept, snapshots are still taken this many versions behind the head, to speed up loading. */
 const SNAPSHOT_BEHIND = 1000
 
-/** Each attempt loses only to a write or a compaction that succeeded. */
+/** An attempt conflicts only when a concurrent write or compaction succeeded. */
 const FOLD_ATTEMPTS_MAX = 5
 
-/** Versions that stay in the log. */
+/** The number of versions to keep in the log. */
 type Kept = number | 'all'
 
-/** Why a document is compacted; neither if an operator asked for it. */
+/** The reason for a compaction. Both fields are absent if an operator requested it. */
 interface Cause {
   readonly isBackground?: boolean
   readonly erased?: string
@@ -48,16 +49,16 @@ interface Cause {
 export class Compactor {
   readonly #options: CompactorOptions
   readonly #thread: SnapshotThread
-  /** When documents may be compacted again, for those that were compacted lately. */
+  /** For each recently compacted document, the earliest time of its next compaction. */
   readonly #dueMs = new Map<string, number>()
-  /** Long histories that were compacted too recently. */
+  /** Documents whose compaction is postponed because the previous one was too recent. */
   readonly #putOff = new Map<string, DocumentHead>()
-  /** Documents that wait to be compacted, with everything written until then. */
+  /** Documents queued for compaction. One entry covers all writes made before the compaction starts. */
   readonly #queued = new Set<string>()
   #queue: Promise<void> = Promise.resolve()
   #waiting = 0
 
-  /** Documents that wait to be compacted, or are being. */
+  /** The number of queued and running compactions. */
   get waiting(): number {
     return this.#waiting
   }
@@ -71,7 +72,7 @@ export class Compactor {
     return this.#options.limits.historyVersionsMin === Number.POSITIVE_INFINITY
   }
 
-  /** Readers of the tenant's log need the last version, or they would miss that the document has changed. */
+  /** Returns how many versions to keep. Log consumers need at least one to notice that the document changed. */
   #keptVersions({ tenant }: DocumentKey): number {
     const { limits, hasLogReaders } = this.#options
     return limits.historyVersionsMin === 0 && hasLogReaders?.(tenant) ? 1 : limits.historyVersionsMin
@@ -108,7 +109,7 @@ export class Compactor {
     }).catch((cause) => this.#failed(key, cause))
   }
 
-  /** Leaves a document alone until a time, and forgets others that are due. */
+  /** Postpones a document's next compaction until `untilMs`, and drops expired postponements. */
   #rest(name: string, untilMs: number): void {
     const nowMs = this.#options.nowMs()
     for (const [other, dueMs] of this.#dueMs) if (dueMs <= nowMs) this.#dueMs.delete(other)
@@ -116,13 +117,14 @@ export class Compactor {
   }
 
   /**
-   * Compacts the history of a document now, except for its last versions. Resolves to whether there was anything to compact. Throws errors of the store.
+   * Compacts all but the last `kept` versions of a document. Resolves to whether there was anything to compact. Store
+   * errors are propagated.
    */
   fold(key: DocumentKey, kept: number): Promise<boolean> {
     return this.#inLine(() => this.#foldNow(key, kept))
   }
 
-  /** Compacts the whole history of a document, without the name of somebody who wrote in it. */
+  /** Compacts a document's entire history and removes `subject` from its recorded authors. */
   forget(key: DocumentKey, subject: string): Promise<boolean> {
     return this.#inLine(() => this.#foldNow(key, 0, { erased: subject }))
   }
@@ -160,7 +162,8 @@ export class Compactor {
   }
 
   /**
-   * Compacts postponed documents while there is time, so that the next start has less to read. Resolves when no compaction is in progress.
+   * Compacts postponed documents until the time limit, to speed up the next start. Resolves when no compaction is in
+   * progress.
    */
   async finish(): Promise<void> {
     const { nowMs, limits } = this.#options
@@ -178,13 +181,13 @@ export class Compactor {
     const { key } = head
     const version = head.version - (kept === 'all' ? SNAPSHOT_BEHIND : kept)
     const isDone = version <= Math.max(beginOf(head), kept === 'all' ? head.snapshotVersion : 0)
-    // The snapshot may have the name, also where nothing else is left to compact.
+    // An erasure must rewrite the snapshot even if there is nothing to compact, because it may contain the name.
     if (isDone && erased === undefined) return false
     const stored = await store.snapshot(key)
     const log = rememberedLog(store, version)
     const snapshotAt: Cut['snapshotAt'] = (at, earlier) =>
       this.#thread.build({ head, stored: earlier ?? stored, version: at, erased }, log)
-    // A newer snapshot stays. There is one if all history was kept until now.
+    // Reuse a newer snapshot, which can exist if the server previously kept all history.
     const snapshot = version < head.snapshotVersion ? stored : await snapshotAt(version, undefined)
     if (snapshot === undefined) return false
     const keepAfter = kept === 'all' ? head.compactedVersion : version
@@ -198,7 +201,7 @@ export class Compactor {
   }
 
   #failed(key: DocumentKey, cause: unknown): void {
-    // The document was deleted, or another server was faster.
+    // The document was deleted, or another server compacted it first.
     if (isConflict(cause)) return
     const { onFailed, onWarning } = this.#options
     onFailed()

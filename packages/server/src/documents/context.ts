@@ -1,4 +1,4 @@
-/** What all parts of a document service are given. */
+/** Dependencies shared by all parts of the document service. */
 import type { Store } from '@joinery/sync'
 import type { KeyedMutex } from '@joinery/sync/keyed-mutex'
 import type { AuditLog } from '../audit/audit.ts'
@@ -13,23 +13,23 @@ import type { Peers } from './peers.ts'
 
 export interface ServiceContext {
   readonly store: Store
-  /** Locks of documents, and of requests that may be repeated. */
+  /** Locks for documents and idempotency keys. */
   readonly mutex: KeyedMutex
   readonly limits: ServiceLimits
   /** The wall clock in milliseconds. */
   readonly nowMs: () => number
   readonly observer: ServiceObserver | undefined
-  /** The built-in rules about who may do what. */
+  /** Evaluates the built-in access rules. */
   readonly permissions: Permissions
-  /** The other servers on the store, if this one is connected with them. */
+  /** The other servers that share the store, if this server is connected to them. */
   readonly peers?: Peers | undefined
-  /** Absent where no version outlives the log. */
+  /** Absent if no versions are kept after log compaction. */
   readonly keptVersions?: KeptVersions | undefined
-  /** Limits of the tenants; absent where there are none. */
+  /** Tenant quotas, or undefined if none are enforced. */
   readonly quotas: Quotas | undefined
   readonly webhooks: Pick<Webhooks, 'stored'> | undefined
   readonly tracer: EditTracer | undefined
   readonly audit: AuditLog | undefined
-  /** Receives what the operator should know, and no request reports. */
+  /** Receives warnings for the operator that are not reported in any response. */
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }

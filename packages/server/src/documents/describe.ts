@@ -1,7 +1,7 @@
-/** Attributes of documents that change without an edit: what lists show of documents that were there before the list, or are deleted. */
+/** Updates document attributes without an edit, to backfill list fields or to clear them before deletion. */
 import { type DocumentHead, type Store, StoreError } from '@joinery/sync'
 
-/** Answers false if the store takes no attributes without changes, as stores for earlier releases. */
+/** Stores a head's attributes. Returns false for older store adapters, which reject commits without entries. */
 export async function describe(
   store: Store,
   { key, version, incarnation, attributes }: DocumentHead,
@@ -15,7 +15,7 @@ export async function describe(
   }
 }
 
-/** Before a document is deleted: stores keep the attributes of deleted documents, and nothing of their content may remain. */
+/** Clears the list fields before a deletion. Attributes outlive the document and must not retain its content. */
 export async function unlist(store: Store, before: DocumentHead, { attributes }: DocumentHead): Promise<void> {
   if (attributes !== before.attributes) await describe(store, { ...before, attributes })
 }

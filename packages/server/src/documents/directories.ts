@@ -1,4 +1,4 @@
-/** The lists of documents that clients are told, and the directories of their tenants. */
+/** Manages the live document lists sent to clients, and the per-tenant directories behind them. */
 import {
   type DocumentHead,
   type DocumentKey,
@@ -28,9 +28,9 @@ export class Directories {
   readonly #tenants = new Map<string, Map<string, Directory>>()
   readonly #lists = new Map<DocumentList, string>()
   readonly #unwatch: readonly (() => void)[]
-  /** Documents that another server has written to and that are being looked at. A further commit makes it look again. */
+  /** Documents being reread after another server's commit. `again` means that a further commit arrived meanwhile. */
   readonly #looking = new Map<string, 'once' | 'again'>()
-  /** Cancels the repetition of a read that has failed, by the name of its document or by its directory. */
+  /** Cancel functions for scheduled retries of failed reads, keyed by document name or directory. */
   readonly #retries = new Map<string | Directory, () => void>()
   #isStopped = false
 
@@ -43,7 +43,7 @@ export class Directories {
     ]
   }
 
-  /** Begins to tell a client of the tenant which documents it may open. */
+  /** Starts sending a client the live list of documents that it may open. */
   list(tenant: string, principal: () => Principal | undefined, tell: TellDocuments): HostedList {
     const { permissions, gate, scheduler, limits } = this.#options
     const directory = this.of(tenant)
@@ -64,7 +64,7 @@ export class Directories {
     return list
   }
 
-  /** The documents of a tenant whose ids begin with a prefix. Whoever watched them releases them afterwards. */
+  /** Returns the directory of a tenant's documents with an id prefix. The caller must `release` it after use. */
   of(tenant: string, prefix = ''): Directory {
     const { store, limits } = this.#options
     const all = this.#tenants.get(tenant) ?? new Map<string, Directory>()
@@ -74,7 +74,7 @@ export class Directories {
     return directory
   }
 
-  /** Forgets a directory that nobody watches. */
+  /** Discards a directory if it has no watchers. */
   release(tenant: string, directory: Directory): void {
     const all = this.#tenants.get(tenant)
     if (directory.isWatched || all === undefined) return
@@ -82,12 +82,12 @@ export class Directories {
     if (all.size === 0) this.#tenants.delete(tenant)
   }
 
-  /** Takes note of a commit. */
+  /** Updates the tenant's directories after a commit. */
   note(head: DocumentHead): void {
     for (const directory of this.#tenants.get(head.key.tenant)?.values() ?? []) directory.note(head)
   }
 
-  /** Permissions have changed for reasons that are in no document. */
+  /** Rechecks access for open lists after a permission change outside any document, such as a new rule. */
   review(tenant?: string): void {
     for (const [list, of] of [...this.#lists]) if (tenant === undefined || tenant === of) list.review()
   }
@@ -102,7 +102,7 @@ export class Directories {
     }
     do {
       this.#looking.set(name, 'once')
-      // With its lock: a commit of this server that comes in between would be taken for the older one.
+      // Hold the document's lock, so that this read cannot be applied out of order with a local commit.
       await mutex.run(name, async () => {
         const head = await store.head(key).catch((error: unknown) => {
           this.#options.onWarning?.(`lists could not be brought up to date with ${labelOf(key)}`, error)
@@ -115,7 +115,7 @@ export class Directories {
     this.#looking.delete(name)
   }
 
-  /** Notifications of other servers were lost. */
+  /** Reloads all directories after notifications from other servers were lost. */
   #reload(): void {
     for (const [tenant, all] of this.#tenants) for (const directory of all.values()) this.#reloadOne(tenant, directory)
   }
@@ -129,7 +129,7 @@ export class Directories {
     })
   }
 
-  /** Until a read succeeds, lists show a document to people who may have lost their role in it. */
+  /** Retries a failed read. Until it succeeds, lists may show a document to people who have lost access. */
   #retry(what: string | Directory, read: () => void): void {
     if (this.#isStopped || this.#retries.has(what)) return
     const cancel = this.#options.scheduler.after(RETRY_MS, () => {

@@ -1,6 +1,6 @@
 /**
- * The documents of one tenant, or those with a prefix, with the roles that they grant and what lists show of them, in memory for as long as clients are told
- * of them. Commits keep it up to date, so that a change costs no search.
+ * An in-memory index of a tenant's documents, or those with a prefix, with their grants and list fields. It exists
+ * while clients have lists open. Commits update it incrementally, so a change needs no rescan.
  */
 import { truncate } from '@joinery/core/internal'
 import { type DocumentHead, SessionRefusal, type Store } from '@joinery/sync'
@@ -24,18 +24,18 @@ export interface DirectoryOptions {
   readonly documentsMax: number
 }
 
-/** What is known of a document. The version is that of the last commit that changed any of it. */
+/** A document's directory entry. `version` is that of the last commit that changed the entry. */
 export interface Known extends Pick<DocumentHead, 'version' | 'deleted' | 'attributes'> {
   readonly described: DocumentAttributes
 }
 
-/** @param isListing whether only what lists show of the document may have changed. */
+/** @param isListing true if at most the document's list fields changed. */
 type DirectoryWatcher = (id: string, isListing: boolean) => void
 
 export class Directory {
   readonly #options: DirectoryOptions
   readonly #documents = new Map<string, Known>()
-  /** Ids of the documents that grant a role to a name. */
+  /** For each grantee, the ids of the documents that grant it a role. */
   readonly #granting = new Map<string, Set<string>>()
   readonly #watchers = new Set<DirectoryWatcher>()
   #isLoaded = false
@@ -54,7 +54,7 @@ export class Directory {
     return this.#loading
   }
 
-  /** Looks for changes whose notifications were lost. After a failure, what was known stays. */
+  /** Rescans the store for changes whose notifications were lost. On failure, the existing entries are kept. */
   reload(onFailure: (error: unknown) => void): void {
     this.#loading = this.#loading.then(() => this.#load(true).catch(onFailure))
     this.#loading.catch(() => {
@@ -80,7 +80,7 @@ export class Directory {
     for (const [id, known] of this.#documents) if (known.deleted) this.#documents.delete(id)
   }
 
-  /** The documents that somebody may be able to read. @param reach undefined for all. */
+  /** Returns the ids of documents that a principal might be able to read, or all ids if `reach` is undefined. */
   within(reach: Reach | undefined): Iterable<string> {
     if (reach === undefined) return this.#documents.keys()
     const found = new Set(reach.names.flatMap((name) => [...(this.#granting.get(name) ?? [])]))
@@ -91,13 +91,13 @@ export class Directory {
     return found
   }
 
-  /** The attributes of a document, and their version; undefined if there is none. */
+  /** Returns a document's entry, or undefined if the document does not exist. */
   find(id: string): Known | undefined {
     const known = this.#documents.get(id)
     return known?.deleted === false ? known : undefined
   }
 
-  /** Takes note of a document as it is now. Called for every commit, of which few change anything here. */
+  /** Records a document's current head. Called for every commit, though few commits change the entry. */
   note({ key: { id }, version, deleted, attributes }: DocumentHead): void {
     if (!id.startsWith(this.#options.prefix)) return
     const before = this.#documents.get(id)
@@ -107,13 +107,13 @@ export class Directory {
     const now = { version, deleted, attributes, described: documentAttributes({ attributes }) }
     const isListing = before?.deleted === deleted && isSameButListing(before, now)
     if (!isListing) this.#index(id, before, now)
-    // While pages are being read, one of them may still contain the document.
+    // Keep a tombstone during the initial load, because a page in flight may still contain the document.
     if (deleted && this.#isLoaded) this.#documents.delete(id)
     else this.#documents.set(id, now)
     for (const onChange of [...this.#watchers]) onChange(id, isListing)
   }
 
-  /** Keeps the names up to date to whom documents grant something. */
+  /** Updates the index from grantees to documents. */
   #index(id: string, before: Known | undefined, now: Known): void {
     for (const name of namesIn(before)) {
       const ids = this.#granting.get(name)
@@ -123,7 +123,7 @@ export class Directory {
     for (const name of namesIn(now)) this.#granting.set(name, (this.#granting.get(name) ?? new Set()).add(id))
   }
 
-  /** Calls back when a document was created or deleted, grants other roles, or shows other fields, until the returned function is called. */
+  /** Reports creations, deletions and changes to grants or list fields. Returns a function that unsubscribes. */
   watch(onChange: DirectoryWatcher): () => void {
     this.#watchers.add(onChange)
     return () => this.#watchers.delete(onChange)
@@ -134,12 +134,12 @@ export class Directory {
   }
 }
 
-/** Whether another server has written to a document without renewing what lists show of it. */
+/** Returns whether another server wrote to a document without updating its list fields. */
 function isOutdated(head: Pick<DocumentHead, 'version' | 'attributes'>): boolean {
   return listingOf(head) !== undefined && currentListing(head) === undefined
 }
 
-/** Whom a document grants a role. */
+/** Returns the names to which a document grants a role. */
 function namesIn(known: Known | undefined): readonly string[] {
   return known === undefined || known.deleted ? [] : Object.keys(known.described.access ?? {})
 }

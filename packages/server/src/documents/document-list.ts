@@ -1,4 +1,4 @@
-/** Tells one client which documents it may open, and what changes in that. */
+/** Sends one client the list of documents that it may open, followed by updates to that list. */
 import {
   type HostedList,
   type ListedDocument,
@@ -10,24 +10,24 @@ import {
 import { type ReadableOptions, readable } from './readable.ts'
 
 export interface DocumentListOptions extends Omit<ReadableOptions, 'door'> {
-  /** The client as it is at the moment. */
+  /** Returns the client's current principal. */
   readonly principal: () => Principal | undefined
   readonly tell: TellDocuments
   readonly documentsMax: number
   readonly release: () => void
-  /** Lets other work run. */
+  /** Yields to the event loop. */
   readonly pause: () => Promise<void>
 }
 
-/** Documents that are looked at before other work gets its turn. */
+/** The number of documents checked before yielding to the event loop. */
 const AT_ONCE = 2_000
 
 export class DocumentList implements HostedList {
   readonly #options: DocumentListOptions
   readonly #unwatch: () => void
-  /** The roles that the client knows of. */
+  /** The role last sent to the client for each document. */
   readonly #told = new Map<string, Role>()
-  /** Documents to look at again. */
+  /** Documents that need to be rechecked. */
   readonly #changed = new Set<string>()
   #isLoaded = false
   #isRunning = false
@@ -65,7 +65,7 @@ export class DocumentList implements HostedList {
     this.stop()
   }
 
-  /** One run at a time, so that the client hears the last answer last. */
+  /** Sends pending updates. Runs never overlap, so the client receives updates in order. */
   async #run(): Promise<void> {
     if (this.#isRunning) return
     this.#isRunning = true
@@ -79,7 +79,7 @@ export class DocumentList implements HostedList {
     this.#isRunning = false
   }
 
-  /** What the client does not know yet of the documents that have changed. */
+  /** Rechecks the changed documents, and returns those whose role differs from the one last sent. */
   async #news(): Promise<readonly ListedDocument[]> {
     const { documentsMax, pause } = this.#options
     const news: ListedDocument[] = []

@@ -1,16 +1,16 @@
 import type { DocumentKey } from '@joinery/sync'
 
-/** A unique name for a document, as a key of maps. Made several times for each edit, so nothing is escaped. */
+/** Returns a unique map key for a document. It is called several times per edit, so it avoids escaping. */
 export function nameOf({ tenant, id }: DocumentKey): string {
   return prefixOf(tenant) + id
 }
 
-/** Names a document in a line of the log. */
+/** Describes a document for log messages. */
 export function labelOf({ tenant, id }: DocumentKey): string {
   return `the document ${JSON.stringify(id)} of the tenant ${JSON.stringify(tenant)}`
 }
 
-/** What the names of all documents of a tenant begin with, and no others. */
+/** Returns the prefix that identifies a tenant in the keys from `nameOf`. */
 export function prefixOf(tenant: string): string {
   // The length marks the end of the tenant.
   return `${tenant.length} ${tenant}`

@@ -14,7 +14,7 @@ interface FoldParts {
   readonly keptVersions: Pick<KeptVersions, 'discardUnnamed'> | undefined
 }
 
-/** Compacts one document after the other. Other requests are served in between. If one is damaged, that is thrown at the end. */
+/** Compacts documents one at a time, yielding between them. Skips damaged ones, then throws the first such error. */
 export async function foldAll({ store, compactor, keptVersions }: FoldParts, options: FoldOptions): Promise<Folded> {
   const { scope, keepVersions, onProgress, signal } = options
   const followed = await tenantsWithWebhooks(store)
@@ -31,7 +31,7 @@ export async function foldAll({ store, compactor, keptVersions }: FoldParts, opt
     // Webhooks have to find at least the last change of each document.
     const kept = followed.has(key.tenant) ? Math.max(1, keepVersions) : keepVersions
     if (await compactor.fold(key, kept).catch(onDamaged)) folded += 1
-    // Whoever keeps no version wants the earlier content gone.
+    // Keeping zero versions is a request to remove old content, so discard unnamed versions too.
     if (keepVersions === 0) await keptVersions?.discardUnnamed(key).catch(onDamaged)
     onProgress?.({ documents, folded })
     await othersTurn()

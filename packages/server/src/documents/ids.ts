@@ -4,7 +4,7 @@ import { idRunsOf } from '@joinery/core/internal'
 import { rootOf } from '@joinery/sync'
 import type { DocumentType, IdRun } from '../types.ts'
 
-/** An id takes 33 bytes. Refusals leave out the ids of longer texts, because after a restore every writer gets a refusal. */
+/** Error responses omit ids beyond this count: each takes 33 bytes, and after a restore every writer gets an error. */
 const REFUSAL_IDS_MAX = 10_000
 
 export function sequenceOf(doc: Doc, type: DocumentType): Rga | Text | undefined {
@@ -12,13 +12,13 @@ export function sequenceOf(doc: Doc, type: DocumentType): Rga | Text | undefined
   return root instanceof Rga || root instanceof Text ? root : undefined
 }
 
-/** Ids of the elements of a list or text; nothing for other types. */
+/** Returns the element ids of a list or text as runs, or an empty object for other types. */
 export function idsOf(doc: Doc, type: DocumentType): { readonly idRuns?: readonly IdRun[] } {
   const sequence = sequenceOf(doc, type)
   return sequence === undefined ? {} : { idRuns: idRunsOf(sequence) }
 }
 
-/** The ids of runs, one by one. */
+/** Expands runs into individual ids. */
 export function* eachId(runs: readonly IdRun[]): Generator<string, undefined> {
   for (const [id, count] of runs) {
     const at = id.indexOf('@')
@@ -27,7 +27,7 @@ export function* eachId(runs: readonly IdRun[]): Generator<string, undefined> {
   }
 }
 
-/** Adds `ids` beside `idRuns`. They are computed when first read, and not enumerable, so responses never include them. */
+/** Adds an `ids` getter next to `idRuns`. It is lazy and not enumerable, so responses never include it. */
 export function withLazyIds<A extends { readonly idRuns?: readonly IdRun[] }>(answer: A): A {
   const { idRuns } = answer
   if (idRuns === undefined) return answer
@@ -35,7 +35,7 @@ export function withLazyIds<A extends { readonly idRuns?: readonly IdRun[] }>(an
   return Object.defineProperty({ ...answer }, 'ids', { get: () => (ids ??= [...eachId(idRuns)]) })
 }
 
-/** Single ids, unless there are too many. */
+/** Returns the individual element ids, unless there are more than `REFUSAL_IDS_MAX`. */
 export function fewIdsOf(doc: Doc, type: DocumentType): { readonly ids?: readonly string[] } {
   const sequence = sequenceOf(doc, type)
   return sequence === undefined || sequence.length > REFUSAL_IDS_MAX ? {} : { ids: sequence.ids() }

@@ -1,6 +1,6 @@
 /**
- * The inbox of a document: changes from its clients, decoded and approved by the policy, wait here until they are stored. All that arrive while one commit
- * is in progress are stored by the next one, so a busy document has larger commits instead of more.
+ * Queues a document's client changes, decoded and checked by the policy, until they are stored. Changes that arrive
+ * during one commit go into the next, so a busy document gets larger commits rather than more of them.
  */
 import { CoreError, type Doc, isSnapshot, openChange, readBundle } from '@joinery/core'
 import {
@@ -28,7 +28,7 @@ import type { Previews } from './previews.ts'
 import type { RecoveryTurn } from './recovery.ts'
 import { asSessionRefusal } from './session-refusal.ts'
 
-/** May add changes of the server to those that it lets `admit` accept. */
+/** A hook around admission that may append server-generated changes to the admitted ones. */
 export interface Repairs {
   admit<A>(loaded: LoadedDocument | undefined, admit: () => Outcome<A>): Outcome<A> | Promise<Outcome<A>>
 }
@@ -38,7 +38,7 @@ export interface InboxOptions {
   readonly scheduler: Scheduler
   readonly gate: Gate
   readonly observer: ServiceObserver | undefined
-  /** How far ahead of this server the time of a change may be. */
+  /** How far a change's timestamp may be ahead of this server's clock. */
   readonly driftMsMax: number
   readonly newDocument: (incarnation: string) => Doc
   readonly permissions: Permissions
@@ -49,13 +49,13 @@ export interface InboxOptions {
   readonly previews: Previews
   readonly late: Repairs
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
-  /** @param isCopy whether the missing document comes back, and is not begun. */
+  /** @param isCopy whether the missing document is being recovered from a client's copy rather than created. */
   readonly remainsOf?: (key: DocumentKey, isCopy: boolean) => Promise<AdmitOptions['hasRemains']>
-  /** Whether the server takes no more changes. */
+  /** Returns whether the server has stopped accepting changes. */
   readonly isDraining: () => boolean
 }
 
-/** The document of an inbox. It is retained until all its changes are answered. */
+/** The document that an inbox belongs to. It is retained until all pending changes have a verdict. */
 interface InboxDocument {
   readonly key: DocumentKey
   readonly recovery: RecoveryTurn
@@ -63,7 +63,7 @@ interface InboxDocument {
   release(): void
 }
 
-/** A batch that waits to be stored. */
+/** A batch waiting to be stored. */
 interface WaitingBatch extends Batch {
   readonly receivedMs: number
   readonly resolve: (verdict: Verdict) => void
@@ -79,9 +79,9 @@ export class Inbox {
   #changes = 0
   #bytes = 0
   #isStoring = false
-  /** The last batch of each client that the policy still examines: batches of one client stay in order. */
+  /** Each client's latest batch awaiting the policy. Later batches wait for it, which preserves their order. */
   readonly #judging = new Map<object, Promise<void>>()
-  /** The changes that are not answered yet, in the order in which they came. */
+  /** Changes that have no verdict yet, in arrival order. */
   readonly #unanswered = new Map<Submission, readonly Uint8Array[]>()
 
   constructor(document: InboxDocument, options: InboxOptions) {
@@ -90,12 +90,12 @@ export class Inbox {
     this.#pace = options.paceOfDocument()
   }
 
-  /** Changes that wait to be stored. */
+  /** The number of changes waiting to be stored. */
   get waiting(): number {
     return this.#changes
   }
 
-  /** Resolves when the batches that now wait for a commit have their verdicts. */
+  /** Resolves when all currently queued batches have their verdicts. */
   settled(): Promise<void> {
     return new Promise((done) => {
       const last = this.#batches.pop()
@@ -114,9 +114,9 @@ export class Inbox {
     if (changes instanceof SessionRefusal) return Promise.resolve(refused(changes))
     const room = this.#roomFor(submission.payload.length)
     if (room === 0 && changes.length > 0) return Promise.resolve(refused(this.#full()))
-    // A batch that exceeds the inbox would be refused for ever if it were not taken in part.
+    // Accept as many changes as fit. Otherwise a batch larger than the inbox could never be stored.
     const taken = changes.slice(0, room)
-    // The rest is sent again, and counts then.
+    // Charge only for the accepted changes. The rest are charged when the client resends them.
     const { waitMs = 0 } = this.#options.quotas?.spend(this.#document.key.tenant, taken.length) ?? {}
     if (waitMs > 0) return Promise.resolve(refused(tooFast(waitMs)))
     const entered = this.#enter(submission, taken)
@@ -134,7 +134,7 @@ export class Inbox {
     return refused(new SessionRefusal('shutting_down', 'the server is stopping', { retryAfterMs }))
   }
 
-  /** How many more changes may wait. Their bytes count only beside those of other batches, because a batch has a limit of its own. */
+  /** Returns how many more changes fit. An empty inbox ignores the byte limit, as batches have their own limit. */
   #roomFor(bytes: number): number {
     const { inboxChangesMax, inboxBytesMax } = this.#options.limits
     if (this.#bytes > 0 && this.#bytes + bytes > inboxBytesMax) return 0
@@ -196,7 +196,7 @@ export class Inbox {
     this.#document.release()
   }
 
-  /** What a change would do after those that its author has made before. They may not be stored yet. */
+  /** Previews a change on top of the same client's earlier changes, which may not be stored yet. */
   #previewOf({ source, type }: Submission, change: Uint8Array): Preview {
     const prepare = (doc: Doc): void => {
       for (const [submission, changes] of this.#unanswered) {
@@ -228,7 +228,7 @@ export class Inbox {
     this.#isStoring = false
   }
 
-  /** The batches of the next commit. */
+  /** Dequeues the batches for the next commit. */
   #take(): readonly WaitingBatch[] {
     let [count, changes] = [0, 0]
     while (count < this.#batches.length && changes < this.#options.limits.commitChangesMax) {

@@ -1,8 +1,8 @@
-/** The difference of two JSON values as operations of JSON Patch, RFC 6902. */
+/** Computes the difference between two JSON values as a JSON Patch (RFC 6902). */
 import type { JsonValue } from '@joinery/core'
 import type { JsonPatchOperation } from '../types.ts'
 
-/** Text that takes the place of `count` UTF-16 units from an index on: no operation of RFC 6902. */
+/** Replaces `count` UTF-16 code units at `index` with `value`. This is an extension to RFC 6902. */
 export interface TextSplice {
   readonly op: 'splice'
   readonly path: string
@@ -13,9 +13,9 @@ export interface TextSplice {
 
 type JsonObject = { readonly [name: string]: JsonValue }
 
-/** What leads from one value to the other. Costs their size; lists and texts are compared from both ends. */
+/** Returns a patch from `before` to `after`, in time linear in their size. Common prefixes and suffixes are kept. */
 export function diffJson(before: JsonValue, after: JsonValue): JsonPatchOperation[]
-/** @param options whether a long text is changed where it differs instead of being sent anew. */
+/** @param options with `splices`, only the changed part of a long string is sent. */
 export function diffJson(
   before: JsonValue,
   after: JsonValue,
@@ -27,7 +27,7 @@ export function diffJson(before: JsonValue, after: JsonValue, options?: object):
   return options === undefined ? operations : operations.map((operation) => spliced(before, operation))
 }
 
-/** So long a text is worth comparing. */
+/** The minimum string length for which a splice is computed. */
 const SPLICED_MIN = 256
 
 function spliced(whole: JsonValue, operation: JsonPatchOperation): JsonPatchOperation | TextSplice {
@@ -44,12 +44,12 @@ function spliced(whole: JsonValue, operation: JsonPatchOperation): JsonPatchOper
     tail += 1
   }
   const value = after.slice(index, after.length - tail)
-  // Half a surrogate pair has no place in JSON.
+  // Replace the whole string if the splice would contain a lone surrogate.
   if (/\p{Cs}/u.test(value)) return operation
   return { op: 'splice', path, index, count: before.length - index - tail, value }
 }
 
-/** What stands at a path before any of the operations: a replaced text is nothing that they have moved. */
+/** Returns the original value at a path. The path is valid there because the patch never moves a replaced string. */
 function valueAt(whole: JsonValue, path: string): JsonValue | undefined {
   let at: JsonValue | undefined = whole
   for (const step of path.split('/').slice(1)) {
@@ -76,7 +76,7 @@ function compareObjects(path: string, before: JsonObject, after: JsonObject, int
   }
 }
 
-/** What both begin with and end with stays; of the rest as many as possible are replaced, then removed or added. */
+/** Diffs two arrays: skips their common prefix and suffix, compares pairwise, then removes or adds the remainder. */
 function compareLists(
   path: string,
   before: readonly JsonValue[],

@@ -1,46 +1,49 @@
-/** Limits of the document service: name with its unit last, default, reason. */
+/** The document service's limits and their defaults. */
 export const serviceLimits = {
-  /** Documents kept open in memory, least recently used out first. */
+  /** Documents cached in memory. The least recently used are evicted first. */
   residentDocumentsMax: 10_000,
-  /** The same in bytes, counted as what the documents were made of: in memory they take a few times as much. */
+  /** Total encoded size of the cached documents. Their actual memory use is a few times larger. */
   residentBytesMax: 67_108_864,
-  /** The same for earlier states of documents, which are kept for authors who are a few versions behind. */
+  /** Total encoded size of past document states, cached for authors who are a few versions behind. */
   pastBytesMax: 16_777_216,
-  /** An idle document leaves memory after this time. */
+  /** An idle document is evicted from memory after this time. */
   residentIdleMsMax: 30_000,
   /**
-   * Versions of each document that stay in the log. Positions and `since` reach back this far. The log grows to twice this length before the older half is
-   * compacted into the snapshot.
+   * Versions of each document kept in the log, which is how far back positions and `since` are valid. The log grows to
+   * twice this length before the older half is compacted into the snapshot.
    */
   historyVersionsMin: 1000,
-  /** Least time between two compactions of a document, unless its log has grown very long. One that took long is followed by a longer rest. */
+  /** Minimum interval between a document's compactions, unless its log is very long. Slow compactions extend it. */
   compactionMsMin: 5_000,
   /** Time for postponed compactions when the server stops, so that the next start has less to read. */
   lastFoldsMsMax: 2_000,
   /** Operations in one request. Each becomes a change, and all are stored in one commit. */
   requestOpsMax: 1000,
-  /** Log entries read for the operations of others in the answer to a write. Callers read the rest from the log, page by page. */
+  /** Log entries read to report other nodes' operations in a write response. Callers page the log for the rest. */
   answerOpsMax: 100,
   /** How long an opaque idempotency key is remembered, in milliseconds. */
   receiptMsMax: 86_400_000,
-  /** For longer answers, in characters, only the state is stored under an opaque idempotency key. A retry gets the document as it is then. */
+  /**
+   * Longest response, in characters, stored in full for an opaque idempotency key. For longer ones only metadata is
+   * stored, and a retry gets the current document.
+   */
   receiptLengthMax: 1_024,
-  /** A policy that takes longer to answer has failed. The request is refused, and can be tried again. */
+  /** Timeout for a policy call. When it expires, the request is refused and can be retried. */
   policyMsMax: 5_000,
   /**
-   * Documents hidden by the policy that are skipped for one page of a list. Beyond that the request is refused, because a cursor would contain the id of a
-   * hidden document.
+   * Documents hidden by the policy that one page of a list may skip. Beyond that the request is refused, because a
+   * cursor would reveal the id of a hidden document.
    */
   hiddenDocumentsMax: 100_000,
-  /** Documents of a tenant whose people are told live which documents they may open. People of larger tenants list them over HTTP. */
+  /** Documents per tenant up to which live document lists work. Larger tenants must list over HTTP. */
   directoryDocumentsMax: 50_000,
-  /** Documents that one client is told of in this way. */
+  /** Documents in one client's live list. */
   listedDocumentsMax: 10_000,
-  /** Prefixes of which clients of one tenant have lists open. Each commit looks through them. */
+  /** Distinct prefixes with open lists per tenant. Every commit scans them. */
   collectionsTenantMax: 64,
-  /** Different fields that lists of one prefix show. Each is stored once more beside the documents. */
+  /** Distinct fields across the lists of one prefix. Each field is duplicated in the documents' attributes. */
   collectionFieldsMax: 32,
-  /** Documents in the answers to all different queries of a tenant, counted per query: each takes 300 bytes of memory. Beyond it a further list is refused. */
+  /** Total results of a tenant's distinct queries, each using 300 bytes of memory. Further lists are refused. */
   collectionMatchesMax: 1_000_000,
   /** How far ahead of the server a timestamp may be, in milliseconds. */
   clockDriftMsMax: 60_000,
@@ -50,13 +53,13 @@ export type ServiceLimits = { readonly [Name in keyof typeof serviceLimits]: num
 
 /** Interval between rounds of commits while several clients write at once. A single writer never waits. */
 export const commitGatherMsMax = 5
-/** Changes that a client is sent after its version vector. If it lacks more, it gets a snapshot. */
+/** Maximum size of the changes sent to catch up from a version vector. Beyond it, the client gets a snapshot. */
 export const vectorCatchUpBytesMax = 4_194_304
-/** Size of a snapshot and the changes after it from which they are compacted in a worker thread. */
+/** Compaction runs in a worker thread if the snapshot and later changes total at least this size. */
 export const compactionThreadBytesMin = 16_384
 /** Log entries that a compaction reads at a time. Edits wait for one such page, about half a millisecond. */
 export const compactionPageEntriesMax = 64
-/** Log entries that a compaction keeps in memory for its checkpoints. Further ones are read twice. */
+/** Size of the log entries that a compaction caches for its checkpoints. Entries beyond it are read twice. */
 export const compactionLogBytesMax = 8_388_608
 /** The compaction thread ends after this long without work, which frees its memory. */
 export const compactionThreadIdleMsMax = 60_000

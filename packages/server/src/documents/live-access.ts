@@ -1,4 +1,4 @@
-/** What the followers of one document may do, and whom to tell when that changes. */
+/** Tracks the permissions of one document's subscribers, and notifies watchers when they change. */
 import type { AccessState, DocumentHead, DocumentKey, HostedAccess, Principal } from '@joinery/sync'
 import { stateOf } from '../permissions/describe.ts'
 import type { Permission } from '../permissions/permission.ts'
@@ -37,7 +37,7 @@ export class LiveAccess implements HostedAccess {
     return () => this.#watchers.delete(onChange)
   }
 
-  /** The document may grant other roles now. */
+  /** Reads the grants from a new head, and notifies watchers if access may have changed. */
   update(head: DocumentHead | undefined): void {
     const grants = grantsOf(head)
     const exists = head !== undefined && !head.deleted
@@ -47,7 +47,7 @@ export class LiveAccess implements HostedAccess {
     this.review()
   }
 
-  /** Grants or rules have changed. */
+  /** Notifies watchers that grants or rules have changed. */
   review(): void {
     for (const onChange of [...this.#watchers]) onChange()
   }

@@ -1,4 +1,4 @@
-/** A document that clients follow: the updates they are sent, who is present, and the changes that they send. */
+/** A document with subscribers. Holds their update feed, their presence and the inbox for their changes. */
 import {
   AuthorBoard,
   type Budget,
@@ -33,21 +33,21 @@ export interface LiveDocumentOptions extends InboxOptions {
   readonly head: DocumentHead | undefined
   readonly store: Pick<Store, 'identity' | 'log' | 'snapshot'>
   readonly transfers: TransferCache
-  /** Bytes of presence in all documents. */
+  /** The memory budget for presence, shared by all documents. */
   readonly presence: Budget
-  /** Bytes of updates that all feeds keep. */
+  /** The total size of the updates buffered by all feeds. */
   readonly feedsKept: FeedsKept
   readonly lease?: Pick<AccessLease, 'isValid'> | undefined
   readonly peers?: Pick<Peers, 'routed'> | undefined
-  /** Runs a task while it holds the lock of the document, which is not loaded for it. */
+  /** Runs a task under the document's lock, without loading the document. */
   readonly find: <A>(task: (found: FoundDocument | undefined) => Promise<A>) => Promise<A>
-  /** Called when nobody follows the document any longer and all its changes are stored. */
+  /** Called when the document has no more subscribers and all its changes are stored. */
   readonly onIdle: (document: LiveDocument) => unknown
 }
 
 const NOTHING = new Uint8Array(0)
 
-/** The client sends its changes again, unless its session has ended by then. */
+/** Refuses changes while the access lease is invalid. The client resends them if its session is still open. */
 async function withoutLease({ retryAfterMs }: InboxOptions['limits']): ReturnType<HostedDocument['submit']> {
   const refusal = new SessionRefusal('unavailable', 'the permissions could not be read', { retryAfterMs })
   return { accepted: 0, version: 0, refusal }
@@ -66,7 +66,7 @@ export class LiveDocument implements HostedDocument {
   incarnation: string
   /** Created for the first client that follows the document over HTTP. */
   values: ValueStream | undefined
-  /** Sessions submit their changes directly to the inbox, or to another server. */
+  /** Submits a session's changes to the local inbox, or forwards them to another server. */
   readonly submit: HostedDocument['submit']
   readonly #inbox: Inbox
   readonly #transfers: Transfers
@@ -92,12 +92,12 @@ export class LiveDocument implements HostedDocument {
     this.#options = options
   }
 
-  /** Changes that wait to be stored. */
+  /** The number of changes waiting to be stored. */
   get waiting(): number {
     return this.#inbox.waiting
   }
 
-  /** Resolves when the batches that now wait for a commit have their verdicts. */
+  /** Resolves when all currently queued batches have their verdicts. */
   settled(): Promise<void> {
     return this.#inbox.settled()
   }
@@ -122,7 +122,7 @@ export class LiveDocument implements HostedDocument {
     if (known !== undefined) return Promise.resolve(known)
     return this.#options
       .find(async (found) => {
-        // The client continues with updates from exactly this version on.
+        // Flush, so that the client's next update starts exactly at this version.
         this.feed.flush()
         if (found !== undefined && !found.head.deleted) return this.catchUps.from(from, found)
         return { payload: NOTHING, version: found?.head.version ?? 0, transfer: '' }
@@ -132,19 +132,19 @@ export class LiveDocument implements HostedDocument {
       })
   }
 
-  /** @deprecated The inbox stores its batches by itself: nothing is left to take. */
+  /** @deprecated Always returns an empty array, because the inbox now stores its own batches. */
   take(): readonly never[] {
     return []
   }
 
-  /** Sends what was stored to everybody who follows the document. The caller holds its lock. */
+  /** Broadcasts committed entries to subscribers. The caller must hold the document's lock. */
   publish(head: DocumentHead, stored: readonly LogEntry[], sources?: readonly (object | undefined)[]): void {
     const { version, incarnation, deleted } = head
     if (deleted) {
       this.#end(version)
       return
     }
-    // Before the changes: whoever may no longer read does not get them.
+    // Update access first, so that clients who lost read access do not receive these changes.
     this.access.update(head)
     this.incarnation = incarnation
     nameAuthors(this.authors, stored)
@@ -152,7 +152,7 @@ export class LiveDocument implements HostedDocument {
     else this.feed.add(stored.map(({ change }, i) => ({ change, source: sources?.[i] })))
   }
 
-  /** A follower with a lost migration must not catch up with another one, so it has its copy compared again. */
+  /** Advances the feed. If a client holds a migration the server lost, all must resubscribe to detect a conflict. */
   #skipTo(version: number): void {
     if (!this.migrations.isEmpty) {
       this.migrations.clear()
@@ -166,12 +166,12 @@ export class LiveDocument implements HostedDocument {
     this.#transfers.forget(this.incarnation)
     this.incarnation = ''
     this.feed.end('deleted', 'the document was deleted')
-    // It no longer follows the feed. Clients of the next incarnation need a new one.
+    // The value stream ended with the feed. Clients of the next incarnation need a new stream.
     this.values = undefined
     this.feed.jump(version)
   }
 
-  /** The store has an earlier version than before, or none. Clients subscribe again, and bring back what it lacks. */
+  /** Handles a store rollback by making clients resubscribe, so that they resend the lost changes. */
   setBack(head: DocumentHead | undefined): void {
     this.catchUps.forget()
     this.incarnation = head === undefined || head.deleted ? '' : head.incarnation
@@ -181,7 +181,7 @@ export class LiveDocument implements HostedDocument {
     this.feed.jump(head?.version ?? 0)
   }
 
-  /** Moves to another version of the document without the changes that led there. The caller holds its lock. */
+  /** Moves to another version without publishing the intervening changes. The caller must hold the document's lock. */
   jump(head: DocumentHead): void {
     const { version, incarnation, deleted } = head
     if (!deleted) this.access.update(head)
@@ -191,7 +191,7 @@ export class LiveDocument implements HostedDocument {
     this.incarnation = deleted ? '' : incarnation
   }
 
-  /** The same if another server has deleted the document and begun it anew. Otherwise the changes that are missing here will come. */
+  /** Calls `jump` only if another server has recreated the document. Otherwise the missing changes will arrive. */
   jumpToNext(head: DocumentHead): void {
     if (this.incarnation !== '' && head.incarnation !== this.incarnation && head.version > this.feed.head)
       this.jump(head)

@@ -1,4 +1,4 @@
-/** Documents as sessions use them: opened after all checks, and followed until the session releases them. */
+/** Opens documents for sync sessions after checking access, and keeps them live until they are released. */
 import { replicaOf } from '@joinery/core'
 import {
   type DocumentHead,
@@ -37,7 +37,7 @@ export interface LiveDocumentsOptions {
   readonly registry: DocumentRegistry
   readonly compactor: Pick<Compactor, 'consider'>
   readonly transfers: TransferCache
-  /** Bytes of presence in all documents. */
+  /** The total size of presence data across all documents, in bytes. */
   readonly presence: { readonly used: number }
   readonly gate: Gate
   readonly permissions: Permissions
@@ -46,16 +46,16 @@ export interface LiveDocumentsOptions {
   readonly observer: ServiceObserver | undefined
   readonly storeId: string
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
-  /** Opens what takes the place of a document that is known to be damaged; returns undefined for any other. */
+  /** Opens a placeholder for a document known to be damaged. Returns undefined for other documents. */
   readonly damage: { open(caller: Caller, wanted: Wanted): Promise<Opened | undefined> }
 }
 
-/** The part of a request to subscribe that matters here. */
+/** The fields of a subscribe request that are needed to open a document. */
 type Wanted = Pick<Subscribe, 'id' | 'type' | 'actor' | 'from' | 'deflates'>
 
-/** The same with what the client may do. */
+/** A subscribe request together with the client's identity and permissions. */
 interface Permitted extends Wanted {
-  /** Whether it may bring back what this server has lost. */
+  /** Whether the client may restore changes that this server has lost. */
   readonly mayRecover: boolean
   readonly principal: Caller
 }
@@ -131,7 +131,7 @@ export class LiveDocuments implements SessionDocuments {
     }
   }
 
-  /** A device without a role may have the only copy. It learns nothing about the document, but the operator does. */
+  /** Warns the operator if a denied device may hold the only copy of lost data. The device learns nothing. */
   async #reportShutOut(principal: Caller, key: DocumentKey, found: FoundDocument | undefined, from: From) {
     if (from.by === 'nothing' || !hasReceived(from)) return
     const { storeId } = this.#options
@@ -145,7 +145,10 @@ export class LiveDocuments implements SessionDocuments {
     if (owns && from.incarnation === found?.head.incarnation) this.#losses.claimed(found.head, principal)
   }
 
-  /** Another server may have deleted the document and begun it anew. Only a client that has its incarnation already can hear of that later. */
+  /**
+   * Finds a document, checking whether another server has recreated it. The check is skipped for a client that already
+   * has the cached incarnation, which can be notified later.
+   */
   async #find(key: DocumentKey, from: Wanted['from']): Promise<FoundDocument | undefined> {
     const { registry } = this.#options
     const found = await registry.find(key)
@@ -153,14 +156,14 @@ export class LiveDocuments implements SessionDocuments {
     return isKnown || !(await found?.isBehind()) ? found : registry.find(key)
   }
 
-  /** The caller holds the lock of the document. */
+  /** Subscribes a client to a document. The caller must hold the document's lock. */
   async #follow(key: DocumentKey, found: FoundDocument | undefined, wanted: Permitted): Promise<Opened> {
     const { registry, compactor } = this.#options
     const { actor, from, principal } = wanted
     const obstacle = found && obstacleOf(found.head, wanted.type)
     if (found !== undefined && obstacle !== undefined) return this.#followOther(found.head, wanted, obstacle)
     if (found !== undefined && (await isMigratedAgain(from, found))) return this.#followMigrated(found.head, principal)
-    // Documents that are only read are compacted, too.
+    // Also consider compaction on reads, for documents that are no longer written to.
     if (found !== undefined && found.opened === undefined) compactor.consider(found.head)
     const document = registry.follow(key, found?.head)
     if (found === undefined && from.by === 'vector') document.recovery.missing(principal, from)
@@ -179,7 +182,7 @@ export class LiveDocuments implements SessionDocuments {
     }
   }
 
-  /** A client whose incarnation was not deleted here may have the only copy. It is told to set that copy aside. */
+  /** Throws `refusal`, unless the client may hold the only copy of a lost incarnation, which it must set aside. */
   #followOther(head: DocumentHead, { from, principal }: Permitted, refusal: SessionRefusal): Opened {
     const { registry, storeId } = this.#options
     if (!outlivesDeletion(from, head, storeId)) throw refusal
@@ -197,15 +200,15 @@ export class LiveDocuments implements SessionDocuments {
   }
 
   /**
-   * Whether the client has what this server has lost, and whether it should bring that back. Clients do so one after the other, because most have the
-   * same: later ones find that nothing is missing. Throws `SessionRefusal`.
+   * Determines whether the client has changes that this server lost, and whether it should resend them. Clients take
+   * turns, because most hold the same changes and only the first needs to send them. Throws `SessionRefusal`.
    */
   async #lacking(
     document: LiveDocument,
     found: FoundDocument | undefined,
     { from, deflates, mayRecover, principal }: Permitted,
   ): Promise<Pick<Opened, 'isLacking' | 'whenBack'>> {
-    // Clients with an older version of the protocol cannot bring anything back.
+    // Clients on an older protocol version do not support recovery.
     if (deflates === undefined || from.by !== 'vector' || !(await document.catchUps.isLacking(from, found))) {
       return { isLacking: false }
     }
@@ -220,21 +223,21 @@ export class LiveDocuments implements SessionDocuments {
   }
 }
 
-/** Whether a client may have begun the document at the same time as another one, and none of it was stored. */
+/** Returns whether the client may have created the document concurrently with another, with nothing stored yet. */
 function mayHaveJustBegun({ from, actor }: Wanted): boolean {
   if (!hasReceived(from)) return true
-  // Clients that do not say what they owned may count their unsent changes.
+  // Older clients, which do not send `owns`, may include their unsent changes in the vector.
   return from.by === 'vector' && from.owns === undefined && from.entries.every(([author]) => author === actor)
 }
 
-/** Why a client cannot follow the document that has this id. */
+/** Returns a refusal if the document is deleted or has a different type. */
 function obstacleOf(head: DocumentHead, type: string): SessionRefusal | undefined {
   if (head.deleted) return new SessionRefusal('deleted', 'the document was deleted')
   const actual = documentAttributes(head).type
   return actual === type ? undefined : new SessionRefusal('schema_mismatch', `the document is of type "${actual}"`)
 }
 
-/** Whether the client may have changes that a repair has lost since it was at its position. */
+/** Returns whether the client's position predates a repair, so it may have changes that the repair dropped. */
 function isBeforeRepair({ from, deflates }: Wanted, found: FoundDocument): boolean {
   if (from.by !== 'position' || deflates === undefined || from.incarnation !== found.head.incarnation) return false
   return from.version > 0 && from.version <= (documentAttributes(found.head).repairedAt ?? 0)

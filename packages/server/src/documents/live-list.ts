@@ -1,4 +1,4 @@
-/** A list of documents that one client follows: what it may read of the answer to a query. */
+/** One client's live document list: the results of a query, filtered to the documents it may read. */
 import {
   type Budget,
   type CatchUp,
@@ -28,32 +28,32 @@ export interface LiveListOptions extends ReadableOptions {
   readonly scheduler: Scheduler
   readonly limits: ServiceLimits
   readonly sessionLimits: SessionLimits
-  /** Bytes of presence in all documents. */
+  /** The memory budget for presence, shared by all documents. */
   readonly presence: Budget
   readonly release: () => void
 }
 
 type Rows = ReadonlyMap<string, ListedFields>
 
-/** Documents whose permissions are looked at before other work gets its turn. */
+/** The number of documents whose permissions are checked before yielding to the event loop. */
 const AT_ONCE = 2_000
-/** The least of them that are looked at together. */
+/** The minimum batch size for permission checks when there is no policy. */
 const TOGETHER = 100
 const NOTHING = new Uint8Array(0)
 
 export class LiveList implements HostedDocument, QueryListener {
   readonly handle: number
-  /** Has versions and no updates: the client gets the difference to what it was told last, when it has room for it. */
+  /** Carries only version numbers. When the client is ready, it gets a diff against the rows it was last sent. */
   readonly feed: Feed
   readonly presence: PresenceBoard
   readonly incarnation = 'list'
   readonly #options: LiveListOptions
   readonly #shared: SharedQuery
-  /** What the client has. */
+  /** The rows last sent to the client. */
   readonly #told = new Map<string, ListedFields>()
-  /** Documents that may differ from that. */
+  /** Documents that may have changed since they were last sent. */
   #changed = new Set<string>()
-  /** Whether any may. */
+  /** Whether all documents need to be rechecked. */
   #isReviewed = true
   /** The last document of a list that has reached its limit. */
   #last: string | undefined
@@ -79,7 +79,7 @@ export class LiveList implements HostedDocument, QueryListener {
   }
 
   look(id: string): void {
-    // While the beginning of the answer is being read, nothing is known of where it ends.
+    // Ignore changes past the list's limit, except during a refresh, when its last document is not yet known.
     if (!this.#isBusy && this.#last !== undefined && !this.#told.has(id) && this.#isBehind(id, this.#last)) return
     this.#changed.add(id)
     this.feed.jump(this.feed.version + 1)
@@ -90,18 +90,18 @@ export class LiveList implements HostedDocument, QueryListener {
     return this.#shared.get(id) === undefined || this.#shared.isBefore(last, id)
   }
 
-  /** The list as it is now. Throws `SessionRefusal` if it has too many documents. */
+  /** Reads a page of the current list. Throws `SessionRefusal` if it has too many documents. */
   async read(cursor?: string): Promise<ListAnswer> {
     const from = cursor === undefined ? 0 : this.#shared.countTo(cursor)
     const { limit = Number.POSITIVE_INFINITY } = this.#options.query
-    // One more tells whether another page follows.
+    // Read one extra document to detect whether another page follows.
     const found = [...(await this.#first(from, limit + 1))].map(([id, fields]) => ({ id, fields }))
     const items = found.slice(0, limit)
     const next = found.length > limit ? (this.#cursorAfter(items) ?? cursor) : undefined
     return { items, ...(next !== undefined && { cursor: next }) }
   }
 
-  /** Documents that have moved or gone while others were read no longer say where the next page begins. */
+  /** Returns the cursor for the next page, skipping items that changed or were removed during the read. */
   #cursorAfter(items: ListAnswer['items']): string | undefined {
     const last = items.findLast(({ id, fields }) => this.#shared.get(id) === fields)
     return last && this.#shared.cursorOf(last.id)
@@ -120,7 +120,7 @@ export class LiveList implements HostedDocument, QueryListener {
     return { payload, version, transfer: '' }
   }
 
-  /** What the client lacks, which it has from now on. */
+  /** Returns the rows changed or removed since the last update, and marks them as sent. */
   async #news(): Promise<Pick<ListUpdate, 'rows' | 'gone'>> {
     const changed = this.#changed
     const isPart = this.#options.query.limit === undefined && !this.#isReviewed
@@ -131,7 +131,7 @@ export class LiveList implements HostedDocument, QueryListener {
     return this.#difference(new Set([...this.#told.keys(), ...first.keys()]), first)
   }
 
-  /** The documents of the list from an index on, by default from the beginning up to its limit. */
+  /** Returns up to `most` readable documents, starting at index `from`. */
   async #first(from = 0, most = this.#options.query.limit ?? Number.POSITIVE_INFINITY): Promise<Rows> {
     const { query, limits, scheduler, gate } = this.#options
     const { listedDocumentsMax } = limits
@@ -143,7 +143,7 @@ export class LiveList implements HostedDocument, QueryListener {
         await new Promise<void>((resolve) => void scheduler.after(0, resolve))
         rested = at
       }
-      // A policy has to be asked about each, so no more than may be needed. Otherwise a few more cost less than another turn.
+      // A policy is called per document, so check no more than needed. Without one, larger batches are cheaper.
       const lacking = Math.min(AT_ONCE, count - found.size)
       const next = items.slice(at, at + (gate.isOpen ? Math.max(TOGETHER, lacking) : lacking))
       const ids = next.map(({ id }) => id)
@@ -162,7 +162,7 @@ export class LiveList implements HostedDocument, QueryListener {
     throw new SessionRefusal('payload_too_large', message)
   }
 
-  /** Those documents that match, and that the client may read. */
+  /** Filters `ids` to the documents that match the query and that the client may read. */
   async #allowed(ids: readonly string[]): Promise<readonly (readonly [id: string, fields: ListedFields])[]> {
     const matching = ids.filter((id) => this.#shared.get(id) !== undefined)
     const known = (id: string): 'reader' | 'none' => (this.#told.has(id) ? 'reader' : 'none')
@@ -173,7 +173,7 @@ export class LiveList implements HostedDocument, QueryListener {
     })
   }
 
-  /** @param ids documents that may differ. @param now those of them that are in the list. */
+  /** Diffs the documents in `ids` against the rows last sent. `now` holds those that are currently in the list. */
   #difference(ids: Iterable<string>, now: Rows): Pick<ListUpdate, 'rows' | 'gone'> {
     const names = Object.keys(this.#options.query.fields)
     const rows: [string, ListValues][] = []

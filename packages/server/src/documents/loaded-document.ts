@@ -1,4 +1,4 @@
-/** Documents as they are read from the store: from the last snapshot and the changes after it. */
+/** Loads documents from the store, from the latest snapshot and the changes after it. */
 import {
   type Actor,
   type ActorId,
@@ -30,14 +30,14 @@ export interface LoadedDocument {
   /** Absent while the document is deleted. */
   readonly doc: Doc | undefined
   readonly arrivals: Arrivals
-  /** Approximate size in memory: the bytes that the document was made of. */
+  /** The approximate size in memory, estimated from the encoded snapshot and changes. */
   readonly bytes: number
 }
 
 /** A document that is not deleted. */
 export type ExistingDocument = LoadedDocument & { readonly doc: Doc }
 
-/** A document, of which only the head need be in memory. */
+/** A document whose head is known, but whose content may not be loaded. */
 export interface FoundDocument {
   readonly head: DocumentHead
   /** The document, if it is in memory. */
@@ -50,22 +50,22 @@ export interface FoundDocument {
 
 /** Changes read at a time. */
 const PAGE = 250
-/** Changes applied at a time while others are served: a few milliseconds, even before the code is compiled. */
+/** Changes applied before yielding to the event loop. They take a few milliseconds, even before JIT compilation. */
 const TURN = 50
 
 /** Size of an empty document in memory. */
 export const EMPTY_BYTES = 2_000
 
 /**
- * Options of a document that takes writes. Compactions shorten its log (`shorten-log.ts`). With the engine's usual
- * limit, a busy document would encode a snapshot between two of them, in the middle of an edit.
+ * Options for a writable document. It keeps its history until compaction shortens it (`shorten-log.ts`). With the
+ * default history limit, a busy document would encode a snapshot in the middle of an edit.
  */
 export const RESIDENT = { history: true } as const
 
 /** Reads earlier versions of documents. */
 export class PastLoader {
   readonly #store: Pick<Store, 'log' | 'snapshot'>
-  /** Owner of earlier states, which are only read. */
+  /** A placeholder actor for past states, which are read-only. */
   readonly #reader: Actor
 
   constructor(store: Pick<Store, 'log' | 'snapshot'>, clock: Actor['clock']) {
@@ -74,8 +74,8 @@ export class PastLoader {
   }
 
   /**
-   * The document at an earlier version, for reading; undefined if the history no longer reaches back that far. Other requests are served while a long
-   * history is replayed.
+   * Loads a document at an earlier version for reading. Returns undefined if the history no longer reaches back that
+   * far. Yields to the event loop while replaying a long history.
    */
   async at(head: DocumentHead, version: number): Promise<LoadedDocument | undefined> {
     if (version < Math.max(head.compactedVersion, documentAttributes(head).base)) return undefined
@@ -99,7 +99,7 @@ export class PastLoader {
     return { head: { ...head, version: base }, doc, arrivals: new Arrivals(), bytes: EMPTY_BYTES }
   }
 
-  /** Moves a state from `at` forward to a later version, in place; undefined if the changes between are gone. */
+  /** Advances a state returned by `at` to a later version, in place. Returns undefined if the changes are gone. */
   async advance({ head, doc, arrivals, bytes }: LoadedDocument, version: number): Promise<LoadedDocument | undefined> {
     let size = bytes
     for (let after = head.version; after < version; after += PAGE) {
@@ -122,8 +122,8 @@ export class DocumentLoader extends PastLoader {
   readonly #servers: readonly ActorId[]
 
   /**
-   * @param actor stamps the changes that this server makes to loaded documents.
-   * @param servers actors of all servers on the store. Snapshots of earlier versions do not say whose they are.
+   * @param actor the author of the changes that this server makes to loaded documents.
+   * @param servers the actors of all servers on the store. Older snapshots do not mark them as server actors.
    */
   constructor(store: Store, actor: Actor, servers: readonly ActorId[] = []) {
     super(store, actor.clock)
@@ -132,7 +132,7 @@ export class DocumentLoader extends PastLoader {
     this.#servers = servers
   }
 
-  /** The current state of a document; undefined if it never existed. Reads again if its history was compacted meanwhile. */
+  /** Loads the current state, or undefined if the document never existed. Retries after a concurrent compaction. */
   load(key: DocumentKey): Promise<LoadedDocument | undefined> {
     return readConsistently(this.#store, key, async (head) =>
       head.deleted ? { head, doc: undefined, arrivals: new Arrivals(), bytes: EMPTY_BYTES } : this.#current(head),
@@ -143,7 +143,7 @@ export class DocumentLoader extends PastLoader {
     const content = await readContent(this.#store, head)
     if (content === undefined) return undefined
     const { snapshot, log } = content
-    // Without a snapshot, only a deletion cuts the log. The store reports damage if there was none.
+    // A truncated log without a snapshot implies a deletion. Reading the tombstone reports damage if it is missing.
     if (!snapshot && head.compactedVersion > 0 && head.compactedVersion > documentAttributes(head).base)
       await this.#store.tombstone(head.key)
     const arrivals = snapshot === undefined ? new Arrivals() : readSnapshotAttributes(snapshot.attributes).arrivals
@@ -158,7 +158,7 @@ export class DocumentLoader extends PastLoader {
   }
 }
 
-/** Records when the dots of a stored entry arrived, and who sent them. Reads the header of a change unless it is given. */
+/** Records the version and sender of a stored entry's dots. Decodes the change's header unless it is given. */
 export function noteArrival(arrivals: Arrivals, entry: LogEntry, header?: ChangeHeader): void {
   const { change, version } = entry
   if (isSnapshot(change)) {

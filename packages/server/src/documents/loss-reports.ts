@@ -1,4 +1,4 @@
-/** Logs that a device has something of a document that this store lacks, so that the operator can let it back. */
+/** Warns when a device holds document data that this store has lost, so that the operator can allow recovery. */
 import type { DocumentHead, DocumentKey, Principal } from '@joinery/sync'
 import { ownNameOf } from '../permissions/who.ts'
 import { grantsOf, suspendedOf } from './attributes.ts'
@@ -16,7 +16,7 @@ const ADVICE = {
 export interface Loss {
   readonly what: keyof typeof ADVICE
   readonly principal: Principal
-  /** Whether the device says that it was an owner. */
+  /** Whether the device claims to have been an owner. */
   readonly owns?: boolean | undefined
 }
 
@@ -38,7 +38,7 @@ export class LossReports {
     this.#warn(key, `${found}; ${holder}`, ADVICE[what])
   }
 
-  /** A device says that it owned a document. That is logged if the document has come back without an owner. */
+  /** Logs a device's claim to have owned a document, if the document was recovered without an owner. */
   claimed(head: DocumentHead, principal: Principal): void {
     if (suspendedOf(head) === undefined || Object.values(grantsOf(head) ?? {}).includes('owner')) return
     const found = `${labelOf(head.key)} has no owner; a device of ${holderOf(principal)} says that it was one`

@@ -1,4 +1,4 @@
-/** Waits until changes that a client has, and this server has lost, are stored again by any client. */
+/** Waits until any client has restored the changes that a given client holds and this server has lost. */
 import type { ActorId } from '@joinery/core'
 import type { From } from '@joinery/sync'
 import { labelOf } from './document-name.ts'
@@ -7,13 +7,13 @@ import type { DocumentRegistry } from './registry.ts'
 
 interface LostChanges {
   readonly document: Pick<LiveDocument, 'key' | 'feed'>
-  /** What the client has. */
+  /** The client's version vector. */
   readonly from: Extract<From, { by: 'vector' }>
   readonly registry: Pick<DocumentRegistry, 'locked' | 'load'>
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
-/** Calls `onBack` once, never synchronously. Returns a function that ends the wait. */
+/** Calls `onBack` once, asynchronously, when the lost changes are stored. Returns a cancel function. */
 export function whenBack({ document, from, registry, onWarning }: LostChanges, onBack: () => void): () => void {
   const { key, feed } = document
   let checkedVersion = -1
@@ -35,7 +35,7 @@ export function whenBack({ document, from, registry, onWarning }: LostChanges, o
     unfollow()
   }
   const unfollow = feed.follow({ wake, ended: stop })
-  // Another client may have been faster.
+  // Check now, because another client may already have restored the changes.
   wake()
   return stop
 }

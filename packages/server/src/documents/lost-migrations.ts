@@ -1,6 +1,6 @@
 /**
- * Migrations that a client has and this server has lost. If the document is then migrated again from another state,
- * the two cannot be merged: what both add would be there twice. The server's stays, and the client sets its copy aside.
+ * Handles migrations that a client has and this server has lost. If the document is migrated again from another state,
+ * merging both results would duplicate data. The server's result wins, and the client sets its copy aside.
  */
 import { type ActorId, type Doc, isMigrationActor, isSnapshot, openChange, replicaOf } from '@joinery/core'
 import type { From, LogEntry } from '@joinery/sync'
@@ -8,14 +8,14 @@ import { arrivedWith } from './attributes.ts'
 import type { FoundDocument } from './loaded-document.ts'
 import { actorOf } from './session-refusal.ts'
 
-/** Named as the server's incarnation to a client that has to set its copy aside. No document has it. */
+/** A reserved incarnation, sent to a client to make it set its copy aside. No real document uses it. */
 export const MIGRATED_AGAIN = 'joinery:migrated-again'
 
 const CLAIMS_MAX = 1_000
 
 const areRivals = (one: ActorId, other: ActorId): boolean => one !== other && replicaOf(one) === replicaOf(other)
 
-/** Whether one of these authors is a migration that the document lacks, and has taken with another outcome. */
+/** Returns whether `authors` includes a migration that the document has applied with a different result. */
 export function hasRivalMigration(doc: Doc, authors: readonly ActorId[]): boolean {
   const lacking = authors.filter((actor) => isMigrationActor(actor) && doc.known(actor) === 0)
   if (lacking.length === 0) return false
@@ -23,7 +23,7 @@ export function hasRivalMigration(doc: Doc, authors: readonly ActorId[]): boolea
   return lacking.some((actor) => taken.has(replicaOf(actor)))
 }
 
-/** The migrations in a client's version vector. A position is only accepted if the server has all that led to it. */
+/** Returns the migration actors in a client's version vector. A client at a valid position has no lost ones. */
 function migrationsOf(from: From): ActorId[] {
   if (from.by !== 'vector') return []
   return from.entries.flatMap(([actor, counter]) => (counter > 0 ? [actorOf(actor)] : [])).filter(isMigrationActor)
@@ -37,7 +37,7 @@ export async function isMigratedAgain(from: From, { head, opened, load }: FoundD
   return doc !== undefined && hasRivalMigration(doc, migrations)
 }
 
-/** The migrations of those followers of a document that have lost changes. They must not be sent a rival. */
+/** Tracks the migrations of subscribers that hold lost changes, so that no conflicting one is sent to them. */
 export class ClaimedMigrations {
   readonly #actors = new Set<ActorId>()
 

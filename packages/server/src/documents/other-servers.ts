@@ -1,4 +1,4 @@
-/** Other servers on the same store: documents in use here take in what the others have stored. */
+/** Keeps the documents in use up to date with commits from other servers that share the store. */
 import { isSnapshot, openChange } from '@joinery/core'
 import { type DocumentHead, type DocumentKey, type LogEntry, readLog, type Store, StoreError } from '@joinery/sync'
 import type { EditTracer } from '../tracing/edit-tracer.ts'
@@ -26,12 +26,12 @@ export interface OtherServersOptions extends TakeInOptions {
 export function followOtherServers(options: OtherServersOptions): () => void {
   const { store, registry, turns, peers, onWarning } = options
   const unwatch = store.watch?.((event, seat) => {
-    // The connection was lost, and may now lead to another copy of the store.
+    // The store connection was lost, and may have failed over to a different copy of the store.
     if (event.type !== 'commit') registry.renewActor()
     const keys = event.type === 'commit' ? [event.key] : registry.keys()
     const version = event.type === 'commit' ? event.version : Number.POSITIVE_INFINITY
     for (const key of keys) {
-      // Connected servers write to a document in one place, so they need no turns.
+      // Connected servers forward writes to the document's home, so they need no write turns.
       if (event.type === 'commit' && peers?.expects(key, version, seat)) continue
       if (event.type === 'commit') turns.heard(key)
       reach(key, version, options).catch((error: unknown) =>
@@ -48,7 +48,7 @@ export function reach(key: DocumentKey, version: number, options: TakeInOptions)
   return registry.locked(key, async () => hasReached(registry, key, version) || (await takeIn(key, options)))
 }
 
-/** Whether the document in memory has this version already. A commit that waited for its write turn is mostly faster than the notification. */
+/** Returns whether a version is already in memory. A pending commit often reads it before the notification comes. */
 function hasReached(registry: DocumentRegistry, key: DocumentKey, version: number): boolean {
   const head = registry.peek(key)?.head
   const live = registry.live(key)
@@ -59,15 +59,15 @@ function hasReached(registry: DocumentRegistry, key: DocumentKey, version: numbe
   return true
 }
 
-/** Changes as the server sends them that has stored them. */
+/** Committed changes, as sent by the server that stored them. */
 export interface StoredNews {
   readonly head: DocumentHead
   readonly entries: readonly LogEntry[]
-  /** Sessions of this server that made them. */
+  /** For each entry, the local session that submitted it, if any. */
   readonly sources: readonly (object | undefined)[]
 }
 
-/** Applies changes that directly follow the state here. Otherwise the document is brought up to date from the store. */
+/** Applies another server's changes if they directly follow the local state; otherwise catches up from the store. */
 export function takeNews({ head, entries, sources }: StoredNews, options: TakeInOptions): Promise<void> {
   const { registry } = options
   const { key, version, incarnation, deleted } = head
@@ -88,8 +88,8 @@ export function takeNews({ head, entries, sources }: StoredNews, options: TakeIn
 }
 
 /**
- * Brings a document up to date and sends the news to everybody who follows it. Answers what other servers had stored; undefined if the document has to be
- * loaded again. The caller holds its lock.
+ * Applies other servers' commits to a document and broadcasts them to subscribers. Returns the applied entries, or
+ * undefined if the document must be reloaded. The caller must hold the document's lock.
  */
 export async function takeIn(
   key: DocumentKey,
@@ -116,7 +116,7 @@ export async function takeIn(
   return entries
 }
 
-/** Applies what others stored up to a head; undefined if that is not possible. */
+/** Applies and returns other servers' entries up to `head`. Returns undefined if a reload is needed. */
 async function applyMissed(
   loaded: LoadedDocument,
   head: DocumentHead,
@@ -124,7 +124,7 @@ async function applyMissed(
 ): Promise<readonly LogEntry[] | undefined> {
   const { doc } = loaded
   if (doc === undefined || head.incarnation !== loaded.head.incarnation || head.deleted) return undefined
-  // The document in memory has the earlier actor, and may have changes that the store has lost.
+  // After a data loss, the cached document has an outdated actor and may contain changes that the store lost.
   if (documentAttributes(head).lossAt !== documentAttributes(loaded.head).lossAt) return undefined
   const entries = await readLog(store, head, { after: loaded.head.version })
   if (entries !== undefined) apply({ ...loaded, doc }, head, { registry, entries })
@@ -145,8 +145,8 @@ function apply({ doc, arrivals, bytes }: ExistingDocument, head: DocumentHead, {
 }
 
 /**
- * Whether an outcome can be stored unchanged after what others have stored meanwhile. Not after a snapshot that was brought back, and not after changes of
- * the same authors: these may have been sent through both servers. Nor if it may need a repair.
+ * Returns whether an outcome can be stored unchanged after other servers' entries. It cannot if it may need a repair,
+ * or if the entries include a recovered snapshot or changes by the same authors, which may be duplicates.
  */
 export function canFollow(outcome: Outcome<unknown>, missed: readonly LogEntry[]): boolean {
   if (outcome.needsRepairAfter?.(missed)) return false

@@ -1,2 +1,2 @@
-/** Lets requests and sockets have their turn before long work goes on. */
+/** Yields to the event loop, so that long-running work does not block requests. */
 export const othersTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))

@@ -1,4 +1,4 @@
-/** What a write makes of a document in memory, before it is committed. */
+/** The result of applying a write to a document in memory, before it is committed. */
 import type { ChangeHeader, Doc } from '@joinery/core'
 import {
   type DocumentHead,
@@ -27,47 +27,47 @@ export interface Outcome<A> {
   /** The type of a new document. */
   readonly type: DocumentType
   readonly entries: readonly NewEntry[]
-  /** The roles that the document grants from now on; absent if they stay as they are. */
+  /** The document's new grants. Absent if unchanged. */
   readonly access?: Grants | undefined
-  /** The same for its open invitations. */
+  /** The document's new list of open invitations. Absent if unchanged. */
   readonly invitations?: DocumentAttributes['invitations']
-  /** The same for its suspended grants; null removes them. */
+  /** The document's new suspended grants. Absent if unchanged; null removes them. */
   readonly suspended?: Grants | null | undefined
-  /** Of a lost document that comes back: see `DocumentAttributes`. */
+  /** Set when a lost document is recovered. See `DocumentAttributes`. */
   readonly lossAt?: number | undefined
-  /** Recorded before anything is stored. */
+  /** The audit entry to record before the commit. */
   readonly audit?: AuditEntry | undefined
-  /** It only takes access away, so it is stored even if `audit` cannot be recorded. */
+  /** Whether the write only removes access. If so, it is stored even if `audit` cannot be recorded. */
   readonly isRevocation?: boolean
   /** The session that sent each entry; absent if none came from a session. */
   readonly sources?: readonly object[]
   /** The header of each entry's change, if it was read already. */
   readonly headers?: readonly (ChangeHeader | undefined)[]
   /**
-   * The entries are all changes that clients have sent, none was refused. Such changes mean the same after others that were stored meanwhile, so they
-   * need not be made again.
+   * True if all entries are client changes and none was refused. After a conflict with another server, such entries can
+   * be stored as they are, without running the write again.
    */
   readonly isWhole?: boolean
-  /** Whether they may need a repair after these entries, which the document has just taken in. */
+  /** Returns whether the entries may need a repair now that the document has applied the `missed` entries. */
   readonly needsRepairAfter?: (missed: readonly LogEntry[]) => boolean
-  /** The answer, given the head after the commit. */
+  /** Builds the response from the head after the commit. */
   readonly answer: (head: DocumentHead) => A
 }
 
-/** What a write does to the document as it is stored. It is called again if another server has written to the document meanwhile. */
+/** Applies a write to the current document. Called again if another server commits first. */
 export type WriteTask<A> = (loaded: LoadedDocument | undefined) => Promise<Outcome<A>> | Outcome<A>
 
-/** Runs a write while it holds the lock of the document. Resolves when the write is durable. */
+/** Runs a write under the document's lock. Resolves when the write is durable. */
 export type Commit = <A>(key: DocumentKey, write: WriteTask<A>) => Promise<A>
 
 interface HeadAfter {
   readonly kind: StoreCommit['kind']
   readonly head: DocumentHead
-  /** Whether the store has other attributes of the document, or none. */
+  /** Whether the attributes are new or changed, and so must be stored with the commit. */
   readonly isDescribedAnew: boolean
 }
 
-/** Fields that lists show of a document, beside those that are stored with it already. */
+/** The fields that lists need from a document, in addition to those already cached in its attributes. */
 export interface Wanted {
   readonly fields: readonly string[]
   /** Whether several servers may write to the store. */
@@ -76,7 +76,7 @@ export interface Wanted {
 
 export const nothingListed: Wanted = { fields: [], isShared: false }
 
-/** The head after an outcome is committed, and what the commit does to the incarnation. */
+/** Computes the head after an outcome is committed, and whether the commit begins or ends an incarnation. */
 export function headAfter(
   loaded: LoadedDocument | undefined,
   key: DocumentKey,
@@ -116,7 +116,7 @@ interface Described {
   readonly changed?: Partial<DocumentAttributes>
 }
 
-/** The head with what has changed in its attributes: the same text if nothing has. */
+/** Returns the head with updated attributes and list fields. The JSON is identical if nothing changed. */
 export function describedHead(head: DocumentHead, doc: Doc, { wanted, changed = {} }: Described): DocumentHead {
   const listed = listingOf(head)
   const names = [...Object.keys(listed?.fields ?? {}), ...wanted.fields]
@@ -126,7 +126,7 @@ export function describedHead(head: DocumentHead, doc: Doc, { wanted, changed = 
   return { ...head, attributes: writeDocumentAttributes({ ...documentAttributes(head), ...changed }, listing) }
 }
 
-/** The head of a document that begins behind a version. */
+/** Creates the head of a new incarnation that starts after version `base`. */
 export function newHead(key: DocumentKey, { incarnation }: Doc, of: DocumentAttributes): DocumentHead {
   const { base } = of
   const attributes = writeDocumentAttributes(of)

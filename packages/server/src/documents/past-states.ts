@@ -1,6 +1,6 @@
 /**
- * Earlier states of documents, as the authors of requests had seen them. Authors who write concurrently are always a few versions behind, so the last such
- * state of each document is kept, and moved forward for the next request.
+ * Provides the past document states that requests were based on. Concurrent authors are always a few versions behind,
+ * so the latest such state of each document is cached and advanced for the next request.
  */
 import type { DocumentHead } from '@joinery/sync'
 import { documentAttributes } from './attributes.ts'
@@ -11,7 +11,7 @@ import type { RecentlyUsed } from './recently-used.ts'
 export class PastStates {
   readonly #loader: DocumentLoader
   readonly #kept: RecentlyUsed<LoadedDocument>
-  /** The run in which each state was read. In another one, its version may mean other content. */
+  /** The run in which each state was read. A new run follows a possible rollback, which can reuse versions. */
   readonly #runs = new WeakMap<LoadedDocument, unknown>()
 
   constructor(loader: DocumentLoader, kept: RecentlyUsed<LoadedDocument>) {
@@ -19,15 +19,15 @@ export class PastStates {
     this.#kept = kept
   }
 
-  /** The document at a version, for reading; undefined if the history no longer reaches back that far. The caller holds its lock. */
+  /** Returns a read-only past version, or undefined if it was compacted. The caller must hold the document's lock. */
   async at(head: DocumentHead, version: number): Promise<LoadedDocument | undefined> {
     const name = nameOf(head.key)
     const kept = this.#kept.get(name)
     const { run } = this.#loader.actors
     const isSameLog = kept !== undefined && this.#runs.get(kept) === run && isOfSameLog(kept.head, head)
-    // Most authors are only a few versions behind, so the kept state stays for them.
+    // Load older versions without replacing the cached state, since most authors are only a few versions behind.
     if (isSameLog && kept.head.version > version) return this.#loader.at(head, version)
-    // It is changed in place, and of no use if that fails.
+    // Remove the state from the cache first: `advance` mutates it, and a failure leaves it unusable.
     this.#kept.delete(name)
     const later = isSameLog ? await this.#loader.advance(kept, version) : undefined
     const past = later ?? (await this.#loader.at(head, version))

@@ -1,11 +1,11 @@
-/** What documents in use ask of the other servers on the store. `peers/` has the implementation; without it every server works alone. */
+/** The interface to other servers on the store, implemented in `peers/`. Without it, servers work independently. */
 import type { DocumentHead, DocumentKey, HostedDocument, LogEntry, PresenceBoard } from '@joinery/sync'
 
 /** A document that clients follow. */
 export interface FollowedDocument {
   readonly key: DocumentKey
   readonly presence: PresenceBoard
-  /** Whether the store lacks the document, although a client of this server had received it. */
+  /** Whether the document is missing from the store although a client of this server had received it. */
   readonly isLost: boolean
   retain(): void
   release(): void
@@ -14,16 +14,16 @@ export interface FollowedDocument {
 export type Submit = HostedDocument['submit']
 
 export interface Peers {
-  /** Where changes of sessions go: to the home of the document, or by `store` into the store. */
+  /** Returns a submit function that forwards changes to the document's home server, or calls `store` locally. */
   routed(document: FollowedDocument, store: Submit): Submit
-  /** Clients of this server follow the document, until it is idle. */
+  /** Reports that the document has local subscribers, until `idle` is called. */
   followed(document: FollowedDocument): void
   idle(document: FollowedDocument): void
-  /** This server has stored changes. */
+  /** Reports changes that this server has committed. */
   stored(head: DocumentHead, entries: readonly LogEntry[], sources: readonly object[] | undefined): void
   /**
-   * The store says that the server in this owner slot has written a document. Answers true if that server should send the changes. The document is then
-   * read only if they do not arrive.
+   * Called when the store reports a commit by the server in owner slot `seat`. Returns true if that server is expected
+   * to send the changes directly. The store is then read only if they do not arrive.
    */
   expects(key: DocumentKey, version: number, seat: string | undefined): boolean
 }

@@ -1,6 +1,6 @@
 /**
- * Which incarnations of a document this store has deleted. After a restore, a client may have one that the store has
- * never seen. Its copy may be the only one, so it must not take the current incarnation for a successor.
+ * Tracks which incarnations of a document this store has deleted. After a restore, a client may hold the only copy of
+ * an incarnation that the store has never seen, and must not mistake the current one for its successor.
  */
 import { type ActorId, isReservedActor } from '@joinery/core'
 import type { DocumentHead, From } from '@joinery/sync'
@@ -8,7 +8,7 @@ import { documentAttributes } from './attributes.ts'
 
 const PREDECESSORS_MAX = 16
 
-/** All earlier incarnations; undefined if they were too many, or an earlier release began the current one. */
+/** Returns all earlier incarnations, or undefined if there were too many or an older release did not record them. */
 function predecessorsOf(head: DocumentHead): readonly string[] | undefined {
   const { base, predecessors } = documentAttributes(head)
   return base === 0 ? [] : predecessors
@@ -20,12 +20,12 @@ export function predecessorsAfter(deleted: DocumentHead): readonly string[] | un
   return earlier === undefined || earlier.length >= PREDECESSORS_MAX ? undefined : [...earlier, deleted.incarnation]
 }
 
-/** Whether it is certain that this store has deleted an incarnation. */
+/** Returns whether this store is known to have deleted an incarnation. */
 function wasDeleted(incarnation: string, head: DocumentHead): boolean {
   return incarnation === head.incarnation ? head.deleted : predecessorsOf(head)?.includes(incarnation) === true
 }
 
-/** Whether it is certain that a client's incarnation is neither the current one nor was deleted in this store. */
+/** Returns whether a client's incarnation is known to be neither the current one nor one deleted in this store. */
 export function isLostIncarnation(from: From, head: DocumentHead, storeId: string): boolean {
   if (from.by === 'nothing' || from.incarnation === head.incarnation) return false
   const predecessors = predecessorsOf(head)
@@ -34,18 +34,18 @@ export function isLostIncarnation(from: From, head: DocumentHead, storeId: strin
   return from.by === 'position' && from.storeId === storeId && from.version > documentAttributes(head).base
 }
 
-/** Whether a client has received another incarnation than that of the head, which no deletion here may have ended. */
+/** Returns whether a client holds a different, once stored incarnation that this store may never have deleted. */
 export function outlivesDeletion(from: From, head: DocumentHead, storeId: string): boolean {
   if (from.by === 'nothing' || from.incarnation === head.incarnation || wasDeleted(from.incarnation, head)) return false
   if (!hasReceived(from)) return false
   return from.by !== 'position' || from.storeId !== storeId || isLostIncarnation(from, head, storeId)
 }
 
-/** Whether a server has stored anything that a client has. */
+/** Returns whether the client has any change that a server once stored. */
 export function hasReceived(from: From): boolean {
   if (from.by === 'nothing') return false
   // A client that follows a missing document is at version 0, with an incarnation of its own.
   if (from.by === 'position' && from.version > 0) return true
-  // Seeds are made on each device.
+  // Ignore seeds, which every device creates locally.
   return (from.entries ?? []).some(([actor, counter]) => counter > 0 && !isReservedActor(actor as ActorId))
 }

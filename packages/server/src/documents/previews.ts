@@ -1,4 +1,4 @@
-/** What writes would do, tried on a copy of the document, for policies that ask. */
+/** Runs writes on a copy of the document, so that a policy can preview their effect. */
 import { CoreError, Doc, type Patch } from '@joinery/core'
 import { type DocumentKey, documentValue, OperationError } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
@@ -17,7 +17,7 @@ export interface PreviewsOptions {
 
 export interface Rehearsal {
   readonly type: DocumentType
-  /** Of a document that the write may begin. */
+  /** The incarnation to use if the write creates the document. */
   readonly incarnation?: string
   /** Brings the copy to the state that the author had before the write. */
   readonly prepare?: (doc: Doc) => void
@@ -31,7 +31,7 @@ export class Previews {
     this.#options = options
   }
 
-  /** Waits for the lock of the document. O(document). */
+  /** Previews a write under the document's lock. Takes time linear in the document's size. */
   of(key: DocumentKey, { type, incarnation, prepare, write }: Rehearsal): Promise<WritePreview> {
     const { registry } = this.#options
     return registry.locked(key, async () => {
@@ -48,7 +48,7 @@ export class Previews {
         await write(copy)
         return { before, patches }
       } catch (error) {
-        // What cannot be done is refused for that reason, whatever the policy says.
+        // An invalid write gets an empty preview. It is rejected later with its own error.
         if (isRefusal(error)) return { before, patches: [] }
         throw error
       }
@@ -58,7 +58,7 @@ export class Previews {
   async #copy(key: DocumentKey, type: DocumentType, incarnation?: string): Promise<ExistingDocument> {
     const loaded = await this.#options.registry.load(key)
     if (loaded?.doc !== undefined) {
-      // The write may need the rights of this server in a bounded counter.
+      // Use the stored actor, because the write may need this server's rights in a bounded counter.
       const actor = storedActorOf(loaded.doc)
       return { ...loaded, doc: Doc.load(loaded.doc.snapshot(), { actor }) }
     }

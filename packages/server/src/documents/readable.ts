@@ -1,4 +1,4 @@
-/** What a client may do in each of some documents: `none` in those that it may not read. */
+/** Determines a client's role in each of several documents. The role is `none` for unreadable documents. */
 import { includesRole, type ListedDocument, type Principal, type Role } from '@joinery/sync'
 import type { Permissions } from '../permissions/permissions.ts'
 import { askAll } from '../policy/ask-all.ts'
@@ -11,11 +11,11 @@ export interface ReadableOptions {
   readonly directory: Directory
   readonly permissions: Permissions
   readonly gate: Gate
-  /** How the client asks. */
+  /** The interface through which the client's request arrived. */
   readonly door: PolicyDoor
 }
 
-/** @param known the role that the client was told, which stays if the policy fails. */
+/** @param known returns the role last sent to the client, which is kept if the policy fails. */
 export async function readable(
   who: Principal,
   ids: readonly string[],

@@ -1,7 +1,7 @@
 /**
- * Receipts: stored answers, so that a retry gets the same answer again. A key `NODE:SEQ` with the caller's own node belongs to a growing sequence, of which
- * the highest is kept for ever. Any other key is kept for a day. People, and devices with a key of their own, have receipts of their own: nobody else can read
- * them, or use up the sequence of their node.
+ * Receipts store responses so that a retried request gets the same one. A key `NODE:SEQ` that names the caller's node
+ * is part of an increasing sequence, whose latest receipt is kept forever. Other keys are kept for a day. Receipts are
+ * scoped to the authenticated person or device, so nobody else can read them or advance their sequence.
  */
 import type { OnDamaged, Page, Receipt, Store } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
@@ -14,17 +14,17 @@ const OPAQUE = 'key'
 interface Slot {
   readonly scope: string
   readonly key: string
-  /** Place in the node's sequence; absent for an opaque key. */
+  /** The position in the node's sequence. Absent for an opaque key. */
   readonly sequence?: number
 }
 
-/** The state in the answer to a write, without the document. */
+/** The metadata of a write response, without the document's value. */
 export interface ShortAnswer extends DocumentState {
   readonly created?: boolean
   readonly createdIds?: readonly string[]
 }
 
-/** The stored answer, or only its state if it was long. */
+/** A stored response, or only its metadata if it was too long. */
 export type Before<A> = { readonly answer: A } | { readonly short: ShortAnswer }
 
 type Kept = Before<unknown> & { readonly sequence?: number }
@@ -45,7 +45,7 @@ export function receiptLock(caller: Caller, idempotency: Idempotency): string {
   return JSON.stringify(['receipt', caller.tenant, scope, key])
 }
 
-/** The earlier answer; undefined for a new request. Throws `IDEMPOTENCY_STALE`, `IDEMPOTENCY_MISMATCH`. */
+/** Returns the stored response, if any. Throws `IDEMPOTENCY_STALE` or `IDEMPOTENCY_MISMATCH`. */
 export async function answered(
   store: Store,
   caller: Caller,
@@ -77,7 +77,7 @@ function shortened({ id, type, version, incarnation, storeId, created, createdId
 
 const PAGE = 1_000
 
-/** Forgets the answers to the requests of a subject. Resolves to how many there were. */
+/** Deletes a subject's receipts. Resolves to the number deleted. */
 export async function forgetReceipts(
   store: Store,
   tenant: string,
@@ -94,7 +94,7 @@ export async function forgetReceipts(
       ...(cursor !== undefined && { cursor }),
     })
     const own = page.items.filter(({ scope }) => scopes.includes(scope))
-    // Stores forget receipts only when they have expired.
+    // Stores can only delete expired receipts, so mark these as expired.
     if (own.length > 0) await store.importReceipts(own.map((receipt) => ({ ...receipt, expiresAtMs: 0 })))
     count += own.length
     cursor = page.cursor
@@ -123,13 +123,13 @@ export function receiptFor(
     scope,
     key,
     requestHash: idempotency.bodyHash,
-    // A sequence has one receipt, and the node continues from exactly that answer. Other keys have one receipt per request.
+    // Never shorten a sequence's receipt: there is only one per node, and the node resumes from that exact response.
     answer: sequence !== undefined || whole.length <= receiptLengthMax ? whole : write({ short: shortened(answer) }),
     ...(sequence === undefined ? { expiresAtMs: nowMs + (idempotency.keptMs ?? receiptMsMax) } : {}),
   }
 }
 
-/** A receipt without an answer. */
+/** Creates a receipt that records only that the request was executed. */
 export function receiptOfExecution(caller: Caller, idempotency: Idempotency, expiresAtMs: number): Receipt {
   const { scope, key } = slotOf(caller, idempotency)
   const answer = JSON.stringify({ answer: null } satisfies Kept)

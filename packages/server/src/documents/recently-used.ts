@@ -1,4 +1,4 @@
-/** Values in memory by name, up to a number of bytes. The least recently used ones are dropped first, and idle ones after a while. */
+/** An LRU cache with a size limit in bytes. Entries also expire after an idle period. */
 export interface RecentlyUsedOptions {
   readonly bytesMax: number
   readonly countMax?: number
@@ -14,7 +14,7 @@ interface Entry<Value> {
 
 export class RecentlyUsed<Value> {
   readonly #options: RecentlyUsedOptions
-  /** The least recently used first. */
+  /** Ordered from least to most recently used. */
   readonly #entries = new Map<string, Entry<Value>>()
   #bytes = 0
 
@@ -47,12 +47,12 @@ export class RecentlyUsed<Value> {
     return entry.value
   }
 
-  /** The same without counting as use. */
+  /** Returns a value without marking it as used. */
   peek(name: string): Value | undefined {
     return this.#entries.get(name)?.value
   }
 
-  /** Keeps a value, even if it exceeds the limit alone, and drops others until all fit. */
+  /** Adds a value, even one that alone exceeds the limit, and evicts others to make room. */
   set(name: string, value: Value, bytes: number): void {
     const { bytesMax, countMax = Number.POSITIVE_INFINITY, nowMs } = this.#options
     this.delete(name)
@@ -64,7 +64,7 @@ export class RecentlyUsed<Value> {
     }
   }
 
-  /** Replaces a value without counting as use. */
+  /** Replaces an existing value without marking it as used. */
   replace(name: string, value: Value, bytes: number): void {
     const entry = this.#entries.get(name)
     if (entry === undefined) return

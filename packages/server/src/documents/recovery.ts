@@ -1,8 +1,9 @@
 /**
- * Recovery after this server was restored from a backup. A client sends the document as it had received it from here, as one snapshot. It contains the changes
- * of all authors since the backup, so other clients need not come back for them.
+ * Recovers lost changes after the server was restored from a backup. One client sends a snapshot of the document as it
+ * last received it. That covers all authors' changes, so their clients do not have to reconnect.
  *
- * The snapshot is one entry of the log. Until that part of the log is compacted, reading changes across it means loading the document, or sending a snapshot.
+ * The snapshot is stored as one log entry. Until that entry is compacted, catching up across it requires loading the
+ * document or sending a snapshot.
  */
 import { type ActorId, type Doc, isReservedActor, openSnapshot, replicaOf, specOf } from '@joinery/core'
 import { type From, type Principal, ROOT_FIELD, SessionRefusal } from '@joinery/sync'
@@ -11,12 +12,12 @@ import { type Arrivals, SERVER } from './arrivals.ts'
 import type { Arrived } from './attributes.ts'
 import { hasRivalMigration } from './lost-migrations.ts'
 
-/** How long to wait for a client that was asked to bring something back. */
+/** How long to wait for a client that was asked to resend lost changes. */
 const TURN_MS = 5_000
 
-/** Lets one client at a time bring something back: that can be as large as the document, and most clients have the same. */
+/** Lets one client at a time resend lost changes, which can be large and are the same for most clients. */
 export class RecoveryTurn {
-  /** Authors whose changes a client had received, of a document that is missing here; undefined if no client has any. */
+  /** If the document is missing from the store, the authors of the changes that a client had received from it. */
   lostAuthors: readonly ActorId[] | undefined
   /** Whether a client has a copy of the missing document that a server had stored. */
   hasCopy = false
@@ -24,10 +25,10 @@ export class RecoveryTurn {
   readonly #guests = new Set<string>()
   /** The end of the current recovery turn; undefined if there is none. */
   #endsMs: number | undefined
-  /** A turn ended without result. Then all clients may try at once. */
+  /** Set after a turn times out. All clients may then try at once. */
   #isFree = false
 
-  /** Returns false while another client has the turn. */
+  /** Tries to start a recovery turn. Returns false while another client holds it. */
   begin(nowMs: number): boolean {
     if (this.#endsMs !== undefined && nowMs >= this.#endsMs) this.#isFree = true
     if (this.#isFree) return true
@@ -36,27 +37,27 @@ export class RecoveryTurn {
     return true
   }
 
-  /** A client says what it had received of a missing document. Seeds are made on each device. */
+  /** Records a client's version vector for a missing document. Seeds are created locally, so never count as lost. */
   missing(principal: Principal, { entries, owns }: Extract<From, { by: 'vector' }>): void {
     const authors = entries.filter(([, counter]) => counter > 0).map(([author]) => author as ActorId)
     const lost = authors.filter((actor) => !isReservedActor(actor))
-    // Earlier clients do not say what they owned. The only author of a document has created it.
+    // Older clients do not send `owns`. Assume that a document's only author is its owner.
     const isOnlyAuthor = lost.every((actor) => replicaOf(actor) === principal.node)
     const isOwner = owns ?? isOnlyAuthor
-    // They may also count their unsent changes.
+    // Older clients may also include unsent changes in the vector, so only other authors prove a stored copy.
     this.hasCopy ||= lost.length > 0 && (owns !== undefined || !isOnlyAuthor)
     if (isOwner || authors.length === 0) this.#guests.delete(senderOf(principal))
     else this.#guests.add(senderOf(principal))
-    // An older copy must not hide that a server had written.
+    // Do not let an older copy overwrite the evidence that a server had written to the document.
     if (lost.length > 0 && !this.lostAuthors?.some((actor) => isServerActor(actor))) this.lostAuthors = lost
   }
 
-  /** Whether a principal would bring back somebody else's document, and so does not become its owner. */
+  /** Returns whether a principal is recovering someone else's document, and so must not become its owner. */
   isGuest(principal: Principal): boolean {
     return this.#guests.size > 0 && this.#guests.has(senderOf(principal))
   }
 
-  /** Changes were brought back. */
+  /** Ends the turn after the lost changes were recovered. */
   end(): void {
     this.#endsMs = undefined
     this.#isFree = false
@@ -66,8 +67,8 @@ export class RecoveryTurn {
 const senderOf = ({ node, subject = '' }: Principal): string => `${node} ${subject}`
 
 /**
- * Whether an actor is a server's. Each change of grants or invitations is an empty change of such an actor, so none
- * was lost where only changes of clients come back. A snapshot does not tell those changes from writes over HTTP.
+ * Returns whether an actor belongs to a server. Grant and invitation changes are empty changes by such an actor, so
+ * none was lost if only client changes are recovered. In a snapshot they are indistinguishable from HTTP writes.
  */
 export function isServerActor(actor: ActorId, arrivals?: Arrivals): boolean {
   return replicaOf(actor) === SERVER || arrivals?.ownerOf(actor) === SERVER
@@ -80,11 +81,11 @@ export function hasWritten(snapshot: Uint8Array, node: string): boolean {
 
 export interface RecoveryRules {
   readonly type: DocumentType
-  /** Refuses snapshots with later times. */
+  /** The latest timestamp that a snapshot may contain. */
   readonly timeMaxMicros: number
 }
 
-/** Merges a snapshot, and returns the dots that were missing here. Throws `SessionRefusal`, `CoreError`, and then nothing has changed. */
+/** Merges a snapshot and returns the new dots. Throws `SessionRefusal` or `CoreError` without changing `doc`. */
 export function recover(doc: Doc, snapshot: Uint8Array, { type, timeMaxMicros }: RecoveryRules): readonly Arrived[] {
   const { incarnation, version, fields } = openSnapshot(snapshot)
   if (incarnation !== doc.incarnation) {
@@ -100,7 +101,7 @@ export function recover(doc: Doc, snapshot: Uint8Array, { type, timeMaxMicros }:
   }
   const authors = arrived.map(([actor]) => actor)
   if (hasRivalMigration(doc, authors)) throw new SessionRefusal('forked', 'the document has been migrated again')
-  // Reading the snapshot costs as much as loading the document.
+  // Skip a snapshot with nothing new, because applying it costs as much as loading the document.
   if (arrived.length > 0) doc.apply(snapshot, { timeMaxMicros })
   return arrived
 }

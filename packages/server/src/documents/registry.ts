@@ -1,6 +1,6 @@
 /**
- * The one list of documents that this server has in use: in memory, followed by clients, or both. Documents in memory follow every commit. They are
- * dropped when a commit fails, when they are idle, and when others need the memory.
+ * Tracks all documents that this server has cached in memory or that have subscribers. Cached documents are updated on
+ * every commit, and evicted when a commit fails, when they are idle or when the cache is full.
  */
 
 import type { DocumentHead, DocumentKey, DocumentType, StoredSnapshot } from '@joinery/sync'
@@ -14,7 +14,7 @@ import { RecentlyUsed } from './recently-used.ts'
 
 export interface RegistryOptions extends ServiceContext {
   readonly loader: DocumentLoader
-  /** What all live documents share. */
+  /** Options shared by all live documents. */
   readonly live: Omit<LiveDocumentOptions, 'key' | 'handle' | 'head' | 'find' | 'onIdle'>
 }
 
@@ -35,7 +35,7 @@ export class DocumentRegistry {
     })
   }
 
-  /** Documents in memory. */
+  /** The number of documents in memory. */
   get loaded(): number {
     return this.#loaded.size
   }
@@ -45,7 +45,7 @@ export class DocumentRegistry {
     return this.#loaded.bytes
   }
 
-  /** The same by type of document. */
+  /** Returns `loadedBytes` broken down by document type. */
   bytesByType(): ReadonlyMap<DocumentType, number> {
     const bytes = new Map<DocumentType, number>()
     for (const loaded of this.#loaded.values()) {
@@ -55,17 +55,17 @@ export class DocumentRegistry {
     return bytes
   }
 
-  /** Documents that clients follow. */
+  /** The number of documents with subscribers. */
   get followed(): number {
     return this.#live.size
   }
 
-  /** Changes that wait to be stored. */
+  /** The number of changes waiting to be stored. */
   get waiting(): number {
     return [...this.#live.values()].reduce((sum, { waiting }) => sum + waiting, 0)
   }
 
-  /** Resolves when all inboxes have stored their batches. They hold no lock between two commits. */
+  /** Resolves when all inboxes have stored their batches. Locks do not show this, as they are free between commits. */
   async inboxesSettled(): Promise<void> {
     await Promise.all([...this.#live.values()].map((document) => document.settled()))
   }
@@ -77,24 +77,24 @@ export class DocumentRegistry {
     return [...loaded, ...others.map(({ key }) => key)]
   }
 
-  /** The rules of a tenant have changed. */
+  /** Rechecks subscribers' access after a tenant's rules have changed. */
   reviewAccess(tenant: string): void {
     for (const { key, access } of this.#live.values()) if (key.tenant === tenant) access.review()
   }
 
-  /** Resolves when no write to a document of the tenant is in progress that had begun before. */
+  /** Resolves when all writes to a tenant's documents that started before this call have finished. */
   settled(tenant: string): Promise<void> {
     const prefix = prefixOf(tenant)
-    // Also of documents that are being created, which are not in memory yet.
+    // Waiting on the locks also covers documents that are being created and are not in memory yet.
     return this.#options.mutex.settled((name) => name.startsWith(prefix))
   }
 
-  /** Runs a task while it holds the lock of a document. All methods below expect the caller to hold it. */
+  /** Runs a task under a document's lock. All methods below expect the caller to hold that lock. */
   locked<A>(key: DocumentKey, task: () => Promise<A>): Promise<A> {
     return this.#options.mutex.run(nameOf(key), task)
   }
 
-  /** The document; undefined if it never existed. */
+  /** Returns a document from the cache or the store, or undefined if it never existed. */
   async load(key: DocumentKey): Promise<LoadedDocument | undefined> {
     const used = this.#loaded.get(nameOf(key))
     if (used !== undefined) return used
@@ -113,24 +113,24 @@ export class DocumentRegistry {
     return head && { head, opened: loaded, load: () => this.load(key), isBehind }
   }
 
-  /** The document if it is in memory. This does not count as use. */
+  /** Returns a cached document without marking it as used. */
   peek(key: DocumentKey): LoadedDocument | undefined {
     return this.#loaded.peek(nameOf(key))
   }
 
-  /** The live part of a document, if clients follow it. */
+  /** Returns the `LiveDocument` for a key, if the document has subscribers. */
   live(key: DocumentKey): LiveDocument | undefined {
     return this.#live.get(nameOf(key))
   }
 
-  /** Follows a document, which need not exist yet. The caller releases it when done. */
+  /** Subscribes to a document, which need not exist yet. The caller must release it when done. */
   follow(key: DocumentKey, head: DocumentHead | undefined): LiveDocument {
     const live = this.host(key, head)
     this.#options.peers?.followed(live)
     return live
   }
 
-  /** The same for changes that come from another server. */
+  /** Like `follow`, but without notifying peers. Used for changes forwarded by another server. */
   host(key: DocumentKey, head: DocumentHead | undefined): LiveDocument {
     const live = this.live(key) ?? this.#makeLive(key, head)
     if (head !== undefined) live.jumpToNext(head)
@@ -138,7 +138,7 @@ export class DocumentRegistry {
     return live
   }
 
-  /** Names a document or list in frames. */
+  /** Allocates a handle that identifies a document or list in protocol frames. */
   newHandle(): number {
     this.#handles += 1
     return this.#handles
@@ -168,12 +168,12 @@ export class DocumentRegistry {
     this.#loaded.set(nameOf(loaded.head.key), loaded, loaded.bytes)
   }
 
-  /** The same for a document that another server has changed: if it is not used here, it leaves memory all the same. */
+  /** Caches a state written by another server without marking it as used, so that it can still expire. */
   renew(loaded: LoadedDocument): void {
     this.#loaded.replace(nameOf(loaded.head.key), loaded, loaded.bytes)
   }
 
-  /** Drops a document from memory, for instance because its state is ahead of the store. The next use loads it again. */
+  /** Evicts a document, for example because it has uncommitted changes. The next use reloads it. */
   drop(key: DocumentKey): void {
     this.#loaded.delete(nameOf(key))
   }
@@ -184,8 +184,8 @@ export class DocumentRegistry {
   }
 
   /**
-   * Whether another server has written to a document since it was loaded; it is dropped from memory then. A commit finds this out by itself. An answer
-   * for which nothing is stored, or a refusal, has to ask.
+   * Returns whether another server has written to a document since it was loaded, and if so evicts it. A commit detects
+   * this through a conflict, so only refusals and responses that store nothing need this check.
    */
   async isOutdated(key: DocumentKey, loaded: LoadedDocument | undefined): Promise<boolean> {
     const { store } = this.#options
@@ -197,8 +197,8 @@ export class DocumentRegistry {
   }
 
   /**
-   * Whether the store has an earlier version of a document than this server has seen, as after a failover to a replica
-   * that was behind. All that is kept of the document is dropped then. @param head as it was just read.
+   * Returns whether the store has an older version of a document than this server has seen, as after a failover to a
+   * lagging replica. If so, discards all cached state for the document. `head` must be freshly read.
    */
   isSetBack(key: DocumentKey, head: DocumentHead | undefined): boolean {
     const [loaded, live] = [this.peek(key), this.live(key)]
@@ -214,18 +214,18 @@ export class DocumentRegistry {
     return true
   }
 
-  /** The store may have been set back unnoticed. */
+  /** Switches to a new server actor, for use when the store may have been rolled back undetected. */
   renewActor(): void {
     this.#options.loader.actors.renew()
   }
 
-  /** Has the document loaded under the actor that holds this server's rights in bounded counters. */
+  /** Forces the document to be reloaded with the actor that holds this server's bounded counter rights. */
   useStoredActor(key: DocumentKey): void {
     this.#options.loader.actors.useStored(key)
     this.drop(key)
   }
 
-  /** Takes note of a new snapshot in the store, and frees what it replaces. */
+  /** Records a new stored snapshot, and frees the in-memory history that it replaces. */
   compacted(key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number): void {
     const { version, incarnation } = snapshot
     const loaded = this.peek(key)

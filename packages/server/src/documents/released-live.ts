@@ -1,6 +1,6 @@
 /**
- * `DocumentService.live` as it was released. Its type had members that only the server itself could use. They keep working for callers that were compiled
- * against it; new code uses what `SessionDocuments` has.
+ * A compatibility layer for `DocumentService.live`, whose published type exposed internal members. They keep working
+ * for existing callers; new code should use `SessionDocuments`.
  */
 import type { DocumentHead, DocumentKey, LogEntry, Store, Submission } from '@joinery/sync'
 import { type Judgement, judge } from '../policy/judge.ts'

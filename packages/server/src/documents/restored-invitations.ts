@@ -5,14 +5,14 @@ import { documentAttributes, invitationsOf, listingOf, writeDocumentAttributes }
 import { describe } from './describe.ts'
 import { labelOf } from './document-name.ts'
 
-/** Counts the invitations that have not expired, and optionally withdraws all. No server may have the store open. */
+/** Counts unexpired invitations, and optionally withdraws all. The store must not be open in any server. */
 export async function restoredInvitations(
   store: Store,
   { nowMs, withdraw }: { readonly nowMs: number; readonly withdraw: boolean },
 ): Promise<number> {
   let count = 0
   for await (const head of readHeads(store, {})) {
-    // Stores of nodes and catalogs have attributes of their own.
+    // Test the text before parsing it, because node and catalog stores use other attribute formats.
     if (head.deleted || !head.attributes.includes('"invitations":[{')) continue
     count += invitationsOf(head).filter(({ expiresAt }) => Date.parse(expiresAt) > nowMs).length
     if (!withdraw) continue

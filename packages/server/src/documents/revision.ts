@@ -1,15 +1,15 @@
-/** Tells whether this server has changed a document in memory, which is then ahead of the store until the commit. */
+/** Detects whether this server has changed a document in memory, which puts it ahead of the store until commit. */
 import type { Doc } from '@joinery/core'
 
 const applied = new WeakMap<Doc, number>()
 
-/** Applies a change that this server has made under another actor than the document's. */
+/** Applies a change that this server made with an actor other than the document's own. */
 export function applyOwnChange(doc: Doc, change: Uint8Array): void {
   applied.set(doc, (applied.get(doc) ?? 0) + 1)
   doc.apply(change)
 }
 
-/** Changes with every change that this server makes to the document. */
+/** Returns a token that changes whenever this server edits the document. */
 export function revisionOf(doc: Doc | undefined): string | undefined {
   return doc && `${doc.checkOf(doc.actor.id)} ${applied.get(doc)}`
 }

@@ -1,7 +1,7 @@
 /**
- * The actor under which a server writes to a stored document. A shared database can be set back without a trace. The
- * actor that it keeps would then use dots again that devices still have, and two changes with one dot never merge. So a
- * server on such a store has a new actor for each run. Only rights in bounded counters stay with the stored actor.
+ * Chooses the actor that a server writes as. A shared database can be rolled back undetected. Its stored actor would
+ * then reuse dots that devices still hold, and two changes with the same dot never merge. So on a shared store, the
+ * server uses a new actor for each run. Only bounded counter rights stay with the stored actor.
  */
 import { randomBytes } from 'node:crypto'
 import { type Actor, actorId, type Doc, replicaOf } from '@joinery/core'
@@ -11,17 +11,17 @@ import { nameOf } from './document-name.ts'
 import { successorOf } from './successor.ts'
 
 const EPOCH_BYTES = 12
-/** Documents that are remembered to need the stored actor. One that is forgotten is loaded once more. */
+/** The maximum number of documents marked as needing the stored actor. Losing a mark costs one extra load. */
 const STORED_MAX = 10_000
 
-/** For each actor that ends with its run, and so must not gain rights, the stored one that it stands in for. */
+/** Maps each per-run actor to the stored actor. Per-run actors are temporary, so must not hold counter rights. */
 const storedActors = new WeakMap<Actor, Actor>()
 
 export function storedActorOf({ actor }: Doc): Actor {
   return storedActors.get(actor) ?? actor
 }
 
-/** The write has to be made again under the stored actor. */
+/** Signals that the write must be retried with the stored actor. */
 export class StoredActorNeeded extends Error {}
 
 /** Throws `StoredActorNeeded`. */
@@ -29,7 +29,7 @@ export function requireStoredActor({ actor }: Doc): void {
   if (storedActors.has(actor)) throw new StoredActorNeeded('rights in a bounded counter belong to the stored actor')
 }
 
-/** Sets list their elements by actor. So that new ones come last, a run sorts after stored actors and earlier runs. */
+/** Returns an epoch that sorts after earlier ones. Sets order elements by actor, so new elements come last. */
 function runEpoch(): Uint8Array {
   const epoch = randomBytes(EPOCH_BYTES).fill(0xff, 0, 2)
   epoch.writeUIntBE(Date.now(), 2, 6)
@@ -48,12 +48,12 @@ export class RunActors {
     this.renew()
   }
 
-  /** Changes whenever the store may have been set back. */
+  /** Identifies the current run. It changes whenever the store may have been rolled back. */
   get run(): Actor | undefined {
     return this.#current
   }
 
-  /** Begins another run, for documents that are loaded from now on. */
+  /** Starts a new run, whose actor applies to documents loaded from now on. */
   renew(): void {
     const { id, clock } = this.#stored
     if (this.#isShared) this.#current = { id: actorId(replicaOf(id), runEpoch()), clock }

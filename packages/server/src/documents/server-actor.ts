@@ -1,6 +1,6 @@
 /**
- * The author of changes that come in over HTTP. It is kept in the store. A restored, copied or rolled back store gets a new one, because a dot that is used
- * twice is the one mistake that merging cannot repair.
+ * The actor for changes made over HTTP, persisted in the store. A restored, copied or rolled-back store gets a new
+ * actor, because merging cannot repair a reused dot.
  */
 import { type Actor, type ActorId, actorId, type HybridClock, parseActorId, replicaId } from '@joinery/core'
 import {
@@ -14,7 +14,7 @@ import {
 
 const VALUE = `${ownValuePrefix}server/actor`
 
-/** One actor per owner slot, so that servers on one store never share an actor. Stores with a single owner have no slots. */
+/** Returns the storage key for this server's actor. On a shared store, each owner slot has its own. */
 function valueName({ seat }: StoreIdentity): string {
   return seat === undefined ? VALUE : `${VALUE}/${seat}`
 }
@@ -22,9 +22,9 @@ function valueName({ seat }: StoreIdentity): string {
 export interface ServerActorOptions {
   readonly store: Store
   readonly clock: HybridClock
-  /** 12 random bytes. */
+  /** Returns 12 random bytes. */
   readonly epoch: () => Uint8Array
-  /** Name of this server among others; default `server`. */
+  /** The server's replica id. Default: `server`. */
   readonly name?: string
 }
 
@@ -41,6 +41,6 @@ export async function serverActor({ store, clock, epoch, name = 'server' }: Serv
 
 /** The actors of all servers that have used this store. */
 export async function serverActors(store: Pick<Store, 'values'>): Promise<readonly ActorId[]> {
-  // A bound value ends with the store that it belongs to.
+  // Strip the suffix that binds each value to its store.
   return (await store.values(VALUE)).map(({ value }) => parseActorId(value.replace(/\n.*/s, '')))
 }

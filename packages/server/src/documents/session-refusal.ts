@@ -1,9 +1,9 @@
-/** What sessions are told about failures and unusable names. */
+/** Converts store failures and invalid actor ids into session refusals. */
 import { type ActorId, parseActorId } from '@joinery/core'
 import { SessionRefusal, StoreError } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 
-/** A failure of the store or the audit log as a refusal that can be retried; anything else as it is. */
+/** Converts a store or audit log failure into a retryable refusal. Returns other errors unchanged. */
 export function asSessionRefusal(error: unknown, { retryAfterMs }: { readonly retryAfterMs: number }): unknown {
   if (error instanceof ServerError && error.code === 'STORE_UNAVAILABLE') {
     return new SessionRefusal('unavailable', error.message, { retryAfterMs, cause: error })
@@ -12,7 +12,7 @@ export function asSessionRefusal(error: unknown, { retryAfterMs }: { readonly re
   return new SessionRefusal('unavailable', `the store did not answer: ${error.code}`, { retryAfterMs, cause: error })
 }
 
-/** The actor that a client names. Throws `SessionRefusal`. */
+/** Parses an actor id sent by a client. Throws `SessionRefusal` if it is malformed. */
 export function actorOf(text: string): ActorId {
   try {
     return parseActorId(text)

@@ -1,30 +1,30 @@
-/** One query over a collection, kept up to date for all clients that ask it. Who may read a document is decided for each of them. */
+/** A live query over a collection, shared by all clients that run it. Read access is checked per client. */
 import { truncate } from '@joinery/core/internal'
 import { type LiveItem, LiveQuery, QueryError, type Where } from '@joinery/query'
 import { type ListQuery, type PlainValue, SessionRefusal } from '@joinery/sync'
 import type { ListedFields } from './attributes.ts'
 
-/** What lists have of a document. */
+/** A document's id and list fields. */
 export interface Row {
   readonly id: string
   readonly fields: ListedFields
 }
 
-/** A list that is sent to a client. */
+/** A client's list, which is notified when the query's result changes. */
 export interface QueryListener {
-  /** Whether the document matches, or its fields, or its roles, may have changed. */
+  /** Called when a document's fields, grants or membership in the result may have changed. */
   look(id: string): void
-  /** Permissions may have changed. */
+  /** Called when permissions may have changed for any document. */
   review(): void
 }
 
 export class SharedQuery {
   readonly listeners: Set<QueryListener> = new Set()
-  /** Lists that use it, or are about to. */
+  /** The reference count, including lists that are still opening. */
   holders = 0
   readonly #asked: ListQuery['fields']
   readonly #live: LiveQuery<ListedFields>
-  /** What cursors are valid for. */
+  /** The serialized filter and sort order. A cursor is valid only for the query that created it. */
   readonly #request: string
 
   /** Throws `SessionRefusal`. */
@@ -49,39 +49,39 @@ export class SharedQuery {
     return this.#live.get(id)
   }
 
-  /** Whether one document comes before another. Both match. */
+  /** Returns whether `id` sorts before `other`. Both documents must be in the result. */
   isBefore(id: string, other: string): boolean {
     return this.#live.isBefore(id, other)
   }
 
-  /** Names the place of a document that matches, for `countTo`. */
+  /** Returns a cursor for the position of a matching document, for use with `countTo`. */
   cursorOf(id: string): string | undefined {
     return this.#live.cursorOf(id, this.#request)
   }
 
-  /** How many of the items come up to a place. Throws `SessionRefusal`. */
+  /** Counts the items up to a cursor. Throws `SessionRefusal` if the cursor is invalid. */
   countTo(cursor: string): number {
     return refusing(() => this.#live.countTo(cursor, this.#request))
   }
 
-  /** A document has another row, or none. Answers whether it matches, or did before. */
+  /** Updates or removes a document's row. Returns whether the document matches now or matched before. */
   put(id: string, row: Row | undefined): boolean {
     return row === undefined ? this.#live.delete(id) : this.#live.set(id, this.#shown(row))
   }
 
-  /** Fields that hold nothing are left out, as queries expect it. */
+  /** Selects the requested fields and omits null values, as `LiveQuery` expects. */
   #shown({ fields }: Row): ListedFields {
     const shown = Object.entries(this.#asked).map(([name, empty]) => [name, mended(fields[name] ?? empty)] as const)
     return Object.fromEntries(shown.filter(([, value]) => value !== null))
   }
 }
 
-/** Fields that an earlier release has stored may end in half a surrogate pair. */
+/** Removes a trailing lone surrogate, which fields stored by older releases may have. */
 function mended(value: PlainValue): PlainValue {
   return typeof value === 'string' ? truncate(value, value.length) : value
 }
 
-/** Refuses what a client has asked wrongly. */
+/** Runs a query operation, converting a `QueryError` into a `malformed` refusal. */
 function refusing<T>(ask: () => T): T {
   try {
     return ask()

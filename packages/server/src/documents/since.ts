@@ -1,4 +1,4 @@
-/** Checks the version that a caller refers to. If it does not exist here, the refusal contains the current document. */
+/** Validates the `since` version of a request. If it is unknown, the error contains the current document. */
 import type { JsonValue } from '@joinery/core'
 import { documentValue } from '@joinery/sync'
 import { ServerError, type ServerErrorCode } from '../errors.ts'
@@ -10,7 +10,7 @@ import type { ExistingDocument, LoadedDocument } from './loaded-document.ts'
 /** The current document, for callers that have to start over. */
 export function snapshotOf({ head, doc }: ExistingDocument, storeId: string): Record<string, JsonValue> {
   const { type } = documentAttributes(head)
-  // A problem document has a `type` of its own.
+  // Rename `type`, because the problem details format already uses that member.
   const { type: documentType, ...state } = stateOf(head, storeId)
   return { ...state, documentType, snapshot: documentValue(doc, type), ...fewIdsOf(doc, type) }
 }

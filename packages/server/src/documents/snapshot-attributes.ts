@@ -1,17 +1,17 @@
-/** Attributes of a stored snapshot, as JSON: when its live tags arrived, and which changes it covers, and whose they are. */
+/** The JSON attributes of a stored snapshot: when its live tags arrived, and each actor's last change and owner. */
 import type { ActorId, Doc } from '@joinery/core'
 import type { Known } from '@joinery/sync'
 import { Arrivals, type ArrivalsJson } from './arrivals.ts'
 
 interface SnapshotAttributes {
   readonly arrivals: Arrivals
-  /** The last covered change of each actor; undefined for old snapshots. */
+  /** Each actor's last change in the snapshot. Undefined for snapshots in the old format. */
   readonly chain: ReadonlyMap<ActorId, Known> | undefined
 }
 
 interface Written {
   readonly arrivals: ArrivalsJson
-  /** By actor: the last dot, the check of its change, and the subject that the actor belongs to, if any. */
+  /** For each actor: its last counter, the chain check of that change, and its owner, if any. */
   readonly chain: Readonly<Record<ActorId, readonly [known: number, knownCheck: number, owner?: string]>>
 }
 
@@ -26,7 +26,7 @@ export function writeSnapshotAttributes(doc: Doc, arrivals: Arrivals): string {
 
 export function readSnapshotAttributes(text: string): SnapshotAttributes {
   const read = JSON.parse(text) as Written | ArrivalsJson
-  // Old attributes are the arrivals alone, by actor. No actor is named `arrivals` or `chain`.
+  // The old format holds only arrivals, keyed by actor. No actor is named `arrivals` or `chain`.
   if (!isWritten(read)) {
     return { arrivals: Arrivals.of(('arrivals' in read ? read.arrivals : read) as ArrivalsJson), chain: undefined }
   }
@@ -39,10 +39,10 @@ export function readSnapshotAttributes(text: string): SnapshotAttributes {
   return { arrivals: Arrivals.of(read.arrivals, owners), chain }
 }
 
-/** Precedes the last member of what is written. No string contains it, because quotes are escaped there. */
+/** Marks the last member of the JSON. It cannot occur inside a string, where quotes are escaped. */
 const BEFORE_CHAIN = ',"chain":'
 
-/** The chain alone, without the work of parsing the arrivals; undefined for old snapshots. */
+/** Parses only the chain, skipping the arrivals. Returns undefined for snapshots in the old format. */
 export function readSnapshotChain(text: string): ReturnType<Doc['chain']> | undefined {
   const at = text.lastIndexOf(BEFORE_CHAIN)
   if (at < 0) return undefined

@@ -1,6 +1,6 @@
 /**
- * A document as it is stored: its snapshot and the changes after it. That is all that clients need to join or reconnect, so a document is loaded only for
- * writes, and for questions that the stored bytes cannot answer.
+ * A document in stored form: its snapshot and the changes after it. Clients need nothing else to join or reconnect, so
+ * a document is decoded only for writes and for requests that the stored bytes cannot serve.
  */
 import { type ActorId, encodeBundle, isSnapshot, readChange } from '@joinery/core'
 import {
@@ -18,17 +18,17 @@ import { readSnapshotAttributes } from './snapshot-attributes.ts'
 export interface StoredState {
   /** Absent if the log is complete. */
   readonly snapshot: StoredSnapshot | undefined
-  /** The changes after this version, up to the head. */
+  /** The version after which `tail` starts. The tail extends to the head. */
   readonly tailFrom: number
-  /** A bundle; absent if there are no changes after the snapshot. */
+  /** A bundle of the changes after the snapshot, or undefined if there are none. */
   readonly tail: Uint8Array | undefined
   /** The last stored change of each actor. */
   readonly chain: ReadonlyMap<ActorId, Known>
 }
 
-/** This many changes are sent without making a new snapshot, however small it would be. */
+/** Up to this many changes are always sent as they are, without creating a new snapshot. */
 const TAIL_CHANGES_MIN = 256
-/** Typical size of a change. The changes after a snapshot may take about as much as the snapshot. */
+/** The typical size of a change, used to keep the changes after a snapshot about as small as the snapshot. */
 const CHANGE_BYTES = 250
 
 /** Whether a snapshot of this size can be sent with this many changes after it, instead of making a new one. */
@@ -36,7 +36,7 @@ export function isShortTail(changes: number, snapshotBytes: number): boolean {
   return changes <= Math.max(TAIL_CHANGES_MIN, snapshotBytes / CHANGE_BYTES)
 }
 
-/** Undefined if the document should be loaded instead: its log is long, contains a snapshot, or was compacted meanwhile. */
+/** Returns undefined if the document must be loaded: its log is long, has a snapshot or was just compacted. */
 export async function readStoredState(
   store: Pick<Store, 'snapshot' | 'log'>,
   head: DocumentHead,
@@ -46,10 +46,10 @@ export async function readStoredState(
   const { snapshot, log } = content
   const covered = snapshot === undefined ? new Map() : readSnapshotAttributes(snapshot.attributes).chain
   const changes = log.map(({ change }) => change)
-  // A snapshot in the log was brought back by a client.
+  // A snapshot in the log was recovered from a client, and cannot be sent in a bundle.
   if (covered === undefined || changes.some(isSnapshot)) return undefined
   const chain = new Map<ActorId, Known>(covered)
-  // The log has the changes of an actor in order.
+  // Each actor's changes are logged in order, so the last entry wins.
   for (const change of changes) {
     const { header, check } = readChange(change)
     chain.set(header.actor, { known: header.first + header.length - 1, knownCheck: check })
@@ -64,7 +64,7 @@ export interface ReadBundleOptions {
   readonly onRead?: ((entries: readonly LogEntry[]) => void) | undefined
 }
 
-/** Reads the log entries after a version up to the head as a bundle; undefined if there are too many, or if they are gone. */
+/** Bundles the changes from `after` to the head. Returns undefined if they are too many or no longer available. */
 export async function readBundle(
   store: Pick<Store, 'log'>,
   head: DocumentHead,

@@ -1,6 +1,6 @@
 /**
- * The actor of a server in a document that has lost changes, or was lost. Devices may still have changes of its earlier
- * actor. Under that actor the server would refuse them, and would use their dots a second time.
+ * Derives a new server actor for a document that was lost or has lost changes. Devices may still hold changes by the
+ * old actor. If the server kept that actor, it would reject those changes and reuse their dots.
  */
 import { createHash } from 'node:crypto'
 import { type Actor, type ActorId, parseActorId, replicaOf } from '@joinery/core'
@@ -10,8 +10,8 @@ const MARK = '~repaired'
 const HASH_LENGTH = 8
 
 /**
- * Each server and each reason has its own successor, which is the same after a restart.
- * @param reason the time of the loss, or the name of another need for a second actor.
+ * Returns a successor actor that is unique to the server and the reason, and stable across restarts.
+ * @param reason the time of the loss, or a label for some other purpose that needs a second actor.
  */
 export function successorOf({ id, clock }: Actor, reason: number | string): Actor {
   const hash = createHash('sha256').update(`${id}\n${reason}`).digest('base64url').slice(0, HASH_LENGTH)

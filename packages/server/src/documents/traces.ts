@@ -1,4 +1,4 @@
-/** What a stored document says of somebody: their role and invitations, and whether its history names them. */
+/** Finds references to a person in a stored document: their role, their invitations and mentions in its history. */
 import type { DocumentHead, Role, Store } from '@joinery/sync'
 import { authorOf, documentAttributes } from './attributes.ts'
 import { othersTurn } from './others-turn.ts'
@@ -6,13 +6,13 @@ import { othersTurn } from './others-turn.ts'
 export interface Traces {
   readonly role: Role
   readonly suspendedRole?: Role
-  /** Open invitations that they have made. */
+  /** The number of open invitations that the person created. */
   readonly invitations: number
   readonly wrote: boolean
-  /** When their first and last change were stored, of those that are in the log. */
+  /** When the person's first and last changes still in the log were stored. */
   readonly firstChange?: string
   readonly lastChange?: string
-  /** Whether the log or the snapshot names them, as an author or otherwise. */
+  /** Whether the log or snapshot mentions the person, as an author or otherwise. */
   readonly isInHistory: boolean
 }
 
@@ -34,7 +34,7 @@ export async function tracesOf(store: Store, head: DocumentHead, who: string): P
       firstChange ??= time
       lastChange = time
     }
-    // The history may have been compacted meanwhile. The snapshot, which is read later, has the authors then.
+    // If the log was compacted concurrently, its authors are in the snapshot, which is read below.
     after = entries.at(-1)?.version ?? head.version
     await othersTurn()
   }

@@ -1,6 +1,6 @@
 /**
- * Payloads that are being sent to clients, or were recently, by document and name. Clients that join a document together share one snapshot, and an
- * interrupted transfer continues where it stopped. The least recently used payloads are dropped first.
+ * An LRU cache of catch-up payloads, keyed by document and transfer id. It lets clients that join together share one
+ * snapshot, and lets an interrupted transfer resume.
  */
 import type { CatchUp, DocumentKey } from '@joinery/sync'
 import { RecentlyUsed, type RecentlyUsedOptions } from './recently-used.ts'
@@ -8,9 +8,9 @@ import { RecentlyUsed, type RecentlyUsedOptions } from './recently-used.ts'
 /** The payloads of one document. */
 export interface Transfers {
   get(name: string): CatchUp | undefined
-  /** Keeps a payload if it has a name, and returns it. */
+  /** Caches a payload if it has a transfer id, and returns it. */
   keep(catchUp: CatchUp): CatchUp
-  /** Drops everything of an incarnation that has ended. */
+  /** Drops all payloads of an incarnation that has ended. */
   forget(incarnation: string): void
 }
 
@@ -27,7 +27,7 @@ export class TransferCache {
     return this.#kept.bytes
   }
 
-  /** The payloads of a document. Clients influence how names begin, so names alone do not separate documents. */
+  /** Returns one document's view of the cache. Clients partly choose transfer ids, so ids alone could collide. */
   of({ tenant, id }: DocumentKey): Transfers {
     // JSON contains no line breaks, so the prefix is unique to the document.
     const document = `${JSON.stringify([tenant, id])}\n`

@@ -1,13 +1,13 @@
 /**
- * Write turns: servers that write to the same document at the same time do so one after the other. Otherwise the slower one would lose again and again.
- * Turns only save attempts; the version in each commit protects the data. A server that writes to a document alone never waits.
+ * Write turns serialize servers that write to the same document concurrently, so that the slower one is not starved.
+ * Turns only reduce retries; the version check in each commit protects the data. A sole writer never waits.
  */
 import type { DocumentKey, Store } from '@joinery/sync'
 import { nameOf } from './document-name.ts'
 
 /** Another server that wrote this recently is expected to write again. */
 const SHARED_MS = 1_000
-/** After this many lost attempts a write turn is taken in any case, because the others may not know about this server. */
+/** After this many conflicts a turn is always taken, because other servers may be unaware of this one. */
 const LOSSES_MAX = 2
 
 export interface TurnsOptions {
@@ -17,7 +17,7 @@ export interface TurnsOptions {
 
 export class Turns {
   readonly #options: TurnsOptions
-  /** When another server last wrote to a document, the oldest first. */
+  /** When another server last wrote to each document, ordered oldest first. */
   readonly #heardMs = new Map<string, number>()
 
   constructor(options: TurnsOptions) {

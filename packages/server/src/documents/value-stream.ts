@@ -1,6 +1,6 @@
 /**
- * The value of a document and its changes as JSON Patch, for clients that only speak HTTP. Patches are computed once for all clients. Changes made while a
- * large value is compared are part of the next event.
+ * Streams a document's value and its changes as JSON Patch to HTTP-only clients. Each patch is computed once for all
+ * clients. Changes made while a large value is being diffed go into the next event.
  */
 import type { Follower, RefusalCode, Scheduler } from '@joinery/sync'
 import type { DocumentValue, ValueEvent } from '../types.ts'
@@ -30,8 +30,8 @@ export class ValueStream implements Follower {
   }
 
   /**
-   * Sends a listener everything after the current value. A patch refers to the value before it, so a listener that has another one gets the whole value
-   * once.
+   * Subscribes a listener to changes after the value `now`. If the next patch is based on a different version, the
+   * listener gets a full snapshot instead.
    */
   listen(now: DocumentValue, listener: Listener): () => void {
     let version = now.version

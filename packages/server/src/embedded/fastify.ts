@@ -31,10 +31,10 @@ interface Reply {
   hijack(): unknown
 }
 
-/** The methods of the API, and `PATCH`, which gets a proper refusal. */
+/** The API's methods, plus `PATCH` so that the sync server can reject it with its own error. */
 const METHODS = ['GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH']
 
-/** For `app.register(sync.fastify)`. Takes a Fastify instance; its type would make Fastify a dependency. */
+/** A plugin for `app.register(sync.fastify)`. The instance is typed `object` to avoid depending on Fastify. */
 export type FastifyPlugin = (instance: object) => Promise<void>
 
 export interface FastifyPluginOptions {
@@ -62,9 +62,9 @@ export function fastifyPlugin({ mountPath, handler, upgrade, close }: FastifyPlu
     })
     instance.route({
       method: METHODS,
-      // At the root, most paths belong to the application.
+      // When mounted at the root, claim only `/v1/` and leave other paths to the application.
       url: mountPath === '' ? '/v1/*' : `${mountPath.slice(prefix.length)}/*`,
-      // That plugin also wraps the handlers of routes, and would upgrade the connection a second time.
+      // The @fastify/websocket plugin also wraps route handlers, and would upgrade the connection again.
       preHandler({ raw }, reply, done) {
         if (upgrades.has(raw)) reply.hijack()
         done()

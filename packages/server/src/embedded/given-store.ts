@@ -1,4 +1,4 @@
-/** The store of an embedded server, given by address or as an open store. */
+/** Resolves the `store` option of an embedded server, which is either a URL or an open store. */
 import { filesBeside, formatFilesUrl, parseFilesUrl } from '@joinery/storage/files'
 import { openStore, parseStoreUrl, type StoreUrl } from '@joinery/storage/url'
 import type { FileStore, Store } from '@joinery/sync'
@@ -7,7 +7,7 @@ import { UNKNOWN_FILES_PLACE } from '../files/place.ts'
 
 export interface GivenStore {
   readonly store: Store
-  /** Absent for an open store. */
+  /** Absent if the caller passed an open store. */
   readonly url?: StoreUrl
   /** Closes the store if it was opened here. */
   readonly release: () => Promise<void>
@@ -24,12 +24,12 @@ export async function givenStore(given: string | Store | Promise<Store>): Promis
 
 export interface GivenFiles {
   readonly files: FileStore | undefined
-  /** For `setFilesPlace`. */
+  /** The location of the files, to be recorded with `setFilesPlace`. */
   readonly place?: string
   readonly release: () => Promise<void>
 }
 
-/** @param store the address of the documents, beside which files are kept by default. Throws `StoreUrlError`. */
+/** Resolves the `files` option. By default, files are kept next to `store`. Throws `StoreUrlError`. */
 export async function givenFiles(
   given: string | FileStore | undefined,
   store: StoreUrl | undefined,

@@ -41,14 +41,14 @@ export function nodeHandler({ app, mountPath, answers, logger, newRequestId }: H
   return (request: RoutedRequest, response, next) => {
     const { originalUrl = request.url } = request
     const path = belowMount(pathOf(originalUrl), mountPath)
-    // At the root, most paths belong to the application.
+    // When mounted at the root, claim only `/v1/` and leave other paths to the application.
     const isOurs = path !== undefined && (mountPath !== '' || path.startsWith('/v1/'))
     if (!isOurs && next !== undefined) return next(misplaced(request, mountPath))
     const problem = problemWith(request, path, mountPath)
     if (problem !== undefined) return refuse(response, problem, newRequestId())
     if (path === SYNC_PATH) warnOnce({}, NOT_UPGRADED)
     response.once('close', answers.begin())
-    // Undo what Express removed: the router expects the full path.
+    // Restore the mount path that Express stripped, because the router expects the full path.
     request.url = originalUrl
     void listener(request, response)
   }
@@ -57,7 +57,7 @@ export function nodeHandler({ app, mountPath, answers, logger, newRequestId }: H
 const NOT_UPGRADED =
   "a WebSocket request arrived without an upgrade: the HTTP server needs .on('upgrade', sync.upgrade), and proxies must forward the Upgrade header"
 
-/** Logs a mistake in the application's setup once, although clients keep retrying. */
+/** Returns a function that logs only its first warning, so that retrying clients do not flood the log. */
 function once(logger: Logger): (members: object, message: string) => void {
   let hasWarned = false
   return (members, message) => {
@@ -97,7 +97,7 @@ export function fetchHandler({ app, answers, logger }: HandlerOptions): FetchHan
     if (request.url.endsWith(SYNC_PATH)) warnOnce({}, NOT_UPGRADED)
     const end = answers.begin()
     try {
-      // Leaves out Node's request: the framework may have started to read its body as a web stream.
+      // Do not pass Node's request, because the framework may already be reading its body as a web stream.
       return await app.fetch(request, { remoteAddress: incoming?.socket.remoteAddress })
     } finally {
       end()

@@ -5,10 +5,10 @@ import type { SyncApp } from '../sync-app.ts'
 import { LocalSocket } from './local-socket.ts'
 
 const HOST: Sender = { remoteAddress: undefined, request: () => new Request('http://localhost') }
-/** The key id of these clients, as the policy sees it. No key in a store has this id. */
+/** The key id that the policy sees for in-process clients. No stored key has this id. */
 const HOST_KEY = 'host'
 
-/** Admits these clients, and leaves all others to `access`. */
+/** Wraps `access` so that in-process clients are admitted without credentials. */
 export function withHost(access: Access): Access {
   return {
     ...access,

@@ -30,7 +30,7 @@ export class LocalSocket implements WebSocketLike {
   }
 
   send(frame: Uint8Array): void {
-    // Copied, because the caller may reuse its buffer. One frame per turn of the event loop, so that other clients get theirs.
+    // Copy the frame, as the caller may reuse its buffer. Deliver it asynchronously, so other clients can run.
     const sent = frame.slice()
     setImmediate(() => this.#events?.receive(sent))
   }

@@ -19,13 +19,13 @@ import type { FetchHandler, NodeHandler, UpgradeHandler } from './handlers.ts'
 
 export interface SyncServerOptions {
   /**
-   * `sqlite:PATH` or just the path, `leveldb:DIR`, `postgres://…`, `memory:`, or an open store, which `close` leaves open. Default:
-   * `sqlite:joinery.sqlite`, as for `joinery serve`.
+   * The document store: `sqlite:PATH` or a plain path, `leveldb:DIR`, `postgres://…`, `memory:`, or an open store,
+   * which `close` leaves open. Default: `sqlite:joinery.sqlite`, as for `joinery serve`.
    */
   readonly store?: string | Store | Promise<Store>
   /**
-   * Where files of documents are kept: `folder:PATH` or `memory:`, or a `FileStore`, which `close` leaves open. By default beside the documents. With an open
-   * `store` there are no files unless this is set.
+   * Storage for attached files: `folder:PATH`, `memory:`, or a `FileStore`, which `close` leaves open. Defaults to a
+   * location next to the documents. If `store` is an open store, files are disabled unless this is set.
    */
   readonly files?: string | FileStore
   readonly fileLimits?: Partial<FileLimits>
@@ -36,20 +36,20 @@ export interface SyncServerOptions {
   /** Allows webhooks to call this machine and private networks. By default, only public addresses. */
   readonly privateWebhooks?: boolean
   readonly webhookLimits?: Partial<WebhookLimits>
-  /** Identifies clients. By default they need an API key of the store; until one is created, only this machine has access. */
+  /** Authenticates clients. By default they need an API key; until one exists, only local clients have access. */
   readonly authenticate?: Authenticate
-  /** Accepts tokens of people beside API keys, instead of `authenticate`. */
+  /** Accepts user tokens in addition to API keys. Cannot be combined with `authenticate`. */
   readonly tokens?: TokenOptions
   /** Decides what a client may do. By default, everything within its tenant. */
   readonly policy?: PreviewingPolicy
-  /** Records who gives whom which permission, such as `openAuditFile` does. */
+  /** Records permission changes. `openAuditFile` provides an implementation. */
   readonly audit?: AuditLog
   /**
-   * The path of the URL that clients use: `/sync` for `http://host/sync`. Default: the root. Set it even if a framework mounts the handler
-   * there, because upgrade requests bypass the framework.
+   * The URL path that clients use, such as `/sync` for `http://host/sync`. Default: the root. Set it even if a
+   * framework mounts the handler there, because upgrade requests bypass the framework.
    */
   readonly path?: string
-  /** Other origins whose pages may connect, such as `https://app.example`. Pages of the server's own origin always may. */
+  /** Additional origins that may connect, such as `https://app.example`. The server's own is always allowed. */
   readonly allowOrigins?: readonly string[]
   /** Accepts remote clients without `authenticate` and without API keys. */
   readonly insecure?: boolean
@@ -60,11 +60,11 @@ export interface SyncServerOptions {
   readonly sessionLimits?: Partial<SessionLimits>
 }
 
-/** A sync server that uses the HTTP server of an application. Its functions are bound: pass them on as they are. */
+/** A sync server that runs on an application's HTTP server. Its functions are bound, so they work as callbacks. */
 export interface SyncServer {
   /** A request listener for Node's `http` server, and a middleware for Express. */
   readonly handler: NodeHandler
-  /** A listener for the `upgrade` event of Node's `http` server. Ignores other paths if the server has other listeners. */
+  /** A listener for the `upgrade` event of Node's `http` server. Leaves other paths to other listeners, if any. */
   readonly upgrade: UpgradeHandler
   /** A handler for Hono and other frameworks built on `Request` and `Response`. */
   readonly fetch: FetchHandler
@@ -72,17 +72,17 @@ export interface SyncServer {
   readonly fastify: FastifyPlugin
   /** Reads, writes and follows documents from the application itself, subject to the policy. */
   readonly service: DocumentService
-  /** The limits of tenants. */
+  /** Reads and sets tenant limits. */
   readonly tenantLimits: LimitAdmin
-  /** For an SDK client in the same process: no port, no `authenticate`. The policy sees the key id `host`. */
+  /** Connects an in-process SDK client, bypassing the network and `authenticate`. Its key id is `host`. */
   readonly openSocket: OpenWebSocket
-  /** Metrics in the text format of Prometheus. */
+  /** Returns metrics in the Prometheus text format. */
   readonly metrics: () => Promise<string>
-  /** Asks the policy again about every subscription, and ends those that it no longer allows. */
+  /** Re-evaluates the policy for every subscription, and ends those that are no longer allowed. */
   readonly review: () => Promise<void>
   /**
-   * Finishes requests in progress, asks clients to reconnect, and closes the store unless it was passed in open. Resolves to `true` if nothing
-   * had to be cut off. Call it before closing the HTTP server, which waits for live connections. Idempotent.
+   * Finishes pending requests, asks clients to reconnect, and closes the store if it opened it. Resolves to `true` if
+   * nothing was aborted. Idempotent. Call it before closing the HTTP server, which waits for open connections.
    */
   readonly close: () => Promise<boolean>
 }

@@ -39,7 +39,10 @@ import type { SyncServer, SyncServerOptions } from './options.ts'
 /** Shown in `/openapi.json`. */
 const API_VERSION = '1'
 
-/** Throws `TypeError` for options that exclude each other or are invalid, `StartError` for an invalid origin, `ServerStartError` for `tokens`, `StoreUrlError` and `StoreError`. */
+/**
+ * Creates an embedded sync server. Throws `TypeError` for invalid or conflicting options, `StartError` for an invalid
+ * origin, `ServerStartError` for invalid `tokens`, and `StoreUrlError` or `StoreError` for the store.
+ */
 export async function createSyncServer(options: SyncServerOptions = {}): Promise<SyncServer> {
   const mountPath = checkMountPath(options.path ?? '')
   const allowOrigins = (options.allowOrigins ?? []).map(checkOrigin)
@@ -50,7 +53,7 @@ export async function createSyncServer(options: SyncServerOptions = {}): Promise
   const tokens = options.tokens && (await loadTokens(options.tokens, { logger, nowMs: Date.now }))
   const { store, url, release } = await givenStore(options.store ?? defaultStoreUrl)
   const open = [release]
-  /** Closes what is open, the last first. */
+  /** Closes the opened resources in reverse order. */
   const end = async (): Promise<void> => {
     tokens?.close()
     for (const close of open.splice(0).reverse()) await close()
@@ -88,7 +91,7 @@ interface Opened {
   readonly logger: Logger
   readonly metrics: ServerMetrics
   readonly backend: Backend
-  /** Closes maintenance, control socket and store. */
+  /** Stops maintenance, and closes the control socket and the store. */
   readonly end: () => Promise<void>
 }
 
@@ -164,13 +167,13 @@ function accessOf(
   })
 }
 
-/** Resolves to `true` if nothing had to be cut off. */
+/** Shuts down gracefully. Resolves to `true` if nothing had to be aborted. */
 async function closed(
   { app, answers, connections, logger }: HandlerOptions,
   { backend, graceMs }: { readonly backend: Backend; readonly graceMs: number },
 ): Promise<boolean> {
   const clean = await shutDown({
-    // Connections of plain requests belong to the application.
+    // Close only WebSockets, because plain HTTP connections belong to the application's server.
     sockets: {
       close: () => app.sockets.closed(),
       answered: () => answers.none(),

@@ -1,6 +1,6 @@
 /**
- * Parameters of `Accept`: the formats of answers that a caller understands, and whom a request is for.
- * Older servers ignore them, and pages may send them to any origin.
+ * Parses `Accept` parameters, which select response formats and name the user a request is for. They are carried in
+ * `Accept` because older servers ignore them there, and browsers may send that header to any origin.
  */
 import { unescape as percentDecoded } from 'node:querystring'
 import { setImmediate as turn } from 'node:timers/promises'
@@ -9,9 +9,9 @@ import { ServerError } from '../errors.ts'
 import type { IdRun } from '../types.ts'
 
 export interface Accepted {
-  /** `ids=runs`: ids as first ids and counts. */
+  /** `ids=runs`: the caller accepts ids as runs, each a first id and a count. */
   readonly idRuns: boolean
-  /** `changes=VERSION`: the value of that version is known, and what changed since is enough. */
+  /** `changes=VERSION`: the caller has that version's value and needs only the changes since then. */
   readonly changesFrom: number | undefined
 }
 
@@ -21,18 +21,18 @@ export function acceptedBy(accept = ''): Accepted {
   return { idRuns: parameters.includes('ids=runs'), changesFrom: version === undefined ? undefined : Number(version) }
 }
 
-/** `by=SUBJECT`, percent-encoded: the only person for whom the sender makes the request. Throws `UNAUTHENTICATED`. */
+/** Throws `UNAUTHENTICATED` if the percent-encoded `by=SUBJECT` parameter differs from the signed-in subject. */
 export function requireSender(accept = '', subject: string | undefined): void {
   const by = /;\s*by=([^;,\s]+)/.exec(accept)?.[1]
-  // Ordinary keys do not say who uses them.
+  // Ordinary API keys have no subject to compare.
   if (by === undefined || !subject || percentDecoded(by) === subject) return
   throw new ServerError('UNAUTHENTICATED', `${subject} is signed in, but this request is for another person`)
 }
 
-/** Ids written at a time. Other requests are served in between. */
+/** The number of ids serialized before yielding to the event loop. */
 const PORTION = 10_000
 
-/** An answer for callers that need single ids: `ids` instead of `idRuns`. */
+/** Replaces `idRuns` in a response with individual `ids`. Large responses are streamed. */
 export function withEachId<B extends object>(body: B): B | ReadableStream<Uint8Array> {
   const { idRuns, ...rest } = body as { readonly idRuns?: readonly IdRun[] }
   if (idRuns === undefined) return body

@@ -45,11 +45,11 @@ export interface App {
   readonly grants: Grants
   readonly streams: Streams
   readonly sessions: Sessions
-  /** Sessions that come over plain requests. */
+  /** Sync sessions carried over plain HTTP requests instead of WebSockets. */
   readonly links: HttpLinks<SessionEvents>
 }
 
-/** Headers of the API beside those that every host reads. */
+/** Request headers that this API uses in addition to the common ones. */
 const HEADERS = [
   'Accept',
   'Authorization',
@@ -67,7 +67,7 @@ export function createApp(given: AppOptions, { version }: { readonly version: st
   return createAppWith(given, { version, features: [] })
 }
 
-/** @param features add the routes that `http/` does not know. */
+/** @param features functions that register routes defined outside `http/`. */
 export function createAppWith(
   given: AppOptions,
   { version, features }: { readonly version: string; readonly features: readonly ((to: Endpoints) => void)[] },

@@ -1,4 +1,4 @@
-/** The caller of a request: its identifying headers, and its API key. */
+/** Identifies the caller of a request from its headers and API key. */
 import { createHash } from 'node:crypto'
 import { type HttpEnv, headerText, singleHeader, type TextRule } from '@joinery/http'
 import type { Context } from 'hono'
@@ -28,7 +28,7 @@ export async function callerOf(c: HttpContext, { access, limits, service }: Reso
   return { ...admitted, node }
 }
 
-/** An operator, who acts for the tenant that the request names. Throws `UNAUTHENTICATED`, `FORBIDDEN`. */
+/** Authenticates an operator acting on the tenant in `X-Tenant-ID`. Throws `UNAUTHENTICATED` or `FORBIDDEN`. */
 export function operatorOf(c: HttpContext, options: ResolvedOptions): Caller {
   const { limits } = options
   const viewer = viewerOf(c.req.header('x-api-key'), options)
@@ -43,7 +43,6 @@ export function operatorOf(c: HttpContext, options: ResolvedOptions): Caller {
   throw new ServerError('FORBIDDEN', 'the API key is not one of an operator', { words })
 }
 
-/** The sender of a request. */
 export function senderOf({ req, env }: HttpContext): Sender {
   return {
     remoteAddress: env?.incoming?.socket.remoteAddress ?? env?.remoteAddress,
@@ -56,7 +55,7 @@ function sent(c: HttpContext, rule: TextRule): string | undefined {
   return raw === undefined ? undefined : headerText(raw, rule)
 }
 
-/** The key of the request and a hash of what makes it this request: method, target, conditions and body. */
+/** Returns the request's idempotency key, if any, with a hash of its method, target, conditions and body. */
 export function idempotencyOf(c: HttpContext, body: Uint8Array, { limits }: AppOptions): Idempotency | undefined {
   const raw = singleHeader(c, 'Idempotency-Key')
   if (raw === undefined) return undefined

@@ -13,25 +13,25 @@ export interface AppOptions {
   readonly limits: ServerLimits
   readonly log: BoundedLog
   readonly random: (bytes: number) => Uint8Array
-  /** Milliseconds, for durations only. */
+  /** A clock in milliseconds, used only to measure durations. */
   readonly now: () => number
   /** Origins of other sites whose pages have access, such as `https://app.example`. */
   readonly allowOrigins: readonly string[]
-  /** Listening on loopback only: then requests must come for a loopback name as well. */
+  /** Whether the server listens on loopback only. If so, requests must also use a loopback host name. */
   readonly loopbackOnly: boolean
   readonly tls: boolean
   readonly metrics?: ServerMetrics | undefined
-  /** Pages of an application, served beside the API. */
+  /** An application's static pages, served alongside the API. */
   readonly site?: Site | undefined
-  /** Without it there is no console. */
+  /** Enables the web console. */
   readonly console?: ServerConsole | undefined
-  /** Authentication. By default by API key, and none until a key exists. */
+  /** Authenticates clients. The default uses API keys, and requires none until the first is created. */
   readonly access?: Access
-  /** The path inside another application; empty for the root. There are no pages and no `/metrics` then. */
+  /** The mount path when embedded in an application, or empty for the root. Disables pages and `/metrics`. */
   readonly mountPath?: string | undefined
 }
 
-/** The options with their defaults. */
+/** The options with defaults applied. */
 export interface ResolvedOptions extends AppOptions {
   readonly access: Access
 }

@@ -1,4 +1,4 @@
-/** An endpoint of `/v1`, with caller, document and idempotency key. */
+/** Defines `/v1` endpoints, and handles their authentication, validation and idempotency keys. */
 import { type OpenAPIHono, z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
 import {
@@ -42,47 +42,47 @@ import type { Streams } from './streams.ts'
 
 type HttpContext = Context<HttpEnv>
 
-/** A checked request. */
+/** A validated request. */
 export interface Input<Query, Body> {
   readonly caller: Caller
-  /** Empty where the path names no document. */
+  /** The document id from the path, or an empty string. */
   readonly document: string
-  /** Whom a grant is for; empty where the path names nobody. */
+  /** The `{who}` path parameter, such as the grantee of a role, or an empty string. */
   readonly who: string
-  /** SHA-256 of a file; empty where the path names none. */
+  /** The file's SHA-256 from the path, or an empty string. */
   readonly hash: string
   readonly query: Query
   readonly body: Body
-  /** The body of an endpoint that takes any bytes. */
+  /** The raw body, for endpoints that accept binary data. */
   readonly content: AsyncIterable<Uint8Array>
-  /** A header of the request. */
+  /** Returns a request header. */
   readonly header: (name: string) => string | undefined
   readonly idempotency: Idempotency | undefined
-  /** Runs the change of a setting, unless the request repeats one with the same idempotency key. */
+  /** Runs an action that changes a setting, unless the request is a retry with the same idempotency key. */
   readonly once: <A>(action: () => Promise<A>) => Promise<A | undefined>
-  /** What the document has to be like, by `If-Match` and `If-None-Match`. */
+  /** The parsed `If-Match` and `If-None-Match` headers. */
   readonly conditions: Conditions | undefined
   readonly accepted: Accepted
-  /** `Last-Event-ID`, of a stream that is taken up again. */
+  /** The `Last-Event-ID` header, sent when an event stream is resumed. */
   readonly lastEventId: string | undefined
-  /** Aborted when the caller has gone. */
+  /** Aborted when the caller disconnects. */
   readonly gone: AbortSignal
   readonly visit: Visit
 }
 
 export interface Answer {
   readonly status: 200 | 201 | 206 | 304
-  /** Sent as JSON; a stream as it is; undefined for none. */
+  /** An object to send as JSON, a stream to send unchanged, or undefined for no body. */
   readonly body: object | ReadableStream<Uint8Array> | undefined
   readonly headers?: Readonly<Record<string, string>>
 }
 
 export interface Endpoint<Query, Body> extends EndpointDescription<Query, Body> {
-  /** Only whoever runs the server may use it. The request names the tenant that it is about. */
+  /** Restricts the endpoint to operators, who select the tenant with `X-Tenant-ID`. */
   readonly isForOperators?: boolean
-  /** Replaces the server's limit of that name. */
+  /** Overrides the server's `bodyBytesMax` limit for this endpoint. */
   readonly bodyBytesMax?: number
-  /** Refusals beyond those every endpoint has. */
+  /** The endpoint's error codes, in addition to the common ones. */
   readonly refusals: readonly (
     | ServerErrorCode
     | ConditionErrorCode
@@ -120,7 +120,7 @@ export function addEndpoint<Query, Body = undefined>(to: Endpoints, endpoint: En
         : endpoint.handle(input))
       if (status === 304 || body === undefined) return c.body(null, status, headers)
       if (body instanceof ReadableStream) return c.body(body, status, headers)
-      // A read acts by answering. A write is answered once it is made, and may have revoked its own credential.
+      // Recheck access before returning a read. Not for writes, which are done and may have revoked their own key.
       if (endpoint.method === 'get') requireAdmitted(caller)
       const shown = input.accepted.idRuns ? body : withEachId(body)
       return shown instanceof ReadableStream
@@ -132,11 +132,11 @@ export function addEndpoint<Query, Body = undefined>(to: Endpoints, endpoint: En
   })
 }
 
-/** Authenticates a request, and keeps its caller under review for as long as it takes. */
+/** Authenticates a request, and registers a check that detects if its credential is revoked while it runs. */
 async function admit(c: HttpContext, { options, grants }: Endpoints, isForOperators = false): Promise<Caller> {
   const caller = await grants.identify(() => (isForOperators ? operatorOf(c, options) : callerOf(c, options)))
   keepUnderReview(caller, () => {
-    // The keys of operators count whichever way the server authenticates others.
+    // Operator keys are checked separately, regardless of how the server authenticates other clients.
     if (isForOperators) operatorOf(c, options)
     return grants.lossOf(caller)
   })
@@ -145,7 +145,7 @@ async function admit(c: HttpContext, { options, grants }: Endpoints, isForOperat
 
 const sourceOf = (c: HttpContext): BodySource => c.env?.incoming ?? c.req.raw.body
 
-/** Many clients miss a refusal that comes before they have sent everything. */
+/** Drains the request body before responding, because many clients miss errors sent during their upload. */
 async function readingAll(c: HttpContext, answer: Promise<Answer>): Promise<Answer> {
   try {
     return await answer
@@ -154,7 +154,7 @@ async function readingAll(c: HttpContext, answer: Promise<Answer>): Promise<Answ
   }
 }
 
-/** The request, checked, its body read. */
+/** Reads the body and validates the request. */
 async function inputOf<Query, Body>(
   c: HttpContext,
   to: Endpoints,
@@ -202,17 +202,17 @@ function checkBody<Body>(bytes: Uint8Array, schema: z.ZodType<Body>, { limits }:
   }
 }
 
-/** Nanoseconds exceed the precision of a double. Only their microseconds are stored, so they may be rounded. */
+/** Matches `ops[i].ts_unix_ns`. It exceeds double precision but may be rounded, as only microseconds are stored. */
 function isTimeOfWrite(path: readonly PropertyKey[]): boolean {
   return path.length === 3 && path[0] === 'ops' && path[2] === 'ts_unix_ns'
 }
 
-/** Whether all objections of a schema are about operations. */
+/** Returns whether all schema validation errors concern operations. */
 function isAboutOperations(errors: JsonValue | undefined): boolean {
   return Array.isArray(errors) && errors.every((error) => /^\/ops\/./.test((error as { pointer: string }).pointer))
 }
 
-/** Checks with error codes of their own, and bounds for the schema check that follows. */
+/** Runs the checks that have specific error codes, and bounds the input size before schema validation. */
 function checkBeforehand(sent: JsonValue, opsMax: number): void {
   const { type, ops } = (sent ?? {}) as { readonly type?: JsonValue; readonly ops?: JsonValue }
   if (typeof type === 'string' && !(documentTypes as readonly string[]).includes(type)) {
@@ -232,7 +232,7 @@ function checkBeforehand(sent: JsonValue, opsMax: number): void {
   }
 }
 
-/** More than any operation has, and few enough to list the unknown ones. */
+/** More members than any valid operation has, but few enough to list the unknown ones in an error. */
 const OP_MEMBERS_MAX = 32
 
 const common: readonly ServerErrorCode[] = [
@@ -249,7 +249,7 @@ const common: readonly ServerErrorCode[] = [
   'SHUTTING_DOWN',
   'INTERNAL',
 ]
-/** What writes exceed. */
+/** Quota errors, which any write can return. */
 const quotaRefusals: readonly QuotaErrorCode[] = ['QUOTA_EXCEEDED']
 const bodyRefusals: readonly ServerErrorCode[] = ['MEDIA_TYPE', 'BODY_TOO_LARGE']
 

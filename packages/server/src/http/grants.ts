@@ -1,4 +1,4 @@
-/** Streams and sessions that depend on a key or token, or on there being no keys. They are notified when that no longer grants access. */
+/** Watches the credentials of open streams and sessions, and notifies them when they no longer grant access. */
 import { type Principal, SessionRefusal } from '@joinery/sync'
 import type { Access } from '../access/access.ts'
 import type { SignOuts } from '../access/sign-outs.ts'
@@ -27,7 +27,7 @@ export class Grants {
     this.#unwatch = [options.access.watch(review), options.signOuts?.watch(review) ?? (() => {})]
   }
 
-  /** Runs an authentication. It may have read a session that ends before it returns, so sign-outs count from its start. */
+  /** Runs an authentication and records its start time, so that a sign-out while it is running still applies. */
   async identify<P extends Principal>(authenticate: () => P | Promise<P>): Promise<P> {
     const startMs = this.#options.nowMs()
     const principal = await authenticate()
@@ -36,22 +36,22 @@ export class Grants {
   }
 
   /**
-   * Calls back once when the key is revoked, when the person is signed out, or when the first key is created. Returns a function that cancels this.
-   * @param client or, as it was released, only the id of its key.
+   * Calls back once if the key is revoked, the user is signed out or keys become required. Returns a cancel function.
+   * @param client the principal or, for backward compatibility, only its key id.
    */
   hold(client: Principal | string | undefined, onRevoked: (refusal: SessionRefusal) => void): () => void {
     const principal = typeof client === 'object' ? client : { tenant: '', ...(client !== undefined && { key: client }) }
     const holder = { principal, sinceMs: this.#sinceMs(principal), onRevoked }
-    // It may have been revoked since it was checked.
+    // The credential may have been revoked since it was checked.
     const refusal = this.#refusalFor(holder)
     if (refusal !== undefined) queueMicrotask(() => onRevoked(refusal))
     this.#holders.add(holder)
     return () => this.#holders.delete(holder)
   }
 
-  /** Why the caller of a request has lost access since `identify` began; undefined if it has not. */
+  /** Returns the reason if the caller has lost access since `identify` began; otherwise undefined. */
   lossOf(caller: Principal): string | undefined {
-    // A sign-out in that millisecond may have been answered already, and must not concern whoever is identified next.
+    // Add 1 ms, so that a sign-out completed in the same millisecond does not affect a request that follows it.
     return this.#refusalFor({ principal: caller, sinceMs: this.#sinceMs(caller) + 1 })?.message
   }
 
@@ -59,14 +59,14 @@ export class Grants {
     return this.#identifiedMs.get(principal) ?? this.#options.nowMs()
   }
 
-  /** Why a client is no longer let in; undefined while it is. */
+  /** Returns a refusal if a client's credential is no longer valid. */
   #refusalFor({ principal, sinceMs }: Omit<Holder, 'onRevoked'>): SessionRefusal | undefined {
     const { access, signOuts } = this.#options
     if (!access.admits(principal.key)) {
       return new SessionRefusal('unauthenticated', 'the key was revoked, or a key is now required')
     }
     if (!signOuts?.concerns(principal, sinceMs)) return undefined
-    // Whom the application identifies comes back, and is identified anew.
+    // Clients that the application authenticates get a retryable code, so they reconnect and authenticate again.
     const code = principal.expiresAtMs === undefined ? 'unavailable' : 'unauthenticated'
     return new SessionRefusal(code, 'you were signed out: sign in again')
   }

@@ -1,8 +1,8 @@
-/** Pages of lists, by the cursors that callers send back. */
+/** Handles invalid pagination cursors. */
 import { StoreError } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
 
-/** Throws `BODY_INVALID` for a cursor that is not of this server. */
+/** Reads a page. Throws `BODY_INVALID` if this server did not issue the cursor. */
 export async function pageOf<A>(read: () => Promise<A>): Promise<A> {
   try {
     return await read()

@@ -1,13 +1,13 @@
-/** The values in paths: documents, people and files. */
+/** Parses path parameters: document ids, grantees and file hashes. */
 import { type HttpEnv, isDotSegment, rawSegment, segmentText } from '@joinery/http'
 import type { Context } from 'hono'
 import { ServerError } from '../errors.ts'
 import type { AppOptions } from './context.ts'
 
-/** Of `/v1/docs/{docID}`. */
+/** The index of `{docID}` in `/v1/docs/{docID}`. */
 const DOCUMENT_SEGMENT = 2
 
-/** A kind, and an id of at most 255 bytes. */
+/** The limit allows a prefix such as `group:` plus an id of 255 bytes. */
 const WHO = { name: 'the name of the person, group, device or key', bytesMax: 261 }
 
 export function whoOf(c: Context<HttpEnv>, path: string): string {
@@ -15,7 +15,7 @@ export function whoOf(c: Context<HttpEnv>, path: string): string {
   return segmentText(rawSegment(c, segments.indexOf('{who}')), WHO)
 }
 
-/** Of `/v1/docs/{docID}/files/{hash}`. */
+/** The index of `{hash}` in `/v1/docs/{docID}/files/{hash}`. */
 const HASH_SEGMENT = 4
 
 export function hashOf(c: Context<HttpEnv>): string {
@@ -38,7 +38,7 @@ const WHO_MEANING =
 
 const HASH_MEANING = 'SHA-256 of the content, hexadecimal.'
 
-/** What `/openapi.json` says about them. */
+/** Returns the descriptions of the path parameters for `/openapi.json`. */
 export function pathMeanings({ limits }: AppOptions): Readonly<Record<string, string>> {
   const docID = `Percent-encoded; 1 to ${limits.documentIdBytesMax} bytes of UTF-8, no control characters, not "." or "..".`
   return { docID, who: WHO_MEANING, hash: HASH_MEANING }

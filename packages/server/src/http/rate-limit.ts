@@ -1,4 +1,4 @@
-/** The rate of operations of a tenant, as requests meet it: headers by the IETF draft `httpapi-ratelimit-headers`, revision 12. */
+/** Applies tenant rate limits to requests. Headers follow IETF draft `httpapi-ratelimit-headers`, revision 12. */
 import type { HttpEnv } from '@joinery/http'
 import type { Context } from 'hono'
 import { ServerError } from '../errors.ts'
@@ -6,7 +6,7 @@ import type { Allowance, TenantQuotas } from '../quotas.ts'
 
 const NAME = 'operations'
 
-/** Counts a request as an operation, and tells the caller what is left. Throws `RATE_LIMITED`. */
+/** Counts a request as one operation and sets the rate limit headers. Throws `RATE_LIMITED`. */
 export function countRequest(c: Context<HttpEnv>, quotas: TenantQuotas | undefined, tenant: string): void {
   const allowance = quotas?.spend(tenant, 1)
   if (allowance === undefined) return
@@ -18,7 +18,7 @@ export function countRequest(c: Context<HttpEnv>, quotas: TenantQuotas | undefin
   })
 }
 
-/** A request with several operations counts as many. */
+/** Counts a request's operations beyond the first, which `countRequest` has already counted. */
 export function countOperations(quotas: TenantQuotas | undefined, tenant: string, body: unknown): void {
   const { ops } = (body ?? {}) as { readonly ops?: unknown }
   if (Array.isArray(ops) && ops.length > 1) quotas?.spend(tenant, ops.length - 1, true)

@@ -1,6 +1,6 @@
 /**
- * Live sessions over any connection: authentication, the number per tenant, and their end when a key is revoked, a permission is withdrawn, or the server
- * stops.
+ * Manages live sessions on any transport: authenticates them, limits their number per tenant, and ends them when a key
+ * or permission is revoked or the server stops.
  */
 import { isDotSegment, isUsableText, type Load } from '@joinery/http'
 import {
@@ -29,11 +29,11 @@ import type { Grants } from './grants.ts'
 import { sessionJournal } from './session-journal.ts'
 import { afterToken } from './token-end.ts'
 
-/** A session, as its connection sees it. */
+/** The interface through which a connection drives its session. */
 export interface SessionEvents extends LinkEvents {
-  /** Known after the greeting. */
+  /** Undefined until the handshake completes. */
   readonly tenant: string | undefined
-  /** Sets the sender of the connection, before its first frame. */
+  /** Sets the connection's remote address and HTTP request. Must be called before the first frame. */
   sentBy(sender: Sender): void
 }
 
@@ -46,13 +46,13 @@ export interface OpenSession {
 export interface Sessions {
   /** Shared by all sessions. */
   readonly budgets: SessionBudgets
-  /** Starts a session on a connection. The log uses the name. */
+  /** Starts a session on a connection. `name` identifies it in the log. */
   accept(link: Link, name: string): SessionEvents
-  /** The sessions on all connections, also those without a greeting yet. */
+  /** Returns all sessions, including those that have not completed the handshake. */
   open(): readonly OpenSession[]
-  /** Asks the policy again about all followed documents, and ends what is no longer allowed. */
+  /** Re-evaluates the policy for all subscriptions, and ends those that are no longer allowed. */
   review(): Promise<void>
-  /** Asks every client to reconnect within the window, and closes the sessions. */
+  /** Closes all sessions and asks their clients to reconnect within `reconnectWindowMs`. */
   drain(): void
 }
 
@@ -64,7 +64,7 @@ export interface SessionsOptions extends ResolvedOptions {
 export function liveSessions(options: SessionsOptions): Sessions {
   const { limits, service, grants } = options
   const { scheduler, limits: sessionLimits } = service.live
-  /** With the times at which they began. */
+  /** Open sessions and their start times. */
   const sessions = new Map<ServerSession, number>()
   const host = sessionHost(options)
   const budgets = sessionBudgets(sessionLimits)
@@ -77,7 +77,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
       const slot = slotOf(host, {
         async greet(hello) {
           const from = sender ?? UNKNOWN
-          // The session needs the request after the greeting only where its cookies count.
+          // Release the HTTP request after the handshake, unless authentication needs its cookies again.
           if (!options.access.cookies) sender = undefined
           return await grants.identify(() => principalOf(hello, from, options))
         },
@@ -90,7 +90,7 @@ export function liveSessions(options: SessionsOptions): Sessions {
             scheduler,
             limits,
           }),
-        // By then the session knows what the new token says.
+        // Deferred until the session has adopted the new token's principal.
         onRenewed: () => void scheduler.after(0, () => void reviewSessions([session], service)),
       })
       const session: ServerSession = new ServerSession({
@@ -138,41 +138,41 @@ async function reviewSessions(sessions: Iterable<ServerSession>, { live }: Docum
   const followed = [...sessions].flatMap((session) => {
     const { principal } = session
     if (principal === undefined) return []
-    // Lists ask about each document by themselves.
+    // Skip lists, which check each of their documents themselves.
     const documents = session.followed.filter(({ query }) => query === undefined)
     return documents.map((request) => ({ session, principal, request }))
   })
   await askAll(followed, async ({ session, principal, request }) => {
     const refusal = await live.refusal(principal, request.id, 'session')
-    // If the policy fails, the subscription stays.
+    // Only a denial ends the subscription; a policy failure does not.
     if (refusal?.code === 'permission_denied') session.endDocument(request, refusal)
   })
 }
 
-/** A connection's slot among those of its tenant, and the key that it depends on, from the greeting until it closes. */
+/** Holds one of the tenant's connection slots and watches the credential, from handshake to close. */
 interface Slot {
   readonly host: SessionHost
   readonly leave: () => void
 }
 
 interface SlotOptions {
-  /** Throws `SessionRefusal`. */
+  /** Authenticates a client's `Hello` message. Throws `SessionRefusal`. */
   readonly greet: (hello: Hello) => Promise<Principal>
   readonly slots: Budget
-  /** Counts a connection of a tenant. Throws `SessionRefusal`. */
+  /** Counts a connection against the tenant's quota and returns a release function. Throws `SessionRefusal`. */
   readonly connect: (tenant: string) => Promise<() => void>
   readonly grants: Grants
   readonly onRevoked: (refusal: SessionRefusal) => void
-  /** Ends the session after the token. Returns a function that cancels this. */
+  /** Schedules the session to end when its token expires. Returns a cancel function. */
   readonly awaitEnd: (principal: Principal) => () => void
-  /** The client may do less with its new token. */
+  /** Called after a token renewal, which may have reduced the client's permissions. */
   readonly onRenewed: () => void
 }
 
 function slotOf(host: Omit<SessionHost, 'admit' | 'renew'>, options: SlotOptions): Slot {
   const { greet, slots, connect, grants, onRevoked, awaitEnd, onRenewed } = options
   let cancelEnd = (): void => {}
-  /** The session lasts as long as its credential, which may be another one later. */
+  /** Ties the session's lifetime to a credential, replacing the previous one. */
   const hold = (principal: Principal): void => {
     cancelEnd()
     const [release, cancel] = [grants.hold(principal, onRevoked), awaitEnd(principal)]
@@ -216,13 +216,13 @@ function slotOf(host: Omit<SessionHost, 'admit' | 'renew'>, options: SlotOptions
   }
 }
 
-/** Edits that wait for one person must not be sent in the name of another. */
+/** Rejects a renewal that changes identity, so that one user's pending edits are not sent as another's. */
 function requireSame(before: Principal, { tenant, key, subject }: Principal): void {
   if (tenant === before.tenant && key === before.key && subject === before.subject) return
   throw new SessionRefusal('unauthenticated', 'the new credential belongs to somebody else: connect again with it')
 }
 
-/** When a slot may be free again. */
+/** The retry delay when all connection slots are in use. */
 const FULL_MS = 5_000
 
 const UNKNOWN: Sender = { remoteAddress: undefined, request: () => new Request('http://localhost') }
@@ -268,7 +268,7 @@ async function principalOf(
   }
 }
 
-/** When to try again after authentication failed for a technical reason. */
+/** The retry delay when authentication is temporarily unavailable. */
 const RETRY_MS = 1_000
 
 function asSessionRefusal(error: ServerError): Error {

@@ -1,4 +1,4 @@
-/** Open event streams, so that the policy can be asked about them again. */
+/** Tracks open event streams, so that the policy can be re-evaluated for them. */
 import type { RefusalCode } from '@joinery/sync'
 import type { DocumentService } from '../document-service.ts'
 import { askAll } from '../policy/ask-all.ts'
@@ -20,7 +20,7 @@ export class Streams {
     return () => this.#open.delete(stream)
   }
 
-  /** Ends the streams that are no longer allowed. If the policy fails, they stay. */
+  /** Ends the streams that the policy now denies. A policy failure leaves them open. */
   async review({ live }: DocumentService): Promise<void> {
     await askAll([...this.#open], async ({ caller, document, end }) => {
       const refusal = await live.refusal(caller, document, 'stream')

@@ -1,6 +1,6 @@
 /**
- * `GET /v1/sync`: live sessions over WebSocket. Browsers cannot set headers on a WebSocket, so clients authenticate in the first frame. The origin, which
- * browsers do send, is checked before the upgrade.
+ * `GET /v1/sync`: live sessions over WebSocket. Browsers cannot set headers on a WebSocket, so clients authenticate in
+ * the first frame. The origin, which browsers do send, is checked before the upgrade.
  */
 import type { IncomingMessage } from 'node:http'
 import { isLoopbackHost, type Load, mayConnect, originRefusal, problemOf } from '@joinery/http'
@@ -33,10 +33,10 @@ export function syncEndpoint(options: SyncEndpointOptions): WebSocketUpgrades {
   })
 }
 
-/** Refusals contain names that the caller chose, so the log shows only the first characters. */
+/** Error details contain caller-supplied text, so they are truncated to this length in the log. */
 const LOGGED_MAX = 200
 
-/** The same checks as for other requests. */
+/** Applies the usual shutdown, host and origin checks to a WebSocket upgrade request. */
 function checkUpgrade(
   request: IncomingMessage,
   requestId: string,

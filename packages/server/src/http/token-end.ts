@@ -1,4 +1,4 @@
-/** Ends what a token has opened some time after the token, unless it was renewed. */
+/** Ends sessions and streams a grace period after their token expires, unless it was renewed. */
 import type { Principal, Scheduler } from '@joinery/sync'
 import { defaultServerLimits, type ServerLimits } from '../limits.ts'
 
@@ -7,7 +7,7 @@ export interface TokenEndOptions {
   readonly limits: Pick<ServerLimits, 'tokenGraceMs'>
 }
 
-/** Calls back when the token of a client no longer counts. Returns a function that cancels this. Keys have no such end: `Grants` watches them. */
+/** Calls `onEnd` after a token's expiry and grace period. Returns a cancel function. `Grants` handles API keys. */
 export function afterToken(
   { expiresAtMs }: Pick<Principal, 'expiresAtMs'>,
   onEnd: () => void,

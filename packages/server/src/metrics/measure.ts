@@ -5,7 +5,7 @@ import type { OperationName, OperationOutcome, ServiceObserver } from './observe
 
 export interface MeasureOptions {
   readonly observer: Pick<ServiceObserver, 'operation'> | undefined
-  /** Milliseconds. */
+  /** A clock in milliseconds. */
   readonly nowMs: () => number
 }
 
@@ -27,7 +27,7 @@ export async function measure<A>(
   }
 }
 
-/** Refusals of sessions for which the client is not at fault. */
+/** Session refusal codes that indicate a server-side failure. */
 const ours: ReadonlySet<string> = new Set(['unavailable', 'internal', 'shutting_down'])
 
 /** The outcome of an operation that threw this error; `done` for undefined. */

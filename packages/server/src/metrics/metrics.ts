@@ -1,7 +1,7 @@
 /**
- * The metrics of the server, in the text format of Prometheus. The table in `docs/reference/metrics.md` is generated from them. Names follow the
- * conventions of Prometheus: base units at the end (`_seconds`, `_bytes`), and counters end in `_total`. Labels have few values, and callers cannot
- * invent any.
+ * The server's Prometheus metrics, from which `docs/reference/metrics.md` is generated. Names follow Prometheus
+ * conventions: they end in base units (`_seconds`, `_bytes`), and counters end in `_total`. Labels have low
+ * cardinality, and callers cannot introduce new values.
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
 import type { OperationName, OperationOutcome, ServiceObserver, StoreRead } from './observer.ts'
@@ -38,14 +38,14 @@ export type CurrentFigures = Readonly<Record<CurrentName, () => number>>
 export interface ServerMetrics extends ServiceObserver {
   request(measure: RequestMeasure): void
   refused(door: 'http' | 'session', code: string): void
-  /** A line was left out of the log, because there were too many. */
+  /** Counts a log line that was dropped by rate limiting. */
   logLineLeftOut(): void
   /** Adds the gauges. */
   watch(figures: CurrentFigures): void
   text(): Promise<string>
 }
 
-/** From a commit in memory to a disk that hardly responds: fine enough for p50, p95 and p99 at each end. */
+/** Histogram buckets from an in-memory commit to a stalled disk, fine enough for p50, p95 and p99 at both ends. */
 const SECONDS = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60]
 
 export function serverMetrics(): ServerMetrics {
@@ -114,7 +114,7 @@ function makersIn(registry: Registry) {
   }
 }
 
-/** Counters and histograms. */
+/** Registers the metrics that are updated as events occur. */
 function measuredIn(registry: Registry) {
   const { counter, gauge, histogram } = makersIn(registry)
   return {

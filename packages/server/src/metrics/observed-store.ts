@@ -4,7 +4,7 @@ import type { ServiceObserver, StoreRead } from './observer.ts'
 
 export interface ObservedStoreOptions {
   readonly observer: Pick<ServiceObserver, 'storeRead'>
-  /** Milliseconds. */
+  /** A clock in milliseconds. */
   readonly nowMs: () => number
 }
 

@@ -1,4 +1,4 @@
-/** What the document service reports to the metrics. */
+/** The interface through which the document service reports metrics. */
 import type { DamagedRecord, DocumentType } from '@joinery/sync'
 
 export type OperationName =
@@ -14,7 +14,7 @@ export type OperationName =
   | 'subscribe'
   | 'change'
 
-/** Refused: the caller is at fault. Failed: the server or the store is. */
+/** `refused` means a client error, and `failed` a server or store error. */
 export type OperationOutcome = 'done' | 'refused' | 'failed'
 
 export type StoreRead = 'head' | 'log' | 'snapshot' | 'documents' | 'tenant_log' | 'receipt'
@@ -29,21 +29,21 @@ export interface ServiceObserver {
   sent(seconds: number, type?: DocumentType): void
   /** Concurrent changes were merged. */
   merged(changes: number, type?: DocumentType): void
-  /** Another server wrote first, so the write is made again. */
+  /** Another server committed first, so the write is retried. */
   conflict(): void
   compacted(): void
   compactionFailed(): void
-  /** A read met a damaged record of this kind. */
+  /** A read encountered a damaged record of this type. */
   damaged?(record: DamagedRecord['type']): void
   /** A damaged document was repaired. */
   repaired?(): void
-  /** A write was sent to the home of its document. If that has not stored it, this server does. */
+  /** A write was forwarded to its document's home server. If `isStored` is false, this server stores it instead. */
   forwarded?(door: 'http' | 'session', isStored: boolean): void
-  /** Other servers on the store that run, and how many of them cannot be reached. */
+  /** Reports how many other servers are running on the store, and how many of them are unreachable. */
   servers?(running: number, unreachable: number): void
-  /** A file, or pieces of one, are being removed. */
+  /** A file, or some of its pieces, is being removed. */
   fileRemoved?(reason: string, bytes: number): void
-  /** Whether it is in doubt that the place for files belongs to the store, so that none are removed. */
+  /** Reports whether file removal is paused because the file storage may not belong to this store. */
   filesInDoubt?(isInDoubt: boolean): void
   /** An event was sent to a webhook. */
   delivered?(isAccepted: boolean): void

@@ -1,4 +1,4 @@
-/** Live connections of each tenant, over all servers of a store. */
+/** Counts each tenant's live connections, and enforces its limit across all servers that share a store. */
 import type { TenantLimits } from '../quotas.ts'
 import { sessionRefusalOf } from './refusals.ts'
 import type { ServerShares } from './server-shares.ts'
@@ -11,7 +11,7 @@ export class Connections {
     this.#shares = shares
   }
 
-  /** Tenants that have any. */
+  /** Tenants with at least one connection to this server. */
   get tenants(): Iterable<string> {
     return this.#open.keys()
   }
@@ -30,14 +30,14 @@ export class Connections {
       this.#add(tenant, -1)
       if (max !== undefined && this.#shares.isNeeded)
         this.#shares.publish().catch(() => {
-          // The regular exchange between servers publishes it again, and logs its failures.
+          // The periodic heartbeat publishes the count again, and logs any failure.
         })
     }
     if (max === undefined) return close
     try {
       if (await this.#isExceeded(tenant, max)) throw sessionRefusalOf({ limit: 'connections', max })
     } catch (error) {
-      // The counts of other servers may be out of reach, too.
+      // Release the slot, whether the limit was exceeded or the other servers' counts could not be read.
       close()
       throw error
     }
@@ -47,7 +47,7 @@ export class Connections {
   async #isExceeded(tenant: string, max: number): Promise<boolean> {
     if (this.of(tenant) > max) return true
     if (!this.#shares.isNeeded) return false
-    // Two servers that count their last connection at the same time see each other: each has written before it reads.
+    // Publish before reading, so that two servers racing for the last slot cannot both miss each other.
     await this.#shares.publish()
     await this.#shares.read()
     return this.of(tenant) + this.#shares.othersOf(tenant).connections > max

@@ -1,4 +1,4 @@
-/** The refusal of what exceeds a limit of the tenant, in a table of its own: released programs list all codes of `ServerErrorCode`. */
+/** The quota error. It has its own table because existing programs enumerate `ServerErrorCode` exhaustively. */
 import { type RefusalClass, refusalClass } from '@joinery/http'
 
 export const quotaErrors = {

@@ -1,4 +1,4 @@
-/** The limits of all tenants, as they are set: kept in the store, and the same on all its servers. */
+/** The configured limits of all tenants, kept in the store and shared by all its servers. */
 import {
   type LimitChange,
   type LimitName,
@@ -10,12 +10,12 @@ import {
 } from '../quotas.ts'
 import { SharedValues, type SharedValuesOptions } from '../values/shared-values.ts'
 
-/** The settings for all tenants: no tenant has an empty name. */
+/** The key of the default settings. No tenant has an empty name. */
 const ALL = ''
 
 /** Settings as they are stored. */
 type Stored = LimitSettings & {
-  /** What a blocked tenant had before, and gets back. */
+  /** A blocked tenant's previous limits, restored when it is unblocked. */
   readonly beforeBlock?: LimitSettings | undefined
 }
 
@@ -51,12 +51,12 @@ export class LimitBook {
     return { ...(tenant !== ALL && { tenant }), settings: this.#settings(tenant) }
   }
 
-  /** Allows a tenant neither connections nor operations, or gives it back the limits that it had before. */
+  /** Blocks a tenant by setting its connection and operation limits to 0, or restores its previous limits. */
   block(tenant: string, isBlocked: boolean): Promise<void> {
     return this.#values.change(tenant, (before) => {
       const { connections, operationsPerSecond, beforeBlock, ...others } = parse(before)
       if (!isBlocked) return textOf({ ...others, ...beforeBlock })
-      // JSON leaves out what is undefined.
+      // The cast is safe because `JSON.stringify` omits undefined values.
       const had = beforeBlock ?? ({ connections, operationsPerSecond } as LimitSettings)
       return textOf({ ...others, connections: 0, operationsPerSecond: 0, beforeBlock: had })
     })
@@ -79,7 +79,7 @@ export class LimitBook {
 
 const parse = (text = '{}'): Stored => JSON.parse(text) as Stored
 
-/** Undefined where nothing is set. Whoever sets another limit for a blocked tenant has let it in again. */
+/** Serializes settings, or returns undefined if empty. Raising either zeroed limit unblocks the tenant. */
 function textOf({ beforeBlock, ...settings }: Stored): string | undefined {
   const isBlocked = settings.connections === 0 && settings.operationsPerSecond === 0
   const text = JSON.stringify({ ...settings, ...(isBlocked && { beforeBlock }) })

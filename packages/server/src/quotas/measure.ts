@@ -5,14 +5,14 @@ import { unlessDamaged } from '../damage/watched-store.ts'
 
 const PAGE = 100
 
-/** Companions, such as named versions, count with their bytes, and not as documents. */
+/** Measures a tenant's storage. Companion documents, such as named versions, count toward bytes only. */
 export async function measureUse(store: Store, tenant: string): Promise<StoredUse> {
   const useOf = (name: string): Promise<StoredUse> => store.usage?.(name) ?? readUse(store, name)
   const [own, companions] = await Promise.all([useOf(tenant), useOf(companionTenant(tenant))])
   return { documents: own.documents, bytes: own.bytes + companions.bytes }
 }
 
-/** For stores that cannot tell: reads everything. */
+/** Measures usage by reading every document, for stores that do not implement `usage`. */
 async function readUse(store: Store, tenant: string): Promise<StoredUse> {
   let [documents, bytes] = [0, 0]
   let cursor: string | undefined

@@ -1,4 +1,4 @@
-/** Keeps tenants within their limits: what they store, how many connections they have, and how many operations they make. */
+/** Enforces tenant limits on storage, connections and operation rate. */
 import type { Store, StoredUse } from '@joinery/sync'
 import { ownerOf } from '@joinery/sync/internal'
 import type { Allowance, LimitAdmin, TenantLimits, TenantQuota, TenantUse } from '../quotas.ts'
@@ -19,21 +19,21 @@ export interface QuotasOptions {
   readonly onWarning: (message: string, cause: unknown) => void
 }
 
-/** The limits of tenants, as the document service and its interfaces meet them. */
+/** The quota interface used by the document service. */
 export interface Quotas {
   readonly admin: LimitAdmin
-  /** Shuts a tenant out, or lets it in again with the limits that it had. */
+  /** Blocks a tenant, or unblocks it and restores its previous limits. */
   block(tenant: string, isBlocked: boolean): Promise<void>
-  /** Which limit so much more would exceed. A promise only where something has to be measured first. */
+  /** Returns the limit that adding `more` would exceed, if any. Asynchronous only if usage must be measured. */
   excess(tenant: string, more: StoredUse): Excess | undefined | Promise<Excess | undefined>
-  /** Counts what a commit has added, or taken away. */
+  /** Records the storage that a commit added or freed. */
   stored(tenant: string, change: StoredUse): void
   compacted(tenant: string): void
   spend(tenant: string, operations: number, isAllowed?: boolean): Allowance | undefined
   connect(tenant: string): Promise<() => void>
   /** Loads limits that were changed through other servers. */
   refresh(): Promise<void>
-  /** Idempotent. */
+  /** Stops background work. Idempotent. */
   close(): Promise<void>
 }
 
@@ -64,7 +64,7 @@ export async function openQuotas({ store, random, nowMs, onWarning }: QuotasOpti
   const unwatch = store.watch?.((event) =>
     use.changedElsewhere(event.type === 'commit' ? ownerOf(event.key).tenant : undefined),
   )
-  /** What is left of the rate of a tenant for this server: what the others do not use, but at least an equal part. */
+  /** Returns this server's share of a tenant's rate: whatever the others leave unused, but at least an equal share. */
   const rateOf = (tenant: string, max: number): number => {
     const others = shares.othersOf(tenant)
     return others.servers === 0 ? max : Math.max(max / (others.servers + 1), max - others.operations)
@@ -108,7 +108,7 @@ export async function openQuotas({ store, random, nowMs, onWarning }: QuotasOpti
   }
 }
 
-/** Whether servers have to compare what a tenant does. */
+/** Returns whether a tenant has limits that require servers to exchange usage counts. */
 const isShared = ({ connections, operationsPerSecond }: TenantLimits): boolean =>
   connections !== undefined || operationsPerSecond !== undefined
 

@@ -1,18 +1,18 @@
-/** Operations per second of each tenant: a second's worth at once, and then at an even pace. */
+/** A token bucket rate limiter for each tenant, which allows bursts of one second's worth of operations. */
 import type { Allowance } from '../quotas.ts'
 
 interface Rate {
-  /** Operations that are allowed now; below 0 after a large request. */
+  /** The number of operations currently allowed. Can be negative after a large request. */
   credit: number
   atMs: number
-  /** Operations since the last look. */
+  /** Operations since the last call to `look`. */
   count: number
 }
 
-/** Callers can invent tenants where there are no keys. */
+/** Bounds memory use, because callers can use arbitrary tenant names on a server without keys. */
 const TENANTS_MAX = 10_000
 
-/** One operation. Sums of fractions are a little less, and whoever has waited as long as told must not be refused again. */
+/** One operation's credit, less a rounding tolerance, so that a client that waited as told is not refused again. */
 const WHOLE = 1 - 1e-9
 
 export class Rates {
@@ -25,15 +25,15 @@ export class Rates {
     this.#lookedMs = nowMs()
   }
 
-  /** @param max operations per second, which may be another number each time. */
+  /** @param max the allowed operations per second, which may differ between calls. */
   spend(tenant: string, { operations, max, isAllowed = false }: Spending): Allowance {
     const atMs = this.#nowMs()
     const rate = this.#rates.get(tenant) ?? this.#begin(tenant, max)
     const passedS = Math.max(0, atMs - rate.atMs) / 1000
-    // Where several servers share a small rate, none would ever have a whole operation.
+    // Let credit reach at least 1, or servers that split a low rate could never allow an operation.
     rate.credit = Math.min(max === 0 ? 0 : Math.max(1, max), rate.credit + passedS * max)
     rate.atMs = atMs
-    // A large request is allowed as soon as there is anything left, and the next ones wait for it.
+    // One credit admits a request of any size. Later requests wait until the deficit is repaid.
     const waitMs = rate.credit >= WHOLE || isAllowed ? 0 : waitOf(1 - rate.credit, max)
     if (waitMs === 0) {
       rate.credit -= operations
@@ -55,7 +55,7 @@ export class Rates {
     return rate
   }
 
-  /** Operations per second since the last call, of tenants that had any. Forgets the others. */
+  /** Returns each active tenant's operations per second since the last call, and evicts idle tenants. */
   look(): ReadonlyMap<string, number> {
     const nowMs = this.#nowMs()
     const passedS = Math.max(1, nowMs - this.#lookedMs) / 1000
@@ -76,7 +76,7 @@ interface Spending {
   readonly isAllowed?: boolean | undefined
 }
 
-/** The longest wait that a client is told. */
+/** The longest retry delay reported to a client. */
 const WAIT_MS_MAX = 60_000
 
 function waitOf(missing: number, max: number): number {

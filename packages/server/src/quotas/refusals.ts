@@ -1,4 +1,4 @@
-/** What callers are told when a tenant has used up a limit. */
+/** Creates the errors returned when a tenant exceeds a limit. */
 import { quotaExceeded, SessionRefusal } from '@joinery/sync'
 import type { LimitName } from '../quotas.ts'
 import { QuotaError } from './errors.ts'
@@ -8,7 +8,7 @@ export interface Excess {
   readonly max: number
 }
 
-/** Nobody knows when the limit is raised, or something is deleted. */
+/** A fixed retry delay, since the server cannot predict when space will be freed or the limit raised. */
 const RETRY_MS = 5_000
 
 const messageOf = ({ limit, max }: Excess): string => `the tenant has used up its limit of ${max} ${limit}`

@@ -1,4 +1,4 @@
-/** What each server on a store has open and does, for tenants with limits, so that limits of connections and operations hold for all together. */
+/** Exchanges per-tenant connection and operation counts between servers, so that limits apply to their total. */
 import { ServerBeats, type ServerBeatsOptions } from '../values/server-beats.ts'
 
 /** Connections and operations per second, by tenant. */
@@ -16,7 +16,7 @@ export class ServerShares extends ServerBeats<Share> {
     })
   }
 
-  /** What the other servers have of a tenant, as far as it was read. */
+  /** Sums a tenant's usage on the other servers, as of the last read. */
   othersOf(tenant: string): { readonly servers: number; readonly connections: number; readonly operations: number } {
     const shares = this.others.flatMap(([, share]) => {
       const own = Object.hasOwn(share, tenant) ? share[tenant] : undefined

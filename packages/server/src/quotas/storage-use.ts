@@ -1,6 +1,6 @@
 /**
- * Documents and bytes that tenants have stored. Each tenant with a limit is measured once, and counted from then on, so an edit costs two additions. It is
- * measured again when other servers have written, and when history was compacted and the limit is reached.
+ * Tracks each tenant's stored documents and bytes. A tenant with a limit is measured once and then counted
+ * incrementally. It is measured again after other servers write, or when it reaches the limit after a compaction.
  */
 import type { Store, StoredUse } from '@joinery/sync'
 import type { TenantLimits } from '../quotas.ts'
@@ -15,9 +15,9 @@ export interface StorageUseOptions {
 interface Use {
   documents: number
   bytes: number
-  /** Commits of other servers since. */
+  /** The number of commits by other servers since the last measurement. */
   others: number
-  /** History was compacted since, so it may be less. */
+  /** Whether actual usage may be lower than counted, for example after a compaction. */
   mayBeLess: boolean
 }
 
@@ -29,15 +29,15 @@ interface Known extends Use {
 
 interface Measuring {
   readonly result: Promise<Known>
-  /** What has changed since it began. */
+  /** Changes in usage since this measurement began. */
   readonly meanwhile: Use
 }
 
-/** Measuring takes one part in so many of the time. */
+/** After a measurement, wait this multiple of its duration before measuring again. */
 const REST = 20
-/** A write may wait for a measurement that takes no longer. */
+/** A write waits for a fresh measurement if the previous one took at most this long. */
 const QUICK_MS = 10
-/** Callers can invent tenants where there are no keys. */
+/** Bounds memory use, because callers can use arbitrary tenant names on a server without keys. */
 const TENANTS_MAX = 10_000
 
 export class StorageUse {
@@ -49,7 +49,7 @@ export class StorageUse {
     this.#options = options
   }
 
-  /** Which limit so much more would exceed. Answers at once, except for the first time and where the last measurement may not hold. */
+  /** Returns the limit that adding `more` would exceed, if any. Asynchronous if usage is unknown or may be stale. */
   excess(tenant: string, limits: TenantLimits, more: StoredUse): Excess | undefined | Promise<Excess | undefined> {
     if (limits.documents === undefined && limits.bytes === undefined) return undefined
     const known = this.#known.get(tenant)
@@ -63,23 +63,23 @@ export class StorageUse {
     if (!mayBeWrong || !isRested) return excess
     if (excess !== undefined || known.tookMs <= QUICK_MS) return measured()
     this.measure(tenant).catch(() => {
-      // The next write measures again, and one near the limit waits for the result and gets the error.
+      // Safe to ignore: the next write measures again, and a write near the limit gets the error.
     })
     return undefined
   }
 
-  /** Whether the last documents may have been begun through other servers, of whose latest commit this one may not have heard. */
+  /** Returns whether other servers may have used up the document limit, allowing for one unreported commit. */
   #mayHaveBegun(known: Known, { documents = Number.POSITIVE_INFINITY }: TenantLimits, more: StoredUse): boolean {
     const isShared = this.#options.store.watch !== undefined
     return isShared && more.documents > 0 && known.documents + known.others + 1 + more.documents > documents
   }
 
-  /** Counts what a commit has added, or taken away. */
+  /** Records the storage that a commit added or freed. */
   add(tenant: string, { documents, bytes }: StoredUse): void {
     for (const use of this.#usesOf(tenant)) {
       use.documents += documents
       use.bytes += bytes
-      // The size of a deleted document is only about known.
+      // The size of a deleted document is only an estimate.
       if (documents < 0) use.mayBeLess = true
     }
   }
@@ -88,13 +88,13 @@ export class StorageUse {
     for (const use of this.#usesOf(tenant)) use.mayBeLess = true
   }
 
-  /** Another server has written. @param tenant all if absent. */
+  /** Records a commit by another server, for one tenant or, if `tenant` is omitted, for all. */
   changedElsewhere(tenant?: string): void {
     const tenants = tenant === undefined ? new Set([...this.#known.keys(), ...this.#measuring.keys()]) : [tenant]
     for (const each of tenants) for (const use of this.#usesOf(each)) use.others += 1
   }
 
-  /** What is known, and what has changed since the present measurement began. */
+  /** Returns the counters to update: the known usage, and the delta for any measurement in progress. */
   #usesOf(tenant: string): readonly Use[] {
     return [this.#known.get(tenant), this.#measuring.get(tenant)?.meanwhile].filter((use) => use !== undefined)
   }
@@ -114,13 +114,13 @@ export class StorageUse {
     const { documents, bytes } = await measureUse(store, tenant)
     const atMs = nowMs()
     const known: Known = {
-      // What was stored meanwhile may be counted twice. That shows at the limit, where it is measured again.
+      // Concurrent writes may be counted twice. A new measurement corrects that when the limit is reached.
       documents: documents + meanwhile.documents,
       bytes: bytes + meanwhile.bytes,
       others: meanwhile.others,
       mayBeLess: meanwhile.mayBeLess || meanwhile.bytes > 0,
       atMs,
-      // The first one may have waited for a connection.
+      // Ignore the first measurement's duration, which may include waiting for a database connection.
       tookMs: this.#known.has(tenant) ? atMs - startedMs : 0,
     }
     if (this.#known.size >= TENANTS_MAX) this.#known.clear()

@@ -1,4 +1,4 @@
-/** Records what this server does with edits: one span for storing a change, and one for passing on what another server has stored. */
+/** Traces edits: one span for storing a change, and one for relaying a change that another server stored. */
 import { CoreError, isSnapshot, openChange } from '@joinery/core'
 import { type DocumentKey, type LogEntry, readLog, type Store } from '@joinery/sync'
 import { isRecorded, spanIdOf, traceOf } from '@joinery/transport/edit-trace'
@@ -9,18 +9,18 @@ import { type CollectorOptions, spanSender } from './send-spans.ts'
 type ExportSetting = 'appendPath' | 'resourceAttributes' | 'timeoutMs' | 'delayMs' | 'batchSpansMax' | 'queueSpansMax'
 
 export interface TraceOptions extends CollectorOptions, Pick<SpanExporterOptions, ExportSetting> {
-  /** Of an OpenTelemetry collector, such as `http://localhost:4318`. */
+  /** The URL of an OpenTelemetry collector, such as `http://localhost:4318`. */
   readonly endpoint: string
   /** Default `joinery`. */
   readonly serviceName?: string | undefined
-  /** The share of edits that are recorded, from 0 to 1. Default 1. Use the same in clients. */
+  /** The fraction of edits to trace, from 0 to 1. Default 1. Use the same value in clients. */
   readonly ratio?: number | undefined
   /** Headers for the collector. */
   readonly headers?: Readonly<Record<string, string>> | undefined
 }
 
 export interface EditTracerOptions extends TraceOptions {
-  /** Names this server. */
+  /** Identifies this server in traces. */
   readonly instance: string
   readonly nowMs: () => number
   readonly onFailure: (reason: unknown) => void
@@ -48,7 +48,7 @@ export class EditTracer {
     void this.#checkCollector()
   }
 
-  /** Reports a wrong address or key at the start. The server runs anyway: the collector may start later. */
+  /** Reports a wrong URL or key at startup. This is not fatal, because the collector may start later. */
   async #checkCollector(): Promise<void> {
     const failure = await this.#exporter.check()
     if (failure === undefined || this.#isClosed) return
@@ -57,7 +57,7 @@ export class EditTracer {
     this.#options.onFailure(failure)
   }
 
-  /** Changes of a client were stored, and sent to everybody who follows the document here. */
+  /** Records that a client's changes were stored and broadcast to this server's subscribers. */
   stored(
     { tenant, id }: DocumentKey,
     changes: readonly Uint8Array[],
@@ -73,7 +73,7 @@ export class EditTracer {
       this.#record(change, { name: 'store', kind: 'server', startMs: part.startMs, endMs, attributes })
   }
 
-  /** A request over HTTP was stored. The server is the author, so the trace begins here. */
+  /** Records a write made over HTTP. The server is its author, so this is the root span. */
   written(key: DocumentKey, entries: readonly LogEntry[]): void {
     const endMs = this.#options.nowMs()
     for (const { change, version } of entries) {
@@ -82,12 +82,12 @@ export class EditTracer {
     }
   }
 
-  /** Clients here are sent what other servers have stored. */
+  /** Records that changes stored by another server were relayed to this server's clients. */
   relayed(key: DocumentKey, entries: readonly LogEntry[]): void {
     this.#relay(key, entries, this.#options.nowMs())
   }
 
-  /** The same where only the version before is known: reads the rest. */
+  /** Like `relayed`, but reads the entries after a given version from the store. */
   relayedSince(store: Store, key: DocumentKey, after: number): void {
     const endMs = this.#options.nowMs()
     entriesAfter(store, key, after)
@@ -116,7 +116,7 @@ export class EditTracer {
       name,
       spanId: isFirst ? editSpanId : spanIdOf(trace, name, instance),
       ...(!isFirst && { parentSpanId: editSpanId }),
-      // The change says when it was made.
+      // The root span starts at the change's own timestamp.
       startMicros: isFirst ? Math.min(header?.timeMicros ?? 0, endMs * 1000) : startMs * 1000,
       endMicros: endMs * 1000,
     })
@@ -139,7 +139,7 @@ const attributesOf = ({ tenant, id }: DocumentKey): Readonly<Record<string, stri
   'joinery.document': id,
 })
 
-/** Undefined for a snapshot, and for the entry of a deletion. */
+/** Returns a change's header, or undefined for a snapshot or a deletion entry. */
 function headerOf(change: Uint8Array): ReturnType<typeof openChange>['header'] | undefined {
   try {
     return isSnapshot(change) ? undefined : openChange(change).header

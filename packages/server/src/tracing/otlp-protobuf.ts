@@ -1,7 +1,7 @@
 /** Translates between the JSON and the binary encoding of OTLP, for the fields that the span exporter uses. */
 
 type Scalar = 'string' | 'hex' | 'varint' | 'fixed64'
-/** By the names that JSON uses: the number and the type of each field. */
+/** Maps each JSON field name to its Protobuf field number and type. */
 interface Schema {
   readonly [name: string]: readonly [number: number, type: Scalar | Schema]
 }

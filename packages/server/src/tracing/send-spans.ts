@@ -1,4 +1,4 @@
-/** The server's requests to a collector: adds what browsers do without, namely Protobuf, gzip and certificates. */
+/** Sends spans to a collector, with features that the browser exporter omits: Protobuf, gzip and TLS options. */
 import https from 'node:https'
 import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
@@ -10,7 +10,7 @@ export interface CollectorOptions {
   readonly protocol?: 'http/json' | 'http/protobuf' | undefined
   /** Default `none`. */
   readonly compression?: 'gzip' | 'none' | undefined
-  /** For an https endpoint, as PEM: the authority to trust, and the certificate and key of this server. */
+  /** PEM data for an HTTPS endpoint: the CA to trust, and this server's client certificate and key. */
   readonly tls?: Readonly<Partial<Record<'ca' | 'cert' | 'key', string | undefined>>> | undefined
 }
 
@@ -29,7 +29,7 @@ interface Incoming {
 
 const USER_AGENT = 'Joinery-OTLP-Exporter-JavaScript/1.0'
 const PROTOBUF = 'application/x-protobuf'
-/** The rest of a longer response is not read. */
+/** Responses are read only up to this size. */
 const RESPONSE_BYTES_MAX = 65_536
 
 export function spanSender({ protocol, compression, tls }: CollectorOptions): SendSpans {
@@ -44,7 +44,7 @@ export function spanSender({ protocol, compression, tls }: CollectorOptions): Se
       headers,
       body: new Uint8Array(compression === 'gzip' ? await promisify(gzip)(plain) : plain),
     }
-    // `fetch` takes no certificates.
+    // Use `https.request` for custom certificates, which `fetch` does not support.
     const response = await (tls && /^https:/i.test(url) ? sendWithTls(url, request, tls) : fetch(url, request))
     const { status } = response
     const ok = status >= 200 && status < 300
@@ -59,7 +59,7 @@ function asJson(bytes: Buffer, isSuccess: boolean): string {
   try {
     return decodeResponse(bytes, isSuccess)
   } catch (error) {
-    // The status still decides whether the request is repeated.
+    // Do not throw, so that the HTTP status still determines whether the request is retried.
     const message = `the response cannot be read: ${(error as Error).message}`
     return JSON.stringify({ message, partialSuccess: { errorMessage: message } })
   }

@@ -1,4 +1,4 @@
-/** Which addresses a webhook can have. Names are checked later, when they are resolved. */
+/** Validates webhook URLs. Host names are checked later, when they are resolved. */
 import { WebhookError } from './errors.ts'
 import { addressIn, isPublicAddress, PrivateAddress } from './public-address.ts'
 
@@ -20,6 +20,6 @@ export function checkAddress(text: string, { unitsMax, mayBePrivate }: AddressRu
   if (url.username !== '' || url.password !== '') refuse('the address contains a user or password')
   const address = addressIn(url)
   if (!mayBePrivate && address !== undefined && !isPublicAddress(address)) refuse(new PrivateAddress().message)
-  // The parser drops or encodes invisible characters. Lists then show the address that is actually called.
+  // The parser drops or encodes invisible characters, so store the parsed URL to show what is really called.
   return /[\p{C}\s]/u.test(text) ? url.href : text
 }

@@ -1,4 +1,4 @@
-/** Sends one message to a receiver. Only an answer with a status from 200 to 299 counts; redirects are not followed. */
+/** Sends one message to a receiver. Only a 2xx status counts as success; redirects are not followed. */
 
 import http from 'node:http'
 import https from 'node:https'
@@ -12,20 +12,20 @@ export interface Outgoing {
   readonly headers: Readonly<Record<string, string>>
 }
 
-/** What became of a message. */
+/** The result of a delivery attempt. */
 export interface Delivery {
-  /** Of the answer; absent where there was none. */
+  /** The HTTP status, or undefined if there was no response. */
   readonly status?: number | undefined
-  /** Why it was not delivered; absent if it was. */
+  /** Why the delivery failed. Absent on success. */
   readonly reason?: string | undefined
-  /** How the answer of a receiver begins that did not accept it. */
+  /** The start of the response body, if the delivery was refused. */
   readonly text?: string | undefined
-  /** The `Retry-After` of a receiver that did not accept it. */
+  /** The response's `Retry-After`, if the delivery was refused. */
   readonly retryAfterMs?: number | undefined
 }
 
 export interface Courier {
-  /** Never rejects. @param signal cuts the request off. */
+  /** Sends a message. Never rejects. `signal` aborts the request. */
   deliver(message: Outgoing, signal?: AbortSignal): Promise<Delivery>
   close(): void
 }
@@ -38,10 +38,10 @@ export interface CourierOptions {
   readonly webhookAnswerUnitsMax: number
 }
 
-/** Connections stay open for the next event. They are not those of the application, which may lead into private networks. */
+/** Webhooks use their own keep-alive agents, since the application's sockets may lead to private networks. */
 const AGENT = { keepAlive: true, maxFreeSockets: 16 } as const
 
-/** The connection of a longer answer is closed. That of a shorter one is used again. */
+/** Successful responses are read up to this length so the connection can be reused. Longer ones close it. */
 const ACCEPTED_UNITS_MAX = 65_536
 
 /** Firewalls commonly refuse requests without a `User-Agent`. */
@@ -68,7 +68,7 @@ export function openCourier({ mayBePrivate, nowMs, deliveryMsMax, webhookAnswerU
         deliveryMsMax,
       )
       request.on('error', (error: NodeJS.ErrnoException) => {
-        // The receiver had closed the connection while it was idle, which says nothing about this event.
+        // Retry if the receiver had closed an idle keep-alive connection. That is not a refusal of this event.
         const wasIdle = request.reusedSocket && (error.code === 'ECONNRESET' || error.code === 'EPIPE')
         if (wasIdle) resolve(send(message, signal))
         else reject(error)
@@ -79,7 +79,7 @@ export function openCourier({ mayBePrivate, nowMs, deliveryMsMax, webhookAnswerU
         const isAccepted = status >= 200 && status < 300
         const reason = `the receiver answered with status ${status}`
         const retryAfterMs = parseRetryAfter(answer.headers['retry-after'] ?? null, nowMs())
-        // Also what nobody needs is read first: otherwise, the connections of endless answers would pile up.
+        // Read the body even if it is not needed, or connections with endless responses would pile up.
         void beginningOf(answer, isAccepted ? ACCEPTED_UNITS_MAX : webhookAnswerUnitsMax).then((text) =>
           resolve(isAccepted ? { status } : { status, reason, retryAfterMs, ...(text && { text }) }),
         )
@@ -100,7 +100,7 @@ export function openCourier({ mayBePrivate, nowMs, deliveryMsMax, webhookAnswerU
   }
 }
 
-/** Reads until there is enough, or the answer ends or breaks off. Never rejects. */
+/** Reads up to `unitsMax` characters of a response body. Never rejects. */
 async function beginningOf(answer: http.IncomingMessage, unitsMax: number): Promise<string> {
   let text = ''
   answer.setEncoding('utf8')
@@ -112,12 +112,12 @@ async function beginningOf(answer: http.IncomingMessage, unitsMax: number): Prom
   } catch {
     // The status decides the outcome. The text only explains it, so the part that has arrived is enough.
   }
-  // It is shown in terminals, which obey control characters.
+  // Strip control characters, because the text is displayed in terminals.
   return truncate(text.replace(/[\p{C}\s]+/gu, ' ').trim(), unitsMax)
 }
 
 function reasonOf(error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException
-  // Messages of the system contain the address, which may be nobody's business.
+  // Report only the code of a system error, because its message could reveal an internal address.
   return code === undefined ? message : `the receiver cannot be reached: ${code}`
 }

@@ -1,4 +1,4 @@
-/** Refusals of requests about webhooks, in a table of their own: released programs list all codes of `ServerErrorCode`. */
+/** Webhook errors, in their own table because existing programs enumerate `ServerErrorCode`. */
 import { type RefusalClass, refusalClass } from '@joinery/http'
 
 export const webhookErrors = {

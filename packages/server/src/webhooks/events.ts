@@ -1,4 +1,4 @@
-/** Events about changes of documents. They are thin: which document, which version, and what kind of change. */
+/** Document change events. They carry no content, only the document id, the version and the kind of change. */
 import type { DocumentHead, LogEntry } from '@joinery/sync'
 import { documentAttributes, loggedOperation } from '../documents/attributes.ts'
 
@@ -9,13 +9,13 @@ export interface DocumentEvent {
   readonly document: string
   readonly version: number
   readonly incarnation: string
-  /** In the tenant's order of arrival. */
+  /** The change's position in the tenant's log. */
   readonly position: number
   /** When the change was stored. RFC 3339. */
   readonly time: string
 }
 
-/** One event for each change, except that updates of a document which follow each other become one. */
+/** Converts log entries to events, collapsing consecutive updates of a document into one. */
 export function eventsOf(entries: readonly LogEntry[], heads: ReadonlyMap<string, DocumentHead>): DocumentEvent[] {
   return withoutCovered(
     entries.map((entry) => {
@@ -26,7 +26,7 @@ export function eventsOf(entries: readonly LogEntry[], heads: ReadonlyMap<string
   )
 }
 
-/** Leaves out updates that the next event of the same document covers. */
+/** Drops each update event that is directly followed by another update of the same document. */
 export function withoutCovered(events: readonly DocumentEvent[]): DocumentEvent[] {
   const next = new Map<string, EventKind>()
   const kept: DocumentEvent[] = []
@@ -38,7 +38,7 @@ export function withoutCovered(events: readonly DocumentEvent[]): DocumentEvent[
   return kept.reverse()
 }
 
-/** When the earliest of the changes was made that these events are about; undefined for none. */
+/** Returns the time of the earliest event, or undefined if there are none. */
 export function oldestMs(events: readonly DocumentEvent[]): number | undefined {
   return events.length === 0 ? undefined : Math.min(...events.map(({ time }) => Date.parse(time)))
 }
@@ -52,13 +52,13 @@ function kindOf(entry: LogEntry, head: DocumentHead | undefined): EventKind {
   return entry.version === base + 1 ? 'document.created' : 'document.updated'
 }
 
-/** The request about an event. It is the same each time that the event is sent. */
+/** Builds an event's message id and body, which are identical on every retry. */
 export function messageOf(
   webhook: { readonly id: string; readonly tenant: string },
   { kind, document, version, incarnation, position, time }: DocumentEvent,
 ): { readonly id: string; readonly body: string } {
   const data = { tenant: webhook.tenant, document, version, incarnation }
-  // A store whose files were restored uses positions again, and receivers drop events with an id that they know.
+  // Include the time, because a restored store reuses positions and receivers deduplicate events by id.
   const id = `${webhook.id}-${position}-${Date.parse(time)}`
   return { id, body: JSON.stringify({ type: kind, timestamp: time, data }) }
 }

@@ -1,11 +1,11 @@
-/** Finds places in a tenant's order of arrival. */
+/** Finds positions in a tenant's log. */
 import type { LogEntry, Store } from '@joinery/sync'
 import { loggedOperation } from '../documents/attributes.ts'
 import { othersTurn } from '../documents/others-turn.ts'
 
 type Log = Pick<Store, 'tenantLog'>
 
-/** The end, found with few reads however long the log is. */
+/** Returns the position of the last entry, using O(log n) reads. */
 export function lastPosition(store: Log, tenant: string): Promise<number> {
   return lastWhere(store, tenant, () => true)
 }
@@ -13,8 +13,8 @@ export function lastPosition(store: Log, tenant: string): Promise<number> {
 const SCAN_ENTRIES = 200
 
 /**
- * A position before every change that was stored at or after a moment. Imported changes arrive late with their old
- * times and can mislead a binary search, so the part of the log since the webhook began is checked entry by entry.
+ * Returns a position before every change stored at or after `timeMs`. Imported changes keep their old times, which can
+ * mislead a binary search, so the log since the webhook was created is also scanned entry by entry.
  */
 export async function positionBefore(
   store: Log,
@@ -32,13 +32,13 @@ export async function positionBefore(
   return guess
 }
 
-/** The position of the last entry for which this is true. It has to be true for all entries before that. */
+/** Binary-searches for the last entry that satisfies `isTrue`, which must also hold for all earlier entries. */
 async function lastWhere(store: Log, tenant: string, isTrue: (entry: LogEntry) => boolean): Promise<number> {
   const nextAfter = async (after: number): Promise<number | undefined> => {
     const [entry] = await store.tenantLog(tenant, { after, limit: 1 })
     return entry !== undefined && isTrue(entry) ? entry.position : undefined
   }
-  // There is such an entry at `last`, unless that is 0, and none behind `end`.
+  // Invariant: the entry at `last` matches (unless `last` is 0), and no entry after `end` does.
   let [last, end] = [0, Number.POSITIVE_INFINITY]
   for (let step = 1; end === Number.POSITIVE_INFINITY; step *= 2) {
     const next = await nextAfter(last + step)

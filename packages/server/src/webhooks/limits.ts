@@ -1,30 +1,30 @@
-/** Every limit of webhooks: name with its unit last, default, reason. Collected in `docs/reference/limits.md`. */
+/** The webhook limits and their defaults. They are also listed in `docs/reference/limits.md`. */
 export const webhookLimits = {
-  /** Webhooks of one tenant. Each reads the changes of the tenant by itself. */
+  /** Webhooks per tenant. Each reads the tenant's log independently. */
   webhooksTenantMax: 20,
-  /** The length of an address. */
+  /** Length of a webhook URL. */
   webhookUrlUnitsMax: 2_048,
-  /** A receiver that takes longer should store the event first, and work on it later. */
+  /** Timeout for one delivery. A slower receiver should store the event and process it later. */
   deliveryMsMax: 15_000,
-  /** Changes that are read at a time. Those of one document become one event where nothing else happened to it. */
+  /** Log entries read at a time. Consecutive updates of a document among them become one event. */
   webhookEntriesMax: 200,
-  /** Requests of one webhook at a time, each about another document. */
+  /** Concurrent requests per webhook, each for a different document. */
   deliveriesMax: 8,
-  /** Documents whose events a receiver has refused. While it has more, no other events are sent. */
+  /** Documents with refused events awaiting a retry. At this limit, the webhook stops reading new events. */
   refusedDocumentsMax: 50,
-  /** Refused events of one document. Beyond it, older ones are left out where a later one has the same type. */
+  /** Refused events kept per document. Beyond this, older ones are dropped if a later one has the same type. */
   refusedEventsMax: 20,
-  /** What is kept of the answer to a refused event. */
+  /** Length of the response text stored for a refused event. */
   webhookAnswerUnitsMax: 300,
-  /** After five days the server gives up: on a document whose events are refused, or on a webhook that accepts nothing. */
+  /** Time until the server gives up on a document's refused events, or on a webhook that accepts none: five days. */
   webhookRefusedMsMax: 432_000_000,
-  /** The pause after the first failure. Each further one doubles it. */
+  /** Retry delay after the first failure. It doubles with each further failure. */
   redeliveryMsMin: 1_000,
-  /** The longest pause: a receiver that was repaired gets its events within this time. */
+  /** Maximum retry delay. A receiver that has recovered gets its events within this time. */
   redeliveryMsMax: 600_000,
   /** The longest `Retry-After` that is obeyed, so that a mistaken header cannot silence a webhook for long. */
   webhookRetryAfterMsMax: 3_600_000,
-  /** How often the place of a webhook is stored while it sends. After a crash, later events are sent again. */
+  /** How often a busy webhook saves its log position. After a crash, events since the last save are resent. */
   webhookPlaceMs: 1_000,
 } as const
 

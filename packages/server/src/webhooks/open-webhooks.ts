@@ -1,4 +1,4 @@
-/** The webhooks of a server: one sender for each, on one of the servers of the store. */
+/** Manages a server's webhooks. Each has one sender, which runs on only one of the servers sharing the store. */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Store } from '@joinery/sync'
 import { ServerError } from '../errors.ts'
@@ -37,10 +37,10 @@ export interface WebhooksOptions {
 type Around = (webhook: Webhook, store: () => Promise<void>) => Promise<void>
 
 export interface Webhooks {
-  /** Whether a tenant has any. */
+  /** Returns whether a tenant has any webhooks. */
   has(tenant: string): boolean
   list(tenant: string): Promise<readonly Webhook[]>
-  /** @param around is given the checked webhook, and the step that stores it. */
+  /** @param around wraps the write, e.g. to audit it. It gets the validated webhook and a function that stores it. */
   add(tenant: string, options: WebhookOptions, around?: Around): Promise<NewWebhook>
   remove(tenant: string, id: string): Promise<void>
   try(tenant: string, id: string): Promise<WebhookTrial>
@@ -48,17 +48,17 @@ export interface Webhooks {
   replay(tenant: string, id: string, options?: ReplayOptions): Promise<void>
   readonly load: WebhookLoad
   failingTenants(): Promise<ReadonlySet<string>>
-  /** A tenant has new changes. */
+  /** Notifies a tenant's webhooks that new changes were stored. */
   stored(tenant: string): void
   /** Loads webhooks that were changed through other servers. */
   refresh(): Promise<void>
-  /** Idempotent. */
+  /** Stops all deliveries. Idempotent. */
   close(): Promise<void>
 }
 
 const ID_BYTES = 12
 const SECRET_BYTES = 32
-/** How long a server that stops waits for receivers. */
+/** How long shutdown waits for deliveries in progress. */
 const LAST_DELIVERIES_MS = 2_000
 
 export async function openWebhooks(options: WebhooksOptions): Promise<Webhooks> {
@@ -72,10 +72,10 @@ class ServerWebhooks implements Webhooks {
   readonly #limits: WebhookLimits
   readonly #book: WebhookBook
   readonly #courier: ReturnType<typeof openCourier>
-  /** Servers with webhooks to send. The one with the lowest owner slot does. */
+  /** Heartbeats of the servers that can deliver webhooks. The one with the lowest owner slot is elected. */
   readonly #beats: ServerBeats<true>
   readonly #senders = new Map<string, WebhookSender>()
-  /** Since when no other server has a lower owner slot. */
+  /** The time since which this server has had the lowest owner slot. */
   #firstSinceMs: number | undefined
   #ends: (() => void)[] = []
   #closing: Promise<void> | undefined
@@ -105,7 +105,7 @@ class ServerWebhooks implements Webhooks {
     await this.#beat()
   }
 
-  /** Finds out whether this server sends, and begins or ends that. */
+  /** Exchanges heartbeats, then starts or stops the senders depending on whether this server is elected. */
   async #beat(): Promise<void> {
     const { onWarning } = this.#options
     try {
@@ -119,7 +119,7 @@ class ServerWebhooks implements Webhooks {
     this.#sendFor(this.#isSending() && this.#closing === undefined ? this.#book.all : [])
   }
 
-  /** A server begins only when the one that sent before has had the time to notice it. */
+  /** Returns whether this server delivers webhooks. It waits two heartbeats, so the previous sender can stop. */
   #isSending(): boolean {
     const { store, nowMs } = this.#options
     if (!this.#beats.isNeeded) return true
@@ -190,7 +190,7 @@ class ServerWebhooks implements Webhooks {
   async remove(tenant: string, id: string): Promise<void> {
     this.#find(tenant, id)
     const sender = this.#senders.get(id)
-    // If this fails, the webhook goes on.
+    // Remove the record first, so that the sender keeps running if the removal fails.
     await this.#book.remove(id)
     await sender?.cut()
   }
@@ -262,7 +262,7 @@ class ServerWebhooks implements Webhooks {
 
 function shown({ id, url, documents, createdAt, replay }: StoredWebhook, place?: WebhookPlace): Webhook {
   const failing = failureOf(place?.refused ?? [])
-  // A replay enables the webhook, also before the server that sends has begun it.
+  // Show the webhook as enabled once a replay is requested, even if the sender has not started it yet.
   const disabledAt = replay?.id === place?.replayId ? place?.disabledAt : undefined
   return {
     id,

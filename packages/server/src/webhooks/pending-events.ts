@@ -5,7 +5,7 @@
 import { type DocumentEvent, oldestMs, withoutCovered } from './events.ts'
 
 export class PendingEvents {
-  /** By document, in the order in which the documents take turns. No queue is empty. */
+  /** A non-empty queue for each document, in round-robin order. */
   readonly #queues = new Map<string, readonly DocumentEvent[]>()
 
   get size(): number {

@@ -1,6 +1,6 @@
 /**
- * Which addresses webhooks may call. Tenants choose the addresses, so without a flag the server must not be a way into its own machine or network. Names are
- * checked when they are resolved for the very connection, because they may lead elsewhere a moment later.
+ * Restricts the addresses that webhooks may call. Tenants choose the URLs, so local and private addresses are blocked
+ * by default to prevent SSRF. Host names are checked on each connection's own lookup, to prevent DNS rebinding.
  */
 import { lookup } from 'node:dns'
 import { BlockList, isIP, isIPv6, type LookupFunction } from 'node:net'
@@ -24,7 +24,7 @@ for (const [network, bits] of [
   closed.addSubnet(network, bits, 'ipv4')
 }
 
-/** The only range of IPv6 from which public addresses are given out, and what in it leads to addresses of IPv4 or nowhere. */
+/** The IPv6 global unicast range. Its reserved and IPv4 tunnel subranges are blocked below. */
 const open6 = new BlockList()
 open6.addSubnet('2000::', 3, 'ipv6')
 for (const [network, bits] of [
@@ -36,7 +36,7 @@ for (const [network, bits] of [
   closed.addSubnet(network, bits, 'ipv6')
 }
 
-/** Whether an address of IPv4 or IPv6 belongs to the internet, as opposed to this machine or a private network. */
+/** Returns whether an IPv4 or IPv6 address is public, rather than local, private or reserved. */
 export function isPublicAddress(address: string): boolean {
   if (isIPv6(address)) return open6.check(address, 'ipv6') && !closed.check(address, 'ipv6')
   return isIP(address) === 4 && !closed.check(address, 'ipv4')
@@ -50,7 +50,7 @@ export class PrivateAddress extends Error {
   }
 }
 
-/** The host of a URL, if it is an address and no name. */
+/** Returns a URL's host if it is an IP address, or undefined for a host name. */
 export function addressIn({ hostname }: URL): string | undefined {
   const address = hostname.replace(/^\[(.*)\]$/, '$1')
   return isIP(address) === 0 ? undefined : address

@@ -1,6 +1,6 @@
 /**
- * Events that a receiver has refused, by document. They are sent again after growing pauses, and later events of the
- * same document queue behind them, so that the order holds. Other documents are not held up.
+ * Tracks refused events by document and retries them with backoff. Later events for the same document queue behind them
+ * to preserve order. Other documents are not delayed.
  */
 import type { RefusedDelivery, WebhookFailure } from '../webhooks.ts'
 import type { Delivery } from './deliver.ts'
@@ -8,20 +8,20 @@ import { type DocumentEvent, oldestMs, withoutCovered } from './events.ts'
 import type { WebhookLimits } from './limits.ts'
 import { retryDelayMs } from './retry-delay.ts'
 
-/** As it is stored. */
+/** The persisted retry state of one document. */
 export interface RefusedDocument {
   readonly events: readonly DocumentEvent[]
-  /** When the first event was refused for the first time, or somebody asked to send it again. */
+  /** When the first queued event was first refused, or when a replay was requested. */
   readonly sinceMs: number
   readonly attempts: number
-  /** When the events are sent again; absent where the server has given up. */
+  /** The time of the next retry. Absent if the server has given up. */
   readonly nextMs?: number
   readonly answer: Delivery
 }
 
 export interface Moment {
   readonly nowMs: number
-  /** When the receiver accepted an event of any document for the last time. */
+  /** When the receiver last accepted an event, for any document. */
   readonly acceptedMs: number
 }
 
@@ -42,39 +42,39 @@ export class RefusedEvents {
     return this.all.filter(({ nextMs }) => nextMs !== undefined)
   }
 
-  /** Whether the next ones would have no place here. */
+  /** Whether the number of documents awaiting a retry has reached the limit. */
   get isFull(): boolean {
     return this.#repeated.length >= this.#limits.refusedDocumentsMax
   }
 
-  /** The first time after this one at which events become due; infinite for none. */
+  /** Returns the time of the next retry after `nowMs`, or infinity if none is scheduled. */
   nextAfter(nowMs: number): number {
     return Math.min(...this.#repeated.map(({ nextMs = 0 }) => nextMs).filter((nextMs) => nextMs > nowMs))
   }
 
-  /** When the oldest change was made whose event is still to be sent; undefined for none. */
+  /** The time of the oldest event awaiting a retry, if any. */
   get oldestMs(): number | undefined {
     return oldestMs(this.#repeated.flatMap(({ events }) => events.slice(0, 1)))
   }
 
-  /** Whether the receiver has accepted nothing for so long that it will not come back by itself. */
+  /** Returns whether the receiver has refused every event for so long that it is presumed dead. */
   isReceiverLost({ nowMs, acceptedMs }: Moment): boolean {
     const { webhookRefusedMsMax } = this.#limits
     return this.#repeated.some(({ sinceMs }) => nowMs - sinceMs >= webhookRefusedMsMax && acceptedMs <= sinceMs)
   }
 
-  /** The next event of each document whose pause has ended. */
+  /** Returns the next event of each document whose retry is due. */
   due(nowMs: number): readonly DocumentEvent[] {
     return this.all
       .filter(({ nextMs = Number.POSITIVE_INFINITY }) => nextMs <= nowMs)
       .flatMap(({ events }) => events.slice(0, 1))
   }
 
-  /** Queues an event with refused ones of its document. False if there are none. An event given up on gets another chance. */
+  /** Queues an event behind its document's refused ones, resuming abandoned retries. Returns false if it has none. */
   queue(event: DocumentEvent, nowMs: number): boolean {
     const refused = this.#documents.get(event.document)
     if (refused === undefined) return false
-    // After a crash or for a replay, earlier changes are read again.
+    // The event may already be queued, because the log is reread after a crash or for a replay.
     const isKnown = refused.events.some(({ position }) => position === event.position)
     const ordered = [...refused.events, event].toSorted((a, b) => a.position - b.position)
     const events = thinned(withoutCovered(ordered), this.#limits.refusedEventsMax)
@@ -85,8 +85,8 @@ export class RefusedEvents {
   }
 
   /**
-   * The receiver has refused the next event of a document. Returns whether the server gives up on the document.
-   * @param pending the events of the document, if it is not listed here yet.
+   * Records that a document's next event was refused. Returns whether the server gives up on the document.
+   * @param pending the document's queued events, used if this is its first refusal.
    */
   refuse(document: string, pending: readonly DocumentEvent[], answer: Delivery, moment: Moment): boolean {
     const { nowMs, acceptedMs } = moment
@@ -100,14 +100,14 @@ export class RefusedEvents {
     return isGivenUp
   }
 
-  /** Bounds the list of documents that were given up on. Returns the first event of each one that it removes. */
+  /** Trims the list of abandoned documents to its limit. Returns the first event of each one removed. */
   dropExcess(): readonly DocumentEvent[] {
     const excess = this.all.filter(({ nextMs }) => nextMs === undefined).slice(0, -this.#limits.refusedDocumentsMax)
     for (const refused of excess) this.#documents.delete(documentOf(refused))
     return excess.flatMap(({ events }) => events.slice(0, 1))
   }
 
-  /** The receiver has accepted an event. If it had accepted nothing since others were refused, these become due. */
+  /** Records an accepted event. Events first refused since the previous success become due immediately. */
   accept({ document, position }: DocumentEvent, { nowMs, acceptedMs }: Moment): void {
     for (const [id, refused] of this.#documents) {
       const { nextMs, sinceMs, answer } = refused
@@ -121,7 +121,7 @@ export class RefusedEvents {
     else this.#documents.set(document, { ...own, events, sinceMs: nowMs, attempts: 0, nextMs: nowMs })
   }
 
-  /** Everything is due, as if it had not been refused before. */
+  /** Resets all backoff, so that every refused event is due immediately. */
   repeatAll(nowMs: number): void {
     for (const [id, refused] of this.#documents) {
       this.#documents.set(id, { ...refused, sinceMs: nowMs, attempts: 0, nextMs: nowMs })
@@ -129,7 +129,7 @@ export class RefusedEvents {
   }
 }
 
-/** Leaves out the oldest events beyond a limit, but never the first one or the last one of a type. */
+/** Drops the oldest events beyond `max`, but keeps the first event and the latest of each type. */
 function thinned(events: readonly DocumentEvent[], max: number): readonly DocumentEvent[] {
   const lastOfKind = new Map(events.map((event) => [event.kind, event]))
   const superseded = events.slice(1).filter((event) => lastOfKind.get(event.kind) !== event)
@@ -141,7 +141,7 @@ function documentOf({ events }: RefusedDocument): string {
   return events[0]?.document ?? ''
 }
 
-/** Since when and why events wait; undefined if none do. */
+/** Returns when deliveries began to fail and why, or undefined if no event awaits a retry. */
 export function failureOf(refused: readonly RefusedDocument[]): WebhookFailure | undefined {
   const repeated = refused.filter(({ nextMs }) => nextMs !== undefined)
   const last = repeated.at(-1)

@@ -1,8 +1,8 @@
-/** How long to wait after a refusal: exponential back-off with jitter, and at least what the receiver asks for. */
+/** Computes retry delays: exponential backoff with jitter, or the receiver's `Retry-After` if that is longer. */
 import { backoffMs, equalJitter } from '@joinery/sync/backoff'
 import type { WebhookLimits } from './limits.ts'
 
-/** @param failures in a row, without the first. */
+/** @param failures the number of consecutive failures before this one. */
 export function retryDelayMs(failures: number, retryAfterMs: number | undefined, limits: WebhookLimits): number {
   const { redeliveryMsMin: minMs, redeliveryMsMax: maxMs, webhookRetryAfterMsMax } = limits
   const ownMs = equalJitter(backoffMs(failures, { minMs, maxMs }), (bound) => Math.floor(Math.random() * bound))

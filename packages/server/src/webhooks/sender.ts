@@ -1,6 +1,6 @@
 /**
- * Sends the events of one webhook, reading the tenant's log from its stored position. Each document has at most one
- * request in flight, and none waits for the response about another. Refused events move to `refused-events.ts`.
+ * Sends one webhook's events, reading the tenant's log from its stored position. Each document has at most one request
+ * in flight, independently of other documents. Refused events are handled by `refused-events.ts`.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { DocumentHead, LogEntry, Store } from '@joinery/sync'
@@ -22,7 +22,7 @@ export interface SenderOptions {
   readonly courier: Courier
   readonly limits: WebhookLimits
   readonly nowMs: () => number
-  /** Receives failures of the store, and that a webhook was disabled or has given up on events. */
+  /** Called on store failures, and when a webhook is disabled or gives up on events. */
   readonly onWarning: (message: string, cause: unknown) => void
   readonly onDelivery?: ((isAccepted: boolean) => void) | undefined
 }
@@ -39,16 +39,16 @@ export class WebhookSender {
   readonly #done: Promise<void>
   readonly #pending = new PendingEvents()
   readonly #throttle: Throttle
-  /** By document. */
+  /** Requests in flight, by document id. */
   readonly #requests = new Map<string, { readonly isRetry: boolean; readonly done: Promise<void> }>()
-  /** Its position says how far the log was read, which is ahead of the stored one while events are pending. */
+  /** The sender's progress. `position` is the read position, ahead of the saved one while events are pending. */
   #place: WebhookPlace = { position: 0 }
   #refused: RefusedEvents
   #isSaved = true
   #savedMs = 0
-  /** The log may have unread entries. */
+  /** Whether the log may have unread entries. */
   #hasNews = true
-  /** Something has happened since the loop last looked. */
+  /** Whether the sender was woken since the current loop iteration began. */
   #isWoken = false
   #resume: () => void = () => {}
 
@@ -60,20 +60,20 @@ export class WebhookSender {
     this.#done = this.#run()
   }
 
-  /** There may be new changes. */
+  /** Notifies the sender that the log may have new entries. */
   wake(): void {
     this.#hasNews = true
     this.#wake()
   }
 
-  /** Somebody may have asked for a replay. */
+  /** Adopts an updated webhook record if it requests a new replay. */
   update(webhook: StoredWebhook): void {
     if (webhook.replay?.id === this.#webhook.replay?.id) return
     this.#webhook = webhook
     this.wake()
   }
 
-  /** When the oldest change was made whose event is still to be sent; undefined for none. */
+  /** The time of the oldest undelivered event. Undefined if there is none or the webhook is disabled. */
   get oldestMs(): number | undefined {
     const times = [this.#pending.oldestMs, this.#refused.oldestMs].filter((time) => time !== undefined)
     return this.isDisabled || times.length === 0 ? undefined : Math.min(...times)
@@ -83,14 +83,14 @@ export class WebhookSender {
     return this.#place.disabledAt !== undefined
   }
 
-  /** Resolves when requests under way are answered, and the place is stored. */
+  /** Stops sending. Resolves when requests in flight have completed and the position is saved. */
   stop(): Promise<void> {
     this.#stopping.abort()
     this.#wake()
     return this.#done
   }
 
-  /** Cuts off requests under way. The receiver may have them, and gets them again if the webhook goes on. */
+  /** Stops and aborts requests in flight. They are resent if the webhook resumes, so duplicates are possible. */
   cut(): Promise<void> {
     this.#cutting.abort()
     return this.stop()
@@ -146,11 +146,11 @@ export class WebhookSender {
     const hasMore = isActive && this.#wantsPage
     const isIdle = !hasMore && this.#requests.size === 0
     if (!this.#isSaved && (isIdle || startedMs - this.#savedMs >= limits.webhookPlaceMs)) await this.#save()
-    // Many pages in a row may have nothing for this webhook.
+    // Yield between pages, because many in a row may contain no events for this webhook.
     await (hasMore ? othersTurn() : this.#sleep(startedMs))
   }
 
-  /** Begins a requested replay. Returns false while it waits for requests that would overtake the replayed events. */
+  /** Starts a requested replay. Returns false while requests in flight must finish first to preserve event order. */
   #beginReplay(): boolean {
     const { replay } = this.#webhook
     if (replay === undefined || replay.id === this.#place.replayId) return true
@@ -168,7 +168,7 @@ export class WebhookSender {
     return true
   }
 
-  /** Waits until something happens, or until a pause that had not ended at `sinceMs` ends. */
+  /** Sleeps until woken, or until the next retry, end of throttling or position save is due. */
   async #sleep(sinceMs: number): Promise<void> {
     if (this.#isWoken || this.#isStopped) return
     const { nowMs, limits } = this.#options
@@ -183,7 +183,7 @@ export class WebhookSender {
     clearTimeout(timer)
   }
 
-  /** More is read only when every pending event waits for a request about its own document. */
+  /** Whether to read more of the log. Only true if every document with pending events has a request in flight. */
   get #wantsPage(): boolean {
     if (!this.#hasNews || this.#refused.isFull) return false
     const hasRoom = this.#pending.size < PENDING_PAGES_MAX * this.#options.limits.webhookEntriesMax
@@ -226,7 +226,7 @@ export class WebhookSender {
     if (this.#isStopped || this.isDisabled || nowMs < pausedUntilMs) return
     const isFree = ({ document }: DocumentEvent): boolean => !this.#requests.has(document)
     const room = (): number => Math.max(0, requestsMax - this.#requests.size)
-    // Retries may hang again, so they get only half of the requests.
+    // Retries may hang again, so they get at most half of the concurrent request slots.
     const retries = [...this.#requests.values()].filter(({ isRetry }) => isRetry).length
     const retryRoom = Math.min(room(), Math.max(0, Math.ceil(requestsMax / 2) - retries))
     for (const event of this.#refused.due(nowMs).filter(isFree).slice(0, retryRoom)) this.#start(event, true)

@@ -1,4 +1,4 @@
-/** Signs events as Standard Webhooks 1.0 describes it. */
+/** Signs events according to Standard Webhooks 1.0. */
 import { createHmac } from 'node:crypto'
 
 const PREFIX = 'whsec_'
@@ -13,7 +13,7 @@ export interface SignedMessage {
   readonly atMs: number
 }
 
-/** The headers of a message. The receiver compares the time with its clock, so that nobody can send old messages again. */
+/** Returns a message's signature headers. The signed timestamp lets the receiver reject replay attacks. */
 export function signedHeaders(secret: string, { id, body, atMs }: SignedMessage): Readonly<Record<string, string>> {
   const timestamp = String(Math.floor(atMs / 1000))
   const key = Buffer.from(secret.slice(PREFIX.length), 'base64')

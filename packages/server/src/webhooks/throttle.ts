@@ -34,7 +34,7 @@ export class Throttle {
     if (status !== 429 && retryAfterMs === undefined) return
     // Requests that were in flight together count as one pause.
     if (nowMs >= this.pausedUntilMs) this.#pauses += 1
-    // A receiver that names a time knows better than the back-off.
+    // An explicit Retry-After takes precedence over exponential backoff.
     const failures = retryAfterMs === undefined ? Math.max(0, this.#pauses - 1) : 0
     const delayMs = retryDelayMs(failures, retryAfterMs, this.#limits)
     this.pausedUntilMs = Math.max(this.pausedUntilMs, nowMs + delayMs)

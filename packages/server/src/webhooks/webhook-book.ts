@@ -1,6 +1,6 @@
 /**
- * The webhooks of all tenants, as values that belong to one store: a restored or copied store would send events of its own in the name of the first one.
- * So backups contain no secrets either.
+ * Stores all tenants' webhooks as store-local values, which backups and copies omit. Otherwise a copy would send its
+ * own events as if it were the original. This also keeps the secrets out of backups.
  */
 import { ownValuePrefix, type Store } from '@joinery/sync'
 import { SharedValues, type SharedValuesOptions } from '../values/shared-values.ts'
@@ -11,39 +11,39 @@ export interface StoredWebhook extends WebhookOptions {
   readonly id: string
   readonly tenant: string
   readonly createdAt: string
-  /** Signs the requests, so it is needed as it is. */
+  /** Stored unhashed, because it is needed to sign requests. */
   readonly secret: string
-  /** Where in the tenant's order of arrival it begins. */
+  /** The position in the tenant's log after which the webhook starts. */
   readonly after: number
-  /** The last request to send events again. */
+  /** The most recent replay request. */
   readonly replay?: Replay
 }
 
 export interface Replay {
   readonly id: string
-  /** Where in the order of arrival to begin; absent for refused events only. */
+  /** The log position to replay from. If absent, only refused events are resent. */
   readonly after?: number
 }
 
-/** How far a webhook has come. */
+/** A webhook's persisted delivery progress. */
 export interface WebhookPlace {
-  /** The receiver has all events up to here, except the refused ones. */
+  /** All events up to this log position have been delivered, except those in `refused`. */
   readonly position: number
   readonly refused?: readonly RefusedDocument[]
-  /** When an event was accepted for the last time. */
+  /** When the receiver last accepted an event. */
   readonly acceptedMs?: number
-  /** Since when nothing is sent any more. RFC 3339. */
+  /** When the webhook was disabled, as an RFC 3339 timestamp. */
   readonly disabledAt?: string
   /** The receiver has asked for a pause until this time. */
   readonly pausedUntilMs?: number
-  /** The last replay that was begun. */
+  /** The id of the last replay that was started. */
   readonly replayId?: string
 }
 
 const PREFIX = `${ownValuePrefix}webhooks/`
 const PLACES = `${ownValuePrefix}webhook-places/`
 
-/** The webhooks as they were read from these texts. */
+/** A cache of parsed webhooks, with the stored values it was built from. */
 interface Read {
   readonly from: ReadonlyMap<string, string>
   readonly byTenant: ReadonlyMap<string, readonly StoredWebhook[]>
@@ -63,7 +63,7 @@ export class WebhookBook {
     return [...this.#byTenant().values()].flat()
   }
 
-  /** The webhooks of a tenant. Asked with every commit, so it takes the same time however many others there are. */
+  /** Returns a tenant's webhooks. O(1), because it is called on every commit. */
   of(tenant: string): readonly StoredWebhook[] {
     return this.#byTenant().get(tenant) ?? []
   }
@@ -95,7 +95,7 @@ export class WebhookBook {
     return this.#values.change(webhook.id, () => JSON.stringify(webhook))
   }
 
-  /** Asks the server that sends to do this. It may be another one. */
+  /** Stores a replay request, which is picked up by whichever server delivers the webhook. */
   replay(id: string, replay: Replay): Promise<void> {
     return this.#values.change(id, (text) => text && JSON.stringify({ ...(JSON.parse(text) as StoredWebhook), replay }))
   }
@@ -110,19 +110,19 @@ export class WebhookBook {
     return text === undefined ? { position: after } : (JSON.parse(text) as WebhookPlace)
   }
 
-  /** By the ids of webhooks. Those that have not sent anything yet are missing. */
+  /** Returns the delivery progress by webhook id. Webhooks that have not saved any are omitted. */
   async places(): Promise<ReadonlyMap<string, WebhookPlace>> {
     const found = await this.#store.values(PLACES)
     return new Map(found.map(({ name, value }) => [name.slice(PLACES.length), JSON.parse(value) as WebhookPlace]))
   }
 
   async setPlace(id: string, place: WebhookPlace): Promise<void> {
-    // If it was removed through another server, this one may have stored a place once more.
+    // If another server removed the webhook, delete any progress that this server has saved since.
     await this.#store.setValue(PLACES + id, this.#values.all.has(id) ? JSON.stringify(place) : undefined)
   }
 }
 
-/** The number of webhooks of each tenant that has any. Backups and migrations leave them out. */
+/** Counts the webhooks of each tenant that has any. Backups and migrations do not include webhooks. */
 export async function countWebhooks(store: Pick<Store, 'values'>): Promise<ReadonlyMap<string, number>> {
   const counts = new Map<string, number>()
   for (const { value } of await store.values(PREFIX)) {
@@ -132,7 +132,7 @@ export async function countWebhooks(store: Pick<Store, 'values'>): Promise<Reado
   return counts
 }
 
-/** Tenants whose changes webhooks may still have to read. */
+/** Returns the tenants that have webhooks, which may still need to read their logs. */
 export async function tenantsWithWebhooks(store: Pick<Store, 'values'>): Promise<ReadonlySet<string>> {
   return new Set((await countWebhooks(store)).keys())
 }

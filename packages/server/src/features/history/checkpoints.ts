@@ -1,4 +1,4 @@
-/** Takes checkpoints from the part of a log that a compaction is about to cut, and thins out the stored ones. */
+/** Creates checkpoints from the log entries that a compaction is about to remove, and thins out stored ones. */
 import { type DocumentHead, readLog, type Store, type StoredSnapshot } from '@joinery/sync'
 import { documentAttributes } from '../../documents/attributes.ts'
 import type { Cut } from '../../documents/kept-versions.ts'
@@ -16,11 +16,11 @@ export interface CheckpointOptions {
   readonly slots: Slots
   readonly limits: HistoryLimits
   readonly nowMs: () => number
-  /** Whether a tenant may use so many more bytes for checkpoints. */
+  /** Returns whether a tenant has room for `bytes` more bytes of checkpoints. */
   readonly hasRoom: (tenant: string, bytes: number) => Promise<boolean>
 }
 
-/** Returns whether it stored any. Throws `STORE_CONFLICT` if another server does the same. */
+/** Returns false if no new checkpoint was needed. Throws `STORE_CONFLICT` if another server is also storing any. */
 export async function takeCheckpoints(options: CheckpointOptions, cut: Cut): Promise<boolean> {
   const { slots, limits, nowMs, hasRoom } = options
   const { head } = cut
@@ -51,7 +51,7 @@ function addsNothing({ untilMs, authors }: Checkpoint, newest: Checkpoint): bool
   return isSamePeriod(newest.atMs, untilMs, MINUTE_MS) && authors.every((author) => hasAuthor(newest.authors, author))
 }
 
-/** The last version of each minute, and the last that is cut. Their sizes are estimates. */
+/** Returns the last version of each minute, plus the last version being compacted. Sizes are estimates. */
 async function candidatesOf(cut: Cut, after: number): Promise<Checkpoint[]> {
   const { head, keepAfter, snapshot } = cut
   const candidates: Checkpoint[] = []
@@ -61,7 +61,7 @@ async function candidatesOf(cut: Cut, after: number): Promise<Checkpoint[]> {
   for (let from = begin; from <= keepAfter; from += compactionPageEntriesMax) {
     const upTo = Math.min(keepAfter + 1, from + compactionPageEntriesMax)
     const log = await readLog(cut, head, { after: from, upTo })
-    // Another server has compacted it.
+    // Another server has already compacted the log.
     if (log === undefined) return []
     for (const entry of log) {
       const { author, atMs } = originOf(entry)
@@ -84,7 +84,7 @@ export async function thinStored(
   stored: readonly Slot<Checkpoint>[],
 ): Promise<void> {
   const all = stored.map((slot) => ({ ...slot.kept, slot }))
-  // A checkpoint of the present log does not stand in for a lost one.
+  // Thin lost and current checkpoints separately, because one cannot replace the other.
   const wanted = [all.filter(isLost), all.filter((kept) => !isLost(kept))].flatMap((some) =>
     thin(some, nowMs(), limits),
   )

@@ -1,4 +1,4 @@
-/** Keeps the versions of documents in step with compaction, deletion, erasure and time. */
+/** Maintains kept versions as documents are compacted or deleted, people are erased and checkpoints expire. */
 import type { Doc } from '@joinery/core'
 import { readHeads } from '@joinery/storage/archive'
 import type { DocumentHead, DocumentKey, OnDamaged, Store } from '@joinery/sync'
@@ -19,11 +19,11 @@ export interface KeeperOptions extends CheckpointOptions {
   readonly onWarning: ((message: string, cause: unknown) => void) | undefined
 }
 
-/** Each attempt loses only to a write that succeeded. */
+/** An attempt conflicts only when a concurrent write succeeded. */
 const ATTEMPTS_MAX = 30
 const TENANTS_PAGE = 100
 
-/** Repeats a task while another server changes the same slots. */
+/** Retries a task that conflicts with another server's writes to the same slots. */
 async function retrying<A>(task: () => Promise<A>): Promise<A> {
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -51,7 +51,7 @@ export class Keeper implements KeptVersions {
     this.#options = options
   }
 
-  /** Runs a task that writes to the slots of a document, and repeats it if another server was faster. */
+  /** Runs a task that writes to a document's version slots, retrying on conflicts with other servers. */
   writing<A>(key: DocumentKey, task: () => Promise<A>): Promise<A> {
     return this.#mutex.run(nameOf(key), () => retrying(task))
   }
@@ -69,7 +69,7 @@ export class Keeper implements KeptVersions {
     const shelf = await readNumbered(this.#options, head)
     if (shelf.damage.length > 0) throw shelf.damage[0]
     for (const slot of slotsOf(shelf, head)) {
-      // Thinning may have removed it, or left it in another slot.
+      // Concurrent thinning may have removed this version, or kept it only in another slot.
       const doc = await slots.load(slot).catch((error: unknown) => {
         if (!isConflict(error)) throw error
         return this.at(head, slot.kept.version)
@@ -98,7 +98,7 @@ export class Keeper implements KeptVersions {
         if (await takeCheckpoints(this.#options, cut)) await this.prune(key)
       })
     } catch (cause) {
-      // The compaction goes on, because a log that is never cut would fill the disk.
+      // Let the compaction continue, because a log that is never truncated would fill the disk.
       this.#options.onWarning?.(`checkpoints of ${labelOf(key)} could not be stored`, cause)
     }
   }
@@ -139,8 +139,8 @@ export class Keeper implements KeptVersions {
   }
 
   /**
-   * Removes the slots of ended incarnations, and unwanted checkpoints. The document is read after its slots, so another
-   * incarnation there is a later one. Without a document nothing is removed: an import may be about to add it.
+   * Removes unwanted checkpoints and the slots of ended incarnations. The head is read after the slots, so a different
+   * incarnation in it is newer. If the document is missing, nothing is removed, as an import may be about to add it.
    */
   async prune(key: DocumentKey): Promise<void> {
     const { store, slots } = this.#options
@@ -168,7 +168,7 @@ export class Keeper implements KeptVersions {
     }
   }
 
-  /** Prunes every document that has slots. It also finds those deleted by earlier releases, or before a crash. */
+  /** Prunes every document that has slots, including those deleted by older releases or just before a crash. */
   sweep(): Promise<void> {
     this.#sweeping ??= this.#sweep()
       .catch((cause: unknown) => this.#options.onWarning?.('the search for old versions failed', cause))
@@ -198,7 +198,7 @@ export class Keeper implements KeptVersions {
 
 const authorsOf = ({ kept }: Slot) => ('name' in kept ? [kept.namedBy] : kept.authors)
 
-/** The documents that have slots in a tenant of companions. */
+/** Yields the documents that have version slots in a companion tenant, the hidden tenant that stores them. */
 async function* ownersIn(store: Store, tenant: string, onDamaged?: OnDamaged): AsyncGenerator<DocumentKey> {
   let last: string | undefined
   for await (const head of readHeads(store, { tenant }, undefined, onDamaged)) {
@@ -209,7 +209,7 @@ async function* ownersIn(store: Store, tenant: string, onDamaged?: OnDamaged): A
   }
 }
 
-/** They sort before the tenants of clients. */
+/** Yields the companion tenants. They sort before ordinary tenants, so the scan can stop early. */
 async function* companionTenants(store: Store): AsyncGenerator<string> {
   let cursor: string | undefined
   do {

@@ -1,23 +1,23 @@
-/** Limits of the versions that outlive the log. */
+/** Limits on the versions that are kept after log compaction. */
 export const historyLimits = {
   /**
    * How long a checkpoint is kept after the next edit of its document: 30 days (`--keep-history-days`). With 0, only
    * named versions outlive the log.
    */
   checkpointKeptMs: 2_592_000_000,
-  /** Checkpoints of one document. Beyond it they are thinned out further. 30 days need about 100. */
+  /** Checkpoints per document. Beyond this they are thinned further. About 100 cover 30 days. */
   checkpointsMax: 200,
-  /** The same in bytes. Each checkpoint is a snapshot of the whole document. */
+  /** Total size of a document's checkpoints. Each is a snapshot of the whole document. */
   checkpointBytesMax: 33_554_432,
-  /** Authors that one checkpoint lists. Further ones are left out. */
+  /** Authors listed per checkpoint. Additional authors are omitted. */
   checkpointAuthorsMax: 20,
-  /** Named versions of one document. A further one is refused. */
+  /** Named versions per document. Requests for more are refused. */
   namedVersionsMax: 200,
-  /** The same in bytes. */
+  /** Total size of a document's named versions. */
   namedBytesMax: 268_435_456,
-  /** The name of a version, in UTF-8. */
+  /** Length of a version's name, in UTF-8 bytes. */
   versionNameBytesMax: 1_024,
-  /** Time between two searches for expired checkpoints. The first is a tenth of it after the start. */
+  /** Interval between scans for expired checkpoints. The first scan runs after a tenth of this interval. */
   versionSweepMs: 3_600_000,
 } as const
 

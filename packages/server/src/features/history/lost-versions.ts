@@ -1,6 +1,6 @@
 /**
- * Kept versions that the log of their document has lost, as after a restore. The log uses their numbers again, so they
- * get new ones that no log reaches. The time of a log entry tells whether it is the version that was kept.
+ * Renumbers kept versions that the document's log has lost, as after a restore. The log will reuse their numbers, so
+ * they get numbers that no log can reach. Timestamps show whether a log entry is the version that was kept.
  */
 import type { DocumentHead, Store } from '@joinery/sync'
 import { unlessDamaged } from '../../damage/watched-store.ts'
@@ -12,20 +12,20 @@ interface Sources {
   readonly slots: Slots
 }
 
-/** A lost version gets its number plus the first multiple of this that gives an unused one. */
+/** A lost version is renumbered by adding the smallest multiple of this step that yields an unused number. */
 const LOST_STEP = 1e12
 
 export const isLost = ({ version }: Kept): boolean => version > LOST_STEP
 
-/** The companions of a document, with the numbers that callers see. Nothing is written. */
+/** Reads a document's version slots with lost versions renumbered, without storing the new numbers. */
 export async function readNumbered(sources: Sources, head: DocumentHead): Promise<Shelf> {
   const shelf = await sources.slots.read(head.key)
   return withNumbers(shelf, await newNumbers(sources.store, shelf, head))
 }
 
 /**
- * The same, and stores the new numbers: before the log entries that prove the loss are cut, and before an old number is
- * kept again. Throws `STORE_CONFLICT`.
+ * Like `readNumbered`, but stores the new numbers. Call it before compacting the log entries that prove the loss, and
+ * before keeping a version under a reused number. Throws `STORE_CONFLICT`.
  */
 export async function renumber({ store, slots }: Sources, head: DocumentHead): Promise<Shelf> {
   const shelf = await slots.read(head.key)
@@ -42,7 +42,7 @@ function withNumbers(shelf: Shelf, numbers: ReadonlyMap<Slot, number>): Shelf {
   return { ...shelf, used: shelf.used.map(numbered) }
 }
 
-/** A named version and a checkpoint of the same state share their number. Every server chooses the same. */
+/** Assigns new numbers deterministically. A named version and a checkpoint of the same state get the same one. */
 async function newNumbers(
   store: Store,
   { used }: Shelf,
@@ -57,7 +57,7 @@ async function newNumbers(
   for (const slot of own) {
     const { kept } = slot
     if (isLost(kept)) continue
-    // Of two states with one number, the later one is of the present log.
+    // If two states share a number, only the later one can belong to the current log.
     if (times.get(kept.version) === kept.atMs && !(await isMissingFromLog(store, head, kept))) continue
     let version = kept.version + LOST_STEP
     while ((times.get(version) ?? kept.atMs) !== kept.atMs) version += LOST_STEP
@@ -67,7 +67,7 @@ async function newNumbers(
   return numbers
 }
 
-/** Where the log has been cut or is damaged, it has no other content for the number. */
+/** Returns whether the log has lost a kept version. Compacted or damaged entries are assumed to match it. */
 async function isMissingFromLog(store: Store, head: DocumentHead, { version, atMs }: Kept): Promise<boolean> {
   if (version <= head.compactedVersion) return false
   if (version > head.version) return true

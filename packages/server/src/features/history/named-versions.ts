@@ -61,14 +61,14 @@ export class NamedVersions implements DocumentVersions {
     const { version = head.version } = request
     const namedBy = { ...(caller.subject !== undefined && { who: caller.subject }), node: caller.node }
     return keeper.writing(head.key, async () => {
-      // The log may have been compacted since.
+      // Reread the head, because the log may have been compacted since the permission check.
       const now = await store.head(head.key)
       if (now?.deleted !== false || now.incarnation !== head.incarnation) {
         await keeper.prune(head.key)
         throw new ServerError('GONE', `the document "${id}" was deleted`)
       }
       const named = await this.#store(now, { version, name, namedAtMs: nowMs(), namedBy }, request.replace === true)
-      // A deletion of the document at the same time may have missed the new slot.
+      // If the document was deleted concurrently, that deletion may have missed the new slot.
       await keeper.prune(head.key)
       return { ...stateOf(now, store.identity.storeId), ...shown(named) }
     })
@@ -106,7 +106,7 @@ export class NamedVersions implements DocumentVersions {
     return head
   }
 
-  /** A named version has a slot of its own, even if it is a checkpoint, so that thinning never touches a name. */
+  /** Stores a named version in its own slot, even if it is also a checkpoint, so that thinning never removes it. */
   async #store(head: DocumentHead, naming: Naming, mayReplace: boolean): Promise<Named> {
     const { slots } = this.#options
     const shelf = await renumber(this.#options, head)
@@ -127,7 +127,7 @@ export class NamedVersions implements DocumentVersions {
     return named
   }
 
-  /** The time is unknown for the oldest version of a compacted log, unless it is a checkpoint. */
+  /** Reads a version's snapshot and time. The time is unknown if it has neither a log entry nor a checkpoint. */
   async #content(
     head: DocumentHead,
     version: number,
@@ -155,18 +155,18 @@ export class NamedVersions implements DocumentVersions {
   }
 }
 
-/** A person is the same on all devices. Without one, the device counts. */
+/** Returns whether the same person gave both names. Anonymous callers are compared by device. */
 function isSameNamer({ namedBy: one }: Naming, { namedBy: other }: Naming): boolean {
   return one?.who === other?.who && (one?.who !== undefined || one?.node === other?.node)
 }
 
-/** The number of a lost version does not say how old it is. */
+/** Sorts by version, or by time if any version is lost, because its new number does not reflect its age. */
 function newestFirst(all: readonly Kept[]): Kept[] {
   const byNumber = all.toSorted((a, b) => b.version - a.version)
   return all.some(isLost) ? byNumber.sort((a, b) => b.atMs - a.atMs) : byNumber
 }
 
-/** @param other what is known of the same version from another slot. */
+/** Converts a kept version to its API form, merged with `other`, the same version from another slot. */
 function shown(kept: Kept, other?: KeptVersion): KeptVersion {
   const common = { version: kept.version, time: new Date(kept.atMs).toISOString(), authors: [], ...other }
   if (!('name' in kept)) return { ...common, authors: kept.authors }

@@ -1,4 +1,4 @@
-/** Puts the feature together. */
+/** Creates the history feature and wires up its parts. */
 import type { HistoryFeature, HistoryParts } from '../../api/history-feature.ts'
 import { Keeper } from './keeper.ts'
 import { type HistoryLimits, historyLimits } from './limits.ts'
@@ -13,7 +13,7 @@ export function openHistory(parts: HistoryParts, given: Partial<HistoryLimits> =
     if (bytes < 0) quotas?.compacted(tenant)
   }
   const slots = new Slots({ store, nowMs, onResized })
-  // Nobody asked for a checkpoint, so it must not take the room that edits need: half of a quota stays free.
+  // Checkpoints are automatic and must not use space that edits need, so leave half of the quota free.
   const hasRoom = async (tenant: string, bytes: number): Promise<boolean> => {
     const limit = await quotas?.excess(tenant, { documents: 0, bytes: Number.POSITIVE_INFINITY })
     return limit === undefined || !(await quotas?.excess(tenant, { documents: 0, bytes: bytes + limit.max / 2 }))

@@ -1,4 +1,4 @@
-/** What a slot holds after a repair. Its content is one snapshot, so the repair has kept all of it or nothing. */
+/** Determines a slot's content after a repair. A slot holds one snapshot, so it survives entirely or not at all. */
 import { openSnapshot } from '@joinery/core'
 import type { DocumentHead, Store } from '@joinery/sync'
 import { originOf } from './origin.ts'
@@ -6,12 +6,12 @@ import type { Kept } from './slots.ts'
 
 const RECOVERED_NAME = 'Recovered after damage'
 
-/** The number of the slot is added to this. Neither a log nor `lost-versions.ts` reaches it. */
+/** A recovered version's number is this plus its slot number, beyond any log or `lost-versions.ts` number. */
 const RECOVERED_VERSION = 9e14
 
 /**
- * Returns undefined if the slot is empty. A version whose description was lost may have had a name, so it gets one.
- * @param described is undefined if the head was damaged.
+ * Returns the version in a repaired slot, if any. If its metadata was lost, it gets a name in case it had one.
+ * @param described the slot's metadata, or undefined if the head was damaged.
  */
 export async function keptAfterRepair(
   store: Store,

@@ -1,4 +1,4 @@
-/** The endpoints about the kept versions of a document. */
+/** Endpoints for a document's named versions and checkpoints. */
 import { z } from '@hono/zod-openapi'
 import { preconditionOf } from '../../entity-tag.ts'
 import { addEndpoint, type Endpoints } from '../../http/endpoint.ts'

@@ -1,7 +1,7 @@
 /**
- * Stores kept versions in numbered slots, which are companions of their document. The attributes of a slot describe the
- * version, and its last log entry is the snapshot. Slots are reused, because a store keeps a head for ever.
- * Every write names the version of the slot that it has seen, so servers that share a store need no lock.
+ * Stores kept versions in numbered slots, each a hidden companion document. A slot's attributes describe the version,
+ * and its last log entry is the snapshot. Slots are reused, because a store keeps every head forever. Each write checks
+ * the slot's expected version, so servers that share a store need no lock.
  */
 import { actorId, Doc, HybridClock, replicaId } from '@joinery/core'
 import {
@@ -35,17 +35,17 @@ export interface Slot<K extends Kept = Kept> {
   readonly kept: K
 }
 
-/** The companions of a document, of any incarnation. */
+/** All version slots of a document, across incarnations. */
 export interface Shelf {
   readonly key: DocumentKey
   readonly used: readonly Slot[]
   readonly free: readonly DocumentHead[]
-  /** Every head that could be read, by id: also of deleted slots, and of companions that this code did not write. */
+  /** Every readable head by id, including deleted slots and companion documents in unknown formats. */
   readonly heads: ReadonlyMap<string, DocumentHead>
   readonly damage: readonly DamagedRecordError[]
 }
 
-/** `at` is the version of the slot that `kept` describes. A repair adds a version, and may have lost the content. */
+/** `kept` is valid only while the slot is at version `at`. A repair adds a version and may lose the content. */
 interface SlotAttributes {
   readonly slot?: { readonly format: number; readonly at: number; readonly kept?: Kept }
 }
@@ -53,7 +53,7 @@ interface SlotAttributes {
 export interface SlotsOptions {
   readonly store: Store
   readonly nowMs: () => number
-  /** The bytes that a tenant has stored have changed by this much. */
+  /** Called with the change in a tenant's stored bytes, which may be negative. */
   readonly onResized?: (tenant: string, bytes: number) => void
 }
 
@@ -63,7 +63,7 @@ const PAGE = 1_000
 export const isNamed = (slot: Slot): slot is Slot<Named> => 'name' in slot.kept
 export const isCheckpoint = (slot: Slot): slot is Slot<Checkpoint> => !isNamed(slot)
 
-/** The slots with versions of the incarnation that a head names. */
+/** Returns the used slots that belong to the head's incarnation. */
 export function slotsOf({ used }: Shelf, head: DocumentHead): readonly Slot[] {
   return used.filter((slot) => slot.head.incarnation === head.incarnation)
 }
@@ -177,20 +177,20 @@ export class Slots {
     await this.#options.store.commit({ key, expectedVersion: version, kind: 'end', incarnation, entries })
   }
 
-  /** An entry names nobody, because it cannot be rewritten. */
+  /** Creates a log entry without an author, because entries are immutable and a name could not be erased. */
   #entry(change: Uint8Array): NewEntry {
     const time = new Date(this.#options.nowMs()).toISOString()
     return { change, attributes: writeEntryAttributes({ node: 'server', time, op: { type: 'none' } }) }
   }
 }
 
-/** The version that the head of a slot describes: `empty` if there is none, undefined if a repair has lost the description. */
+/** Returns the version metadata in a slot's head: `empty` for an empty slot, undefined if a repair lost it. */
 export function describedBy({ attributes }: DocumentHead): Kept | 'empty' | undefined {
   const { slot } = JSON.parse(attributes) as SlotAttributes
   return slot?.format === FORMAT ? (slot.kept ?? 'empty') : undefined
 }
 
-/** Whether `clear` has run to its end on a slot, and nothing was stored there since. */
+/** Returns whether `clear` completed on a slot and nothing has been stored in it since. */
 export function isClear({ version, compactedVersion, attributes }: DocumentHead): boolean {
   const { slot } = JSON.parse(attributes) as SlotAttributes
   return slot?.format === FORMAT && slot.kept === undefined && compactedVersion === version
@@ -201,7 +201,7 @@ function attributesOf(head: DocumentHead, slot: { readonly at: number; readonly 
   return JSON.stringify({ type, base, slot: { format: FORMAT, ...slot } })
 }
 
-/** Servers that have read the same shelf choose the same slot, so only one of them succeeds. */
+/** Returns the first vacant slot. Concurrent servers choose the same one, so only one of their commits succeeds. */
 function vacantSlot(
   { key: owner, heads, damage }: Shelf,
   incarnation: string,
@@ -210,7 +210,7 @@ function vacantSlot(
     const id = companionPrefix(owner.id) + number
     const head = heads.get(id)
     if (damage.some(({ record }) => record.id === id)) continue
-    // A store refuses to begin the incarnation that has just ended.
+    // A deleted slot cannot be reused for the same incarnation, because the store rejects that.
     const isSame = head?.incarnation === incarnation
     if (head === undefined || (head.deleted ? !isSame : isSame && isClear(head))) {
       return { key: { tenant: companionTenant(owner.tenant), id }, head }

@@ -1,4 +1,4 @@
-/** Decides which checkpoints stay: the older they are, the fewer. */
+/** Decides which checkpoints to keep. Older checkpoints are kept at wider intervals. */
 import type { VersionAuthor } from '../../versions.ts'
 import type { HistoryLimits } from './limits.ts'
 
@@ -16,7 +16,7 @@ export const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
 const DAY_MS = 24 * HOUR_MS
 
-/** The last checkpoint of each period stays. Each length divides the next, so no later pass misses a dropped one. */
+/** Returns the period for which one checkpoint is kept. Each divides the next, so repeated thinning is consistent. */
 function periodAt(ageMs: number): number {
   if (ageMs < 15 * MINUTE_MS) return MINUTE_MS
   if (ageMs < 3 * HOUR_MS) return 10 * MINUTE_MS
@@ -32,8 +32,8 @@ export function hasAuthor(authors: readonly VersionAuthor[], { who, node }: Vers
 }
 
 /**
- * Returns the checkpoints that stay, oldest first. Each gains the authors of those dropped directly before it.
- * Expiry counts from the next edit: what a document was for a year is worth keeping after today's edits, too.
+ * Returns the checkpoints to keep, oldest first. Each inherits the authors of those dropped directly before it. Expiry
+ * is measured from the next edit, so a state that was current for a year does not expire on the first change.
  */
 export function thin<C extends Checkpoint>(checkpoints: readonly C[], nowMs: number, limits: HistoryLimits): C[] {
   const recent = checkpoints.filter(({ untilMs }) => nowMs - untilMs < limits.checkpointKeptMs)
@@ -51,7 +51,7 @@ export function thin<C extends Checkpoint>(checkpoints: readonly C[], nowMs: num
 export const bytesOf = (all: readonly { readonly bytes: number }[]): number =>
   all.reduce((sum, { bytes }) => sum + bytes, 0)
 
-/** The index of the checkpoint that leaves the smallest gap for its age. The oldest goes last. */
+/** Returns the index of the checkpoint whose removal leaves the smallest gap for its age, sparing the oldest. */
 function leastUseful(kept: readonly Checkpoint[], nowMs: number): number {
   let [index, least] = [kept.length - 1, Number.POSITIVE_INFINITY]
   for (const [i, { untilMs }] of kept.entries()) {

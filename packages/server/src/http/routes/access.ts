@@ -1,4 +1,4 @@
-/** The endpoints about the roles that a document grants. */
+/** Endpoints for a document's grants. */
 import { z } from '@hono/zod-openapi'
 import { roles } from '@joinery/sync'
 import type { DocumentAccess, GrantAnswer, GrantsAnswer } from '../../sharing.ts'

@@ -1,4 +1,4 @@
-/** The endpoints about one document, and the list of them. */
+/** Endpoints that write, read, delete and list documents. */
 import { z } from '@hono/zod-openapi'
 import { entityTag, isKnown, preconditionOf } from '../../entity-tag.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'

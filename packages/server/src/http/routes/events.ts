@@ -1,4 +1,4 @@
-/** Server-Sent Events: the value of a document as it is, then what changes. Read it by `fetch`, which can send the headers. */
+/** Streams a document's value and changes as Server-Sent Events. Use `fetch`, which can send the required headers. */
 import { z } from '@hono/zod-openapi'
 import { EVENT_STREAM_HEADERS, eventStream } from '@joinery/http'
 import type { RefusalCode } from '@joinery/sync'
@@ -43,7 +43,7 @@ export function addEventRoutes(to: Endpoints): void {
   })
 }
 
-/** A stream ends with the key or token that opened it, and with the permission. */
+/** Ends a stream when its key, token or read permission becomes invalid. Returns a cleanup function. */
 function hold({ grants, streams, options }: Endpoints, stream: OpenStream): () => void {
   const { limits, service } = options
   const end = (): void => stream.end('unauthenticated')
@@ -69,14 +69,14 @@ function endOf(code: RefusalCode): string {
   return `event: end\ndata: ${JSON.stringify({ code })}\n\n`
 }
 
-/** For an unknown id the stream begins with the whole value. */
+/** Parses `Last-Event-ID`. Returns undefined for an invalid id, so that the stream starts with the full value. */
 function sinceOf(id: string): Since | undefined {
   try {
     const [storeId, incarnation, version, ...more] = id.split('/').map(decodeURIComponent)
     if (more.length > 0 || !/^\d{1,15}$/.test(version ?? '')) return undefined
     return { storeId, incarnation, version: Number(version) }
   } catch {
-    // A malformed id is an unknown one.
+    // Treat a malformed id like an unknown one.
     return undefined
   }
 }

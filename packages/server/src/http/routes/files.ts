@@ -72,7 +72,7 @@ function parseSeen(text: string): FileUpload['seen'] {
   }
 }
 
-/** Which part of a file a request has, by `Content-Range` or, for all of it, `Content-Length`. */
+/** Returns an upload's offset and file size from `Content-Range`, or from `Content-Length` for a whole file. */
 function rangeSent(header: Input<unknown, unknown>['header']): Pick<FileUpload, 'from' | 'size'> {
   const encoding = header('content-encoding')
   if (encoding !== undefined && encoding.toLowerCase() !== 'identity') {
@@ -108,7 +108,7 @@ function addGet(to: Endpoints, files: DocumentFiles): void {
     async handle({ caller, document, hash, query, conditions, header }) {
       const file = await files.open(caller, document, hash)
       const etag = `"${hash}"`
-      // Ranges and the hash refer to the bytes as they are stored.
+      // Send `no-transform`, because ranges and the hash refer to the stored bytes.
       const headers = { ETag: etag, 'Cache-Control': 'private, no-cache, no-transform' }
       const isKnown = conditions !== undefined && unmetCondition(conditions, etag) === 'If-None-Match'
       if (isKnown) return { status: 304, body: undefined, headers }
@@ -130,7 +130,7 @@ function addGet(to: Endpoints, files: DocumentFiles): void {
   })
 }
 
-/** Whatever a file contains, it must not run as a page of this origin. */
+/** Returns headers that prevent an uploaded file from running as a page of this origin. */
 function harmless({ imageType }: OpenFile, name: string | undefined): Readonly<Record<string, string>> {
   const kind = imageType === undefined ? 'attachment' : 'inline'
   const shown = name && `; filename*=UTF-8''${encodeURIComponent(name).replaceAll(/['()*]/g, percentEncoded)}`
@@ -145,11 +145,11 @@ const percentEncoded = (character: string): string => `%${character.charCodeAt(0
 
 interface Range {
   readonly from: number
-  /** Not included. */
+  /** The end offset, exclusive. */
   readonly to: number
 }
 
-/** Undefined for all of it, also where several ranges are asked for. Throws `RANGE_INVALID`. */
+/** Parses `Range`. Returns undefined to send the whole file, as for multiple ranges. Throws `RANGE_INVALID`. */
 function rangeAsked(header: Input<unknown, unknown>['header'], size: number, etag: string): Range | undefined {
   const [, first = '', last = ''] = /^bytes=(\d{0,15})-(\d{0,15})$/.exec(header('range') ?? '') ?? []
   const known = header('if-range')

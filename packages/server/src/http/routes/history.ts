@@ -1,4 +1,4 @@
-/** The endpoint about who changed a document. */
+/** The endpoint for a document's edit history. */
 import { z } from '@hono/zod-openapi'
 import type { DocumentHistory } from '../../history.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'

@@ -1,4 +1,4 @@
-/** The endpoints about invitations to documents. */
+/** Endpoints for document invitations. */
 import { z } from '@hono/zod-openapi'
 import { roles } from '@joinery/sync'
 import { ownNameOf } from '../../permissions/who.ts'

@@ -1,7 +1,7 @@
 /**
- * `/v1/sync/frames`: a session over plain requests, where no WebSocket gets through. POST carries frames up and, without a name,
- * begins a connection; GET waits for frames; DELETE ends the connection. The name goes in a header, never in a URL. Like the
- * WebSocket it is described in docs/protocol/sync.md, not in the API's description: what it carries is no API.
+ * `/v1/sync/frames` carries a sync session over plain HTTP when WebSockets are blocked. POST sends frames, and opens a
+ * connection if it names none; GET long-polls for frames; DELETE closes the connection. The connection name goes in a
+ * header, never in a URL. This is documented in docs/protocol/sync.md, not in the OpenAPI description.
  */
 import { type HttpEnv, mayConnect, originRefusal } from '@joinery/http'
 import { LINK_HEADER, TURN_HEADER } from '@joinery/transport/http-link'
@@ -14,7 +14,7 @@ import type { SessionEvents } from '../sessions.ts'
 
 export const LINK_PATH = '/v1/sync/frames'
 const FRAMES = 'application/octet-stream'
-/** Requests of connections without a greeting count together. */
+/** The placeholder tenant charged for requests on connections that have not completed the handshake. */
 const NOBODY = ''
 
 type SessionLink = HttpLinkEnd<SessionEvents>
@@ -43,7 +43,7 @@ export function addLinkRoutes({ app, load, bodies, options }: Endpoints, links: 
     const link = nextOf(c, links, 'asked')
     const visit = load.enter(link.events.tenant ?? NOBODY)
     try {
-      // A server that stops ends the session, which is an answer.
+      // On shutdown the server ends the session, which also completes this poll.
       const body = await visit.apart(() => link.take(options.limits.waitMsMax, c.req.raw.signal))
       return c.body(body, 200, { 'Content-Type': FRAMES })
     } finally {
@@ -67,7 +67,7 @@ function linkOf(c: Context<HttpEnv>, links: HttpLinks<SessionEvents>): SessionLi
   return link ?? refuse('LINK_UNKNOWN', `${LINK_HEADER} names no connection that is open`)
 }
 
-/** The same for a request that is the next one of its kind. */
+/** Like `linkOf`, but also checks that the request is the next in its direction's sequence. */
 function nextOf(c: Context<HttpEnv>, links: HttpLinks<SessionEvents>, kind: 'asked' | 'brought'): SessionLink {
   const link = linkOf(c, links)
   if (link.isNext(kind, Number(c.req.header(TURN_HEADER)))) return link

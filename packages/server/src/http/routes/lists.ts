@@ -1,4 +1,4 @@
-/** The endpoint that lists documents with some of their fields, as clients do live. */
+/** The endpoint that lists documents with selected fields: the HTTP equivalent of a live list. */
 import { z } from '@hono/zod-openapi'
 import { readListQuery, SessionRefusal } from '@joinery/sync'
 import { ServerError } from '../../errors.ts'

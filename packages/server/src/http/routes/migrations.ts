@@ -11,7 +11,7 @@ const migration = z.strictObject({
     .openapi({ format: 'byte', description: 'What `migration.change(snapshot)` of core returns, base64.' }),
 })
 
-/** The largest change in base64, and the JSON around it. */
+/** Fits the largest change in base64, plus the surrounding JSON. */
 const bodyBytesMax = Math.ceil(limits.changeBytesMax / 3) * 4 + 1_024
 
 const answer = z.object({

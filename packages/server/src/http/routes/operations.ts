@@ -1,4 +1,4 @@
-/** The endpoints about operations: applying them, and reading the logs. */
+/** Endpoints that apply operations and read the operation logs. */
 import { z } from '@hono/zod-openapi'
 import { firstOf } from '@joinery/http'
 import { entityTag, preconditionOf } from '../../entity-tag.ts'
@@ -100,7 +100,7 @@ function addLog(to: Endpoints): void {
   })
 }
 
-/** Waits until the server stops, the caller has gone, or has no right to wait any more. */
+/** Runs a long poll that is aborted on shutdown, on disconnect, or when the caller's credential is revoked. */
 async function patiently(
   { load, grants }: Endpoints,
   { caller, gone }: { readonly caller: Caller; readonly gone: AbortSignal },

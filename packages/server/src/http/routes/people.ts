@@ -1,4 +1,4 @@
-/** The endpoints about what the server keeps of one person. */
+/** Endpoints that look up, sign out and erase a person. */
 import { z } from '@hono/zod-openapi'
 import type { People } from '../../people.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'

@@ -1,4 +1,4 @@
-/** The endpoints about the limits of a tenant. */
+/** Endpoints for a tenant's limits. */
 import type { TenantQuotas } from '../../quotas.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { limitSettings, quotaAnswer } from '../schemas/quotas.ts'
@@ -30,7 +30,7 @@ export function addLimitsRoutes(to: Endpoints, quotas: TenantQuotas): void {
     refusals: [],
     async handle({ caller, body, once }) {
       const changed = await once(() => quotas.set(caller.tenant, body))
-      // Unlike `show`, this does not ask the policy, which knows nothing of operators.
+      // A retry reads the limits with an empty `set`, as `show` calls the policy, which is unaware of operators.
       return { status: 200, body: changed ?? (await quotas.set(caller.tenant, {})) }
     },
   })

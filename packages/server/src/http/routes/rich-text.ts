@@ -1,4 +1,4 @@
-/** The endpoint that reads a rich text as Markdown, HTML or ProseMirror JSON. Operations write it. */
+/** The endpoint that reads rich text as Markdown, HTML or ProseMirror JSON. Writes use the operations endpoint. */
 import { z } from '@hono/zod-openapi'
 import { entityTag } from '../../entity-tag.ts'
 import { FORMATS } from '../../rich-text/content.ts'
@@ -12,7 +12,7 @@ function parsePath(text: string): unknown {
   try {
     return text.startsWith('[') ? JSON.parse(text) : [text]
   } catch {
-    // The caller refuses it, like any other value that is not a path.
+    // The caller rejects undefined like any other invalid path.
     return undefined
   }
 }

@@ -25,7 +25,7 @@ const routes: ReadonlySet<string> = new Set([
   '/console',
 ])
 
-/** The path without names of documents, files and people. The document has its own field in the log. All requests to the API are logged. */
+/** Maps a path to its route template, without ids. `isNoted` marks API requests, which are always logged. */
 export function routeOf(path: string): { readonly route: string; readonly isNoted: boolean } {
   const route = path
     .replace(/^\/v1\/docs\/[^/]+/, '/v1/docs/{docID}')

@@ -1,4 +1,4 @@
-/** The endpoints about the rules of a tenant. */
+/** Endpoints for a tenant's access rules. */
 import { z } from '@hono/zod-openapi'
 import type { TenantAccess } from '../../sharing.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'

@@ -1,4 +1,4 @@
-/** The endpoints about the webhooks of a tenant. */
+/** Endpoints for a tenant's webhooks. */
 import type { TenantWebhooks } from '../../webhooks.ts'
 import { addEndpoint, type Endpoints } from '../endpoint.ts'
 import { noQuery } from '../schemas/requests.ts'

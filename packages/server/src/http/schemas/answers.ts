@@ -1,4 +1,4 @@
-/** What answers look like. The service builds them; the tests hold every real answer against these. */
+/** Response schemas. The tests validate the service's actual responses against them. */
 import { z } from '@hono/zod-openapi'
 import { roles } from '@joinery/sync'
 import { documentType, jsonValue } from './operations.ts'

@@ -1,4 +1,4 @@
-/** What the upload of a file answers. */
+/** The response schema for file uploads. */
 import { z } from '@hono/zod-openapi'
 
 export const fileState: z.ZodType<unknown> = z

@@ -1,4 +1,4 @@
-/** What the history of a document looks like. */
+/** Schemas for a document's history. */
 import { z } from '@hono/zod-openapi'
 import { stateShape } from './answers.ts'
 import { jsonValue } from './operations.ts'

@@ -1,4 +1,4 @@
-/** Operations of every type, as validated and as shown in `/openapi.json`. */
+/** Schemas for the operations of every type, used for validation and for `/openapi.json`. */
 
 import { z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
@@ -31,7 +31,7 @@ export const valueType = z.enum(VALUE_TYPES).openapi('ValueType', {
   description: 'A type that a value inside a document can have.',
 }) as unknown as z.ZodType<ValueType>
 
-/** What a `doc` or a map can hold, but no document can be. */
+/** Types that can be nested in a `doc` or a map, but cannot be the type of a document. */
 const STRUCT_TYPES = ['record', 'richtext'] as const
 type ContentType = ValueType | (typeof STRUCT_TYPES)[number]
 const structType = z.enum(STRUCT_TYPES)
@@ -43,7 +43,7 @@ export const documentType = z.enum([...VALUE_TYPES, 'doc']).openapi('DocumentTyp
   description: 'What a document can be: a value of one type, or `doc` with several fields.',
 }) as unknown as z.ZodType<DocumentType>
 
-/** Any JSON, but there: `null` is a value, absence is none. */
+/** A required JSON value. `null` is accepted, but a missing value is not. */
 export const jsonValue: z.ZodType<JsonValue> = z
   .unknown()
   .refine((value) => value !== undefined, 'is missing')
@@ -51,15 +51,15 @@ export const jsonValue: z.ZodType<JsonValue> = z
 
 const anyObject = z.looseObject({})
 
-/** An object as it was sent. The output of `looseObject` is a copy, which lacks a member named `__proto__`. */
+/** Validates an object without copying it, because the copy from `looseObject` drops a `__proto__` member. */
 const jsonObject = z
   .unknown()
   .superRefine((value, context) => forwardIssues(context, anyObject.safeParse(value), []))
   .openapi({ type: 'object', additionalProperties: {} })
 
 /**
- * An array that stops at its first bad element: the general schema collects an objection for each, and a body has room for a
- * million of them.
+ * An array schema that stops at the first invalid element. `z.array` reports an issue for each one, and a body can hold
+ * a million.
  */
 function listOf<T>(item: z.ZodType<T>, { min = 0, max = Number.MAX_SAFE_INTEGER } = {}): z.ZodType<readonly T[]> {
   const any = (item as unknown) === jsonValue
@@ -77,20 +77,20 @@ function listOf<T>(item: z.ZodType<T>, { min = 0, max = Number.MAX_SAFE_INTEGER 
   return z.unknown().superRefine(check).openapi(shown) as unknown as z.ZodType<readonly T[]>
 }
 
-/** JSON Schema of the plain items that lists have. */
+/** Returns the JSON Schema for an array's items. */
 function itemShape(item: z.ZodType): Record<string, never> {
   const { $schema: _dialect, ...shape } = z.toJSONSchema(item) as unknown as Record<string, never>
   return shape
 }
 
 const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
-/** Containers nest 32 deep in core, and the last step is no container of a path. */
+/** Matches core's container nesting limit of 32. */
 const PATH_STEPS_MAX = 32
 const key = z.string()
 const elementId = z
   .string()
   .openapi({ description: 'Id of an element, as `?ids=true` shows them, or the `$id` of a record.' })
-/** Beyond 2^53, so not a safe integer: what a double loses there are fractions of a microsecond. */
+/** An integer that may exceed 2^53. For nanosecond timestamps, the rounding error is under a microsecond. */
 const wholeNumber = z
   .number()
   .min(0)
@@ -242,7 +242,7 @@ const jsonPatch = z
     example: { type: 'patch', patch: [{ op: 'add', path: '/tags/-', value: 'home' }] },
   })
 
-/** The nested operation is checked by the type it names. */
+/** The nested `op` is validated against the type named in `of`. */
 const updateKey = z
   .strictObject({ type: z.literal('update'), key, of: contentType, op: z.looseObject({}) })
   .superRefine((op, context) => forwardIssues(context, contentOperations[op.of].safeParse(op.op), ['op']))
@@ -304,14 +304,14 @@ const contentOperations = { ...operations, record: setFields, richtext: setRichT
   Record<ContentType, z.ZodType<Operation>>
 >
 
-/** Operations that only others contain, so that the description has to list them by themselves. */
+/** Operations that occur only inside others, and so must be registered with OpenAPI explicitly. */
 export const nestedOperations: Readonly<Record<string, z.ZodType>> = {
   SetFieldsOperation: setFields,
   SetRichTextOperation: setRichText,
 }
 
 const path = listOf(z.union([z.string(), count]), { min: 1, max: PATH_STEPS_MAX })
-// Programs that were generated from the first release know its types as one choice.
+// Keep the original types in their own enum, for clients generated from the first release's OpenAPI description.
 const of = z.union([
   z.enum(RELEASED_TYPES),
   listOf(z.enum([...VALUE_TYPES, ...STRUCT_TYPES]), { min: 1, max: PATH_STEPS_MAX }),
@@ -319,7 +319,7 @@ const of = z.union([
   structType,
 ])
 
-/** An operation of the type at its path; keys of maps are reached by the path, not by `update`. */
+/** An operation on the value at `path`. Map keys are addressed through the path, not with `update`. */
 export const pathOperation: z.ZodType<Operation> = z
   .looseObject({ path, of })
   .superRefine((op, context) => {

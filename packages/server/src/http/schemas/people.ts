@@ -1,4 +1,4 @@
-/** What the answers about one person look like. */
+/** Response schemas for the people endpoints. */
 import { z } from '@hono/zod-openapi'
 import { roles } from '@joinery/sync'
 import { ruleShape } from './answers.ts'

@@ -1,4 +1,4 @@
-/** The limits of a tenant, as answers have them. */
+/** Schemas for a tenant's limits and usage. */
 import { z } from '@hono/zod-openapi'
 import type { LimitChange } from '../../quotas.ts'
 

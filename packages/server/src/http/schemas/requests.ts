@@ -1,4 +1,4 @@
-/** What several requests have in common, and the bodies with operations. */
+/** Schemas for shared request parameters and for operation request bodies. */
 import { z } from '@hono/zod-openapi'
 import { limits } from '@joinery/core'
 import type { ServerLimits } from '../../limits.ts'
@@ -20,7 +20,7 @@ export const message: z.ZodType<string | undefined> = z
   .optional()
   .openapi({ description: 'Why, for the history of the document.' })
 
-/** Every type's request body, told apart by `type`. */
+/** Returns the body schema for operation requests: a union discriminated by `type`. */
 export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<OpsBody> {
   const base = {
     since: z.number().int().min(0).max(Number.MAX_SAFE_INTEGER).optional().openapi({
@@ -40,7 +40,7 @@ export function opsBody({ opsPerRequestMax: opsMax }: ServerLimits): z.ZodType<O
   return z.discriminatedUnion('type', [first!, ...rest]).openapi('OpsRequest') as unknown as z.ZodType<OpsBody>
 }
 
-/** A number in a query, in plain decimal. */
+/** Returns a schema for a decimal integer in a query parameter. */
 function decimal(max: number): z.ZodType<number> {
   return z
     .string()
@@ -97,7 +97,7 @@ export function pageLimit({ pageSizeMax, pageSizeDefault }: ServerLimits): z.Zod
     .openapi({ type: 'integer', minimum: 1, maximum: pageSizeMax, default: pageSizeDefault })
 }
 
-/** Callers may ask for as much, whatever the server waits at most. */
+/** Callers may always request a wait this long, even if the server's own maximum is shorter. */
 const WAIT_SECONDS_MAX = 50
 
 export function wait({ waitMsMax }: ServerLimits): z.ZodType<number> {

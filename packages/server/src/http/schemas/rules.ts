@@ -1,4 +1,4 @@
-/** Rules of a tenant, as requests have them. */
+/** Request schemas for a tenant's access rules. */
 import { z } from '@hono/zod-openapi'
 import { isUsableText } from '@joinery/http'
 import { type Role, roles } from '@joinery/sync'

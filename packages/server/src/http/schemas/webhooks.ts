@@ -1,4 +1,4 @@
-/** Webhooks, as requests and answers have them. */
+/** Request and response schemas for webhooks. */
 import { z } from '@hono/zod-openapi'
 import type { ServerLimits } from '../../limits.ts'
 import type { WebhookOptions } from '../../webhooks.ts'
