@@ -13,7 +13,6 @@ import type {
 } from '@joinery/sync'
 import type { Caller, PolicyDoor } from './types.ts'
 
-/** Opens documents for live sessions, and reports their resource usage. */
 export interface SessionDocuments {
   readonly limits: SessionLimits
   readonly scheduler: Scheduler

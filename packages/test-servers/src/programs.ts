@@ -35,7 +35,6 @@ export async function end(child: ChildProcess | undefined, signal: NodeJS.Signal
 export interface Running {
   /** The working directory, which is removed when the program is stopped. */
   readonly directory: string
-  /** The port on which the program listens. */
   readonly port: number
   readonly env?: NodeJS.ProcessEnv
   readonly uid?: number

@@ -14,7 +14,6 @@ export interface SerfAgents {
   kill(index: number): Promise<void>
   /** Restarts an agent on the same addresses. */
   restart(index: number): Promise<void>
-  /** Stops all agents. */
   stop(): Promise<void>
 }
 

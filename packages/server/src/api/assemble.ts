@@ -65,7 +65,6 @@ interface Lists {
   readonly collections: Collections
 }
 
-/** The parts of a service, connected with each other. */
 interface Parts {
   readonly mutex: KeyedMutex
   readonly registry: DocumentRegistry
@@ -80,7 +79,6 @@ interface Parts {
   readonly kept: HistoryFeature | undefined
   readonly files: FileService | undefined
   readonly damage: DamagedDocuments
-  /** Ends background work. */
   readonly stop: () => void
 }
 

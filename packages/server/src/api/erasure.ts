@@ -41,7 +41,6 @@ export interface ErasureOptions extends PersonSearchOptions {
 
 type Counts = { -readonly [Kind in keyof Erased]: number }
 
-/** The progress of one erasure request. */
 interface Progress {
   readonly who: string
   readonly erased: Counts
@@ -61,7 +60,6 @@ const STALLED_SERVERS =
 const NOT_SCRUBBED =
   'the database keeps deleted rows in its files: in PostgreSQL until VACUUM FULL, and in its WAL, archives and replicas'
 
-/** The pattern that matches all documents. */
 const EVERYTHING = '*'
 /** Time for other servers to read a revocation, and to store what they had accepted before. */
 const OTHER_SERVERS_SETTLE_MS = 1_000

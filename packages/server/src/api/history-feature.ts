@@ -14,6 +14,5 @@ export interface HistoryParts extends StoredReading, Pick<ServiceContext, 'limit
 export interface HistoryFeature {
   readonly keptVersions: KeptVersions
   readonly versions: DocumentVersions
-  /** Cancels the timers. */
   stop(): void
 }

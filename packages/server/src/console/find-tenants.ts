@@ -9,7 +9,6 @@ import { consoleLimits } from './limits.ts'
 export interface TenantSources {
   readonly store: Pick<Store, 'tenants'>
   readonly keys: Pick<KeyRing, 'list'>
-  /** How many connections each tenant has. */
   readonly connections: ReadonlyMap<string, number>
   /** Tenants with a failing webhook. */
   readonly failing: ReadonlySet<string>

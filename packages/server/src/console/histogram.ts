@@ -32,7 +32,6 @@ export class Histogram {
     this.#total += 1
   }
 
-  /** Merges another histogram into this one. */
   join(other: Histogram): void {
     this.addCounts(other.counts)
   }

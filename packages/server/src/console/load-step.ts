@@ -30,7 +30,6 @@ interface Tally {
 
 export class LoadStep {
   readonly startMs: number
-  /** How long the step has lasted. */
   lengthMs = 0
   reads = 0
   writes = 0

@@ -85,7 +85,6 @@ export class Arrivals {
     return kept
   }
 
-  /** The total number of runs. */
   get size(): number {
     let size = 0
     for (const runs of this.#runs.values()) size += runs.length

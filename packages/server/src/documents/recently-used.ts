@@ -77,7 +77,6 @@ export class RecentlyUsed<Value> {
     this.#entries.delete(name)
   }
 
-  /** Drops idle values. */
   sweep(): void {
     const { nowMs, idleMsMax } = this.#options
     const oldestMs = nowMs() - idleMsMax

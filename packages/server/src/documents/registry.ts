@@ -14,7 +14,6 @@ import { RecentlyUsed } from './recently-used.ts'
 
 export interface RegistryOptions extends ServiceContext {
   readonly loader: DocumentLoader
-  /** Options shared by all live documents. */
   readonly live: Omit<LiveDocumentOptions, 'key' | 'handle' | 'head' | 'find' | 'onIdle'>
 }
 

@@ -34,7 +34,6 @@ export class SharedQuery {
     this.#live = refusing(() => new LiveQuery<ListedFields>({ where: where as Where<ListedFields>, sort, locale }))
   }
 
-  /** How many documents match. */
   get size(): number {
     return this.#live.size
   }

@@ -5,7 +5,6 @@
 import type { CatchUp, DocumentKey } from '@joinery/sync'
 import { RecentlyUsed, type RecentlyUsedOptions } from './recently-used.ts'
 
-/** The payloads of one document. */
 export interface Transfers {
   get(name: string): CatchUp | undefined
   /** Caches a payload if it has a transfer id, and returns it. */

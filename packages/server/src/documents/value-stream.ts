@@ -19,7 +19,6 @@ export class ValueStream implements Follower {
   #busy = false
   #again = false
 
-  /** @param read reads the current value. */
   constructor(read: () => Promise<DocumentValue>, scheduler: Scheduler) {
     this.#read = read
     this.#scheduler = scheduler

@@ -19,7 +19,6 @@ export class LocalSocket implements WebSocketLike {
   /** Bytes not yet delivered to the client. */
   #waitingBytes = 0
 
-  /** @param accept starts the server's session */
   constructor(accept: (link: Link) => LinkEvents) {
     this.#accept = accept
     setImmediate(() => this.#open())

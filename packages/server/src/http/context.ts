@@ -31,7 +31,6 @@ export interface AppOptions {
   readonly mountPath?: string | undefined
 }
 
-/** The options with defaults applied. */
 export interface ResolvedOptions extends AppOptions {
   readonly access: Access
 }

@@ -55,7 +55,6 @@ export interface Input<Query, Body> {
   readonly body: Body
   /** The raw body, for endpoints that accept binary data. */
   readonly content: AsyncIterable<Uint8Array>
-  /** Returns a request header. */
   readonly header: (name: string) => string | undefined
   readonly idempotency: Idempotency | undefined
   /** Runs an action that changes a setting, unless the request is a retry with the same idempotency key. */

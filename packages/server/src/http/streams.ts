@@ -7,7 +7,6 @@ import type { Caller } from '../types.ts'
 export interface OpenStream {
   readonly caller: Caller
   readonly document: string
-  /** Ends the stream with a code. */
   readonly end: (code: RefusalCode) => void
 }
 

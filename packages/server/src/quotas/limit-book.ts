@@ -13,7 +13,6 @@ import { SharedValues, type SharedValuesOptions } from '../values/shared-values.
 /** The key of the default settings. No tenant has an empty name. */
 const ALL = ''
 
-/** Settings as they are stored. */
 type Stored = LimitSettings & {
   /** A blocked tenant's previous limits, restored when it is unblocked. */
   readonly beforeBlock?: LimitSettings | undefined

@@ -23,7 +23,6 @@ interface Use {
 
 interface Known extends Use {
   readonly atMs: number
-  /** How long it took to measure. */
   readonly tookMs: number
 }
 

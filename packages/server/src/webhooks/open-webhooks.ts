@@ -37,7 +37,6 @@ export interface WebhooksOptions {
 type Around = (webhook: Webhook, store: () => Promise<void>) => Promise<void>
 
 export interface Webhooks {
-  /** Returns whether a tenant has any webhooks. */
   has(tenant: string): boolean
   list(tenant: string): Promise<readonly Webhook[]>
   /** @param around wraps the write, e.g. to audit it. It gets the validated webhook and a function that stores it. */

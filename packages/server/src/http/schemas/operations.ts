@@ -282,7 +282,6 @@ const updateNode = z
     example: { type: 'update', id: '1.k3f9qz2xlp', key: 'title', of: 'lww', op: { set: 'Recipes' } },
   })
 
-/** Operations by type. */
 export const operations: Readonly<Record<ValueType, z.ZodType<Operation>>> = {
   lww: setRegister,
   mvreg: setConcurrent,
