@@ -2,7 +2,7 @@
 import { isIP } from 'node:net'
 
 export interface ListenAddress {
-  /** Absent: chosen by whether keys are required. */
+  /** If omitted, the host is chosen according to whether API keys are required. */
   readonly host?: string
   readonly port: number
 }
@@ -17,7 +17,7 @@ export function parseAddress(text: string): ListenAddress | undefined {
   return plain ? { host: plain, port } : { port }
 }
 
-/** Whether a name or number is loopback. Other names are not resolved, because DNS can change. */
+/** Returns whether a host name or IP address is loopback. Does not resolve names, because DNS can change. */
 export function isLoopbackHost(host: string): boolean {
   const name = host.toLowerCase().replace(/^\[(.*)\]$/, '$1')
   return name === 'localhost' || name === '::1' || (isIP(name) === 4 && name.startsWith('127.'))

@@ -20,13 +20,13 @@ export interface BodyReader {
 export interface BodyOf {
   readonly tenant: string
   readonly contentLength: string | undefined
-  /** By default `bodyBytesMax`. */
+  /** Maximum size of the body. Defaults to `bodyBytesMax`. */
   readonly bytesMax?: number | undefined
 }
 
 type BodyLimits = Pick<HttpLimits, 'bodyBytesMax' | 'bodiesBufferedBytesMax' | 'bodiesBufferedTenantBytesMax'>
 
-/** Counts what is buffered over all requests: one reader per server. */
+/** Creates a reader that limits the bytes buffered across all requests. Use one reader per server. */
 export function bodyReader(limits: BodyLimits): BodyReader {
   const buffered = new Budget(limits.bodiesBufferedBytesMax, limits.bodiesBufferedTenantBytesMax)
   const tooLarge = (bodyBytesMax: number): HttpError =>
@@ -58,7 +58,7 @@ export function bodyReader(limits: BodyLimits): BodyReader {
   }
 }
 
-/** A body that is too large for memory, as it arrives. Throws `BODY_INVALID` if the sender disconnects. */
+/** Streams a body that is too large to buffer. Throws `BODY_INVALID` if the sender disconnects. */
 export function bodyChunks(source: BodySource): AsyncIterable<Uint8Array> {
   return source === null ? noChunks() : brokenOff(chunksOf(source))
 }
@@ -66,8 +66,8 @@ export function bodyChunks(source: BodySource): AsyncIterable<Uint8Array> {
 async function* noChunks(): AsyncIterable<Uint8Array> {}
 
 /**
- * Reads and discards the rest of a body for a while. Many clients read the answer only after they have sent everything, and miss it if the connection closes
- * before.
+ * Discards the rest of a body, waiting at most `DISCARD_MS_MAX`. Many clients read the response only after sending the
+ * whole request, and miss it if the connection closes earlier.
  */
 export async function discard(source: BodySource): Promise<void> {
   if (source === null || !('resume' in source)) return
@@ -89,8 +89,8 @@ function hold(buffered: Budget, tenant: string, bytes: number): () => void {
 }
 
 /**
- * Collects chunks in one growing buffer. Kept separately, a body in chunks of one byte would take a hundred times its size. The announced length is not
- * trusted: memory grows with the received bytes.
+ * Collects chunks in one growing buffer. Kept separately, one-byte chunks would use a hundred times the size of the
+ * body. `Content-Length` is not trusted: the buffer grows only as bytes arrive.
  */
 class GrowingBytes {
   readonly #max: number
@@ -99,7 +99,7 @@ class GrowingBytes {
   #buffer: Uint8Array = new Uint8Array()
   length = 0
 
-  /** @param max the largest buffer. @param hold counts bytes until the returned function is called, or throws. */
+  /** `max` caps the buffer size. `hold` reserves bytes and returns a function that releases them, or throws. */
   constructor(max: number, hold: (bytes: number) => () => void) {
     this.#max = max
     this.#hold = hold
@@ -129,7 +129,7 @@ class GrowingBytes {
   }
 }
 
-/** If the sender disconnects, the body is invalid, and the server has not failed. */
+/** Reports a disconnect of the sender as `BODY_INVALID` instead of as a server error. */
 async function* brokenOff(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   try {
     yield* chunks
@@ -145,7 +145,7 @@ function chunksOf(source: IncomingMessage | ReadableStream<Uint8Array>): AsyncIt
     : (source as unknown as AsyncIterable<Uint8Array>)
 }
 
-/** Bodies are JSON in UTF-8, as in RFC 8259, and not compressed: the size of compressed data cannot be checked in advance. */
+/** Requires UTF-8 JSON (RFC 8259). Rejects compressed bodies, whose expanded size cannot be checked in advance. */
 export function checkMediaType(contentType: string | undefined, contentEncoding: string | undefined): void {
   if (contentEncoding !== undefined && contentEncoding.toLowerCase() !== 'identity') {
     throw new HttpError('MEDIA_TYPE', `the body is encoded as ${contentEncoding.slice(0, 100)}: send it as it is`)

@@ -1,11 +1,11 @@
-/** Checks requests. Refusals name the invalid place. */
+/** Request validation. Errors name the invalid field. */
 import type { z } from '@hono/zod-openapi'
 import type { Context } from 'hono'
 import type { HttpEnv } from './context.ts'
 import { HttpError } from './errors.ts'
 import { objections, pointed, sentence } from './issues.ts'
 
-/** Throws `BODY_INVALID`. */
+/** Validates the query string against `schema`. Throws `BODY_INVALID`. */
 export function checkQuery<Query>(c: Context<HttpEnv>, schema: z.ZodType<Query>): Query {
   const sent = c.req.queries()
   for (const [name, values] of Object.entries(sent)) {
@@ -19,7 +19,7 @@ export function checkQuery<Query>(c: Context<HttpEnv>, schema: z.ZodType<Query>)
   })
 }
 
-/** Throws `BODY_INVALID`. */
+/** Validates a value against `schema`. Throws `BODY_INVALID`. */
 export function checkValue<Value>(sent: unknown, schema: z.ZodType<Value>): Value {
   const parsed = schema.safeParse(sent)
   if (parsed.success) return parsed.data
@@ -27,16 +27,16 @@ export function checkValue<Value>(sent: unknown, schema: z.ZodType<Value>): Valu
   throw new HttpError('BODY_INVALID', all.map(sentence).join('; '), { extra: { errors: pointed(all) } })
 }
 
-/** A segment of the path as it was sent. The router would accept broken encodings. */
+/** Returns a path segment without decoding it. The router's decoder would accept invalid percent-encoding. */
 export function rawSegment(c: Context<HttpEnv>, at: number): string {
   const path = c.req.url.slice(c.req.url.indexOf('/', c.req.url.indexOf('//') + 2))
   const segments = path.split(/[?#]/, 1)[0]?.split('/') ?? []
-  // Segments of the mount path come first. The router does not know them.
+  // Skip the segments of the mount path, which the router's path does not include.
   const mounted = segments.length - c.req.path.split('/').length
   return segments[mounted + at + 1] ?? ''
 }
 
-/** A header that may be sent only once. Node joins repeated headers, while a proxy may use one of them. Throws `ID_INVALID`. */
+/** Returns a header, or throws `ID_INVALID` if it is repeated: Node joins the values, but a proxy may use one. */
 export function singleHeader(c: Context<HttpEnv>, name: string): string | undefined {
   const sent = c.env?.incoming?.headersDistinct[name.toLowerCase()]
   if (sent !== undefined && sent.length > 1) throw new HttpError('ID_INVALID', `${name} was sent ${sent.length} times`)

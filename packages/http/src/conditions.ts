@@ -17,7 +17,7 @@ export interface Conditions {
 
 type ReadHeader = (name: string) => string | undefined
 
-/** Undefined if there are none. Throws `BODY_INVALID`. */
+/** Parses `If-Match` and `If-None-Match`. Returns undefined if neither is present. Throws `BODY_INVALID`. */
 export function conditionsOf(header: ReadHeader): Conditions | undefined {
   const ifMatch = tagsOf('If-Match', header)
   const ifNoneMatch = tagsOf('If-None-Match', header)
@@ -52,7 +52,7 @@ function names(tags: Tags, etag: string | undefined): boolean {
   return etag !== undefined && (tags === '*' || tags.includes(etag))
 }
 
-/** Conditions on dates and ranges are ignored, as the RFC requires of writes to resources without a modification date. */
+/** Date and range conditions are ignored, as RFC 9110 requires for writes to resources with no modification date. */
 const BY_TAG = ['If-Match', 'If-None-Match']
 
 /**

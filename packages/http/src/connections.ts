@@ -1,7 +1,7 @@
 /**
- * Watches open connections, upgraded ones included, and closes those that are silent or whose clients do not read. Unread data stays in the memory of this
- * process. Each answer, stream and session has a limit of its own, but thousands together would still be too much, so there is a limit for all. Beyond it, the
- * connections with the most unread data are cut off.
+ * Monitors open connections, including upgraded ones, and closes those whose clients send nothing or stop reading.
+ * Unread data stays in this process's memory. Each response, stream and session has its own limit, but thousands of
+ * them add up, so there is also a total limit. Above it, the connections with the most unread data are closed.
  */
 import type { Socket } from 'node:net'
 import type { Link } from '@joinery/sync'
@@ -9,7 +9,7 @@ import type { HttpLimits } from './limits.ts'
 
 export interface ConnectionsOptions {
   readonly limits: Pick<HttpLimits, 'unreadBytesMax' | 'idleTimeoutMs' | 'headersTimeoutMs'>
-  /** Milliseconds. */
+  /** Returns the current time in milliseconds. */
   readonly now: () => number
   /** Called with the number of connections that were cut off. */
   readonly onCutOff: (count: number) => void
@@ -21,7 +21,7 @@ type Reader = Pick<Link, 'waitingBytes' | 'drop'>
 export interface Connections {
   /** Unread bytes at the last check. */
   readonly unreadBytes: number
-  /** Includes other readers, which are listed at each check. */
+  /** Adds readers that have no socket to the total. `readers` is called at each check. */
   include(readers: () => Iterable<Reader>): void
   close(): void
 }
@@ -31,14 +31,14 @@ export interface WatchedConnections extends Connections {
   readonly watch: (socket: Socket) => void
 }
 
-/** Often enough that unread data hardly exceeds the limit between two checks. */
+/** Check interval, short enough that unread data cannot grow far beyond the limit between checks. */
 const LOOK_MS = 250
 
 interface Watched {
   readonly sinceMs: number
   /** Bytes that the client has not read. */
   unread: number
-  /** Bytes that it has read, and when that last changed. */
+  /** Bytes that the client has read, and when that count last changed. */
   taken: number
   takenMs: number
 }

@@ -5,7 +5,7 @@ export interface RequestState {
   readonly requestId: string
   /** Ids and names for the log, once known. */
   about: Readonly<Record<string, string | undefined>>
-  /** Code of the refusal, if it was one. */
+  /** The error code, if the request failed. */
   code?: string
 }
 
@@ -29,11 +29,11 @@ export interface Load {
   readonly streams: number
   /** Counts a request of a tenant. Throws `OVERLOADED`, `RATE_LIMITED`. */
   enter(tenant: string): Visit
-  /** Resolves when no request is being answered. */
+  /** Resolves when no request is in progress. */
   idle(): Promise<void>
 }
 
-/** A request of a tenant while it is being answered. */
+/** A request in progress, counted against its tenant's limits. */
 export interface Visit {
   /** Ends the request. A stream that belongs to it may continue. */
   leave(): void
@@ -47,7 +47,7 @@ export interface Visit {
 
 /** Checks API keys. */
 export interface KeyCheck {
-  /** True once there are keys: then every request of the API needs one. */
+  /** Returns true once any key exists. From then on, every API request needs a key. */
   required(): boolean
   isValid(key: string | undefined): boolean
 }

@@ -7,7 +7,7 @@ import { problem } from './schemas.ts'
 export interface EndpointDescription<Query, Body> {
   readonly method: 'get' | 'put' | 'post' | 'delete'
   readonly path: string
-  /** Its name in generated clients. */
+  /** The method name in generated clients. */
   readonly operationId: string
   readonly summary: string
   readonly description: string
@@ -15,11 +15,11 @@ export interface EndpointDescription<Query, Body> {
   readonly body?: z.ZodType<Body>
   /** The body to assume if there is none. Without this, a body is required. */
   readonly withoutBody?: JsonValue
-  /** By status; the first is the usual one. */
+  /** Responses by status code. The first is the usual one. */
   readonly answers: Readonly<Record<number, { readonly description: string; readonly schema: z.ZodType }>>
-  /** Whether the body is any bytes instead of JSON. */
+  /** Whether the request body is binary instead of JSON. */
   readonly takesBytes?: boolean
-  /** Of the answers, if not JSON. */
+  /** The media type of responses, if not JSON. */
   readonly mediaType?: 'text/event-stream' | 'application/octet-stream'
 }
 

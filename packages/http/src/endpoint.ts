@@ -1,4 +1,4 @@
-/** An endpoint of a host. One description serves to check requests, to write `/openapi.json`, and to call the handler. */
+/** Defines an endpoint. One definition drives request validation, `/openapi.json` and the handler call. */
 import type { OpenAPIHono, z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
 import type { Context } from 'hono'
@@ -10,7 +10,7 @@ import { type ErrorEntry, HttpError, type HttpErrorCode } from './errors.ts'
 import type { HttpLimits } from './limits.ts'
 import { segmentText, type TextRule } from './text.ts'
 
-/** A checked request. */
+/** A validated request. */
 export interface EndpointInput<Query, Body> {
   /** The parameters of the path, by name. */
   readonly params: Readonly<Record<string, string>>
@@ -18,7 +18,7 @@ export interface EndpointInput<Query, Body> {
   readonly body: Body
   /** A header of the request. */
   readonly header: (name: string) => string | undefined
-  /** Aborted when the caller has gone. */
+  /** Aborted when the client disconnects. */
   readonly gone: AbortSignal
   readonly visit: Visit
 }
@@ -31,7 +31,7 @@ export interface EndpointAnswer {
 }
 
 export interface Endpoint<Query, Body, Code extends string> extends EndpointDescription<Query, Body> {
-  /** Refusals beyond those every endpoint has. */
+  /** Error codes in addition to those common to all endpoints. */
   readonly refusals: readonly Code[]
   readonly handle: (input: EndpointInput<Query, Body>) => Promise<EndpointAnswer>
 }
@@ -48,7 +48,7 @@ export interface Endpoints<Code extends string> {
   readonly parameters: Readonly<Record<string, Omit<TextRule, 'code'> & { readonly about: string }>>
 }
 
-/** Refusals of every endpoint. */
+/** Error codes that every endpoint can return. */
 const common: readonly HttpErrorCode[] = [
   'ID_INVALID',
   'BODY_INVALID',
@@ -60,7 +60,7 @@ const common: readonly HttpErrorCode[] = [
 ]
 const bodyRefusals: readonly HttpErrorCode[] = ['MEDIA_TYPE', 'BODY_TOO_LARGE']
 
-/** Hosts of this kind have one tenant. */
+/** The tenant id for all requests: hosts that use `addEndpoint` are single-tenant. */
 const EVERYBODY = ''
 
 export function addEndpoint<Query, Body = undefined, Code extends string = never>(

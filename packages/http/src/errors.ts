@@ -1,4 +1,4 @@
-/** Refusals over HTTP: stable code, status, and what the caller should do. Each host adds a table of its own. */
+/** HTTP errors, each with a stable code, a status and advice for the caller. Each host adds its own table. */
 import type { JsonValue } from '@joinery/core'
 
 export interface ErrorEntry {
@@ -8,7 +8,7 @@ export interface ErrorEntry {
   readonly advice: string
 }
 
-/** Errors of every host, by their stable codes. */
+/** Errors common to all hosts, keyed by stable code. */
 export const httpErrors = {
   HEADER_MISSING: {
     status: 400,
@@ -81,7 +81,7 @@ export const httpErrors = {
 
 export type HttpErrorCode = keyof typeof httpErrors
 
-/** Refusals of conditional requests, in a table of their own: not every host has them. */
+/** Errors of conditional requests. This table is separate because not every host supports them. */
 export const conditionErrors = {
   CONDITION_FAILED: {
     status: 412,
@@ -99,9 +99,9 @@ export type ConditionErrorCode = keyof typeof conditionErrors
 
 export interface RefusalOptions {
   readonly cause?: unknown
-  /** Members of the problem document. */
+  /** Additional fields for the problem document. */
   readonly extra?: Readonly<Record<string, JsonValue>>
-  /** Replaces the title or the advice of the table. */
+  /** Overrides the title or advice from the error table. */
   readonly words?: Partial<Pick<ErrorEntry, 'title' | 'advice'>>
 }
 
@@ -130,12 +130,12 @@ export abstract class Refusal extends Error {
   }
 }
 
-/** The errors of a host: `new SomeError('CODE', 'what happened here')`. */
+/** A host's error class, used as `new SomeError('CODE', 'detail')`. */
 export interface RefusalClass<Name extends string, Code extends string> extends Omit<typeof Refusal, 'prototype'> {
   new (code: Code, detail: string, options?: RefusalOptions): Refusal & { readonly name: Name; readonly code: Code }
 }
 
-/** Makes the class for a table of errors. */
+/** Creates an error class for a table of error codes. */
 export function refusalClass<Name extends string, Code extends string>(
   name: Name,
   table: Readonly<Record<Code, ErrorEntry>>,
@@ -154,7 +154,7 @@ export function refusalClass<Name extends string, Code extends string>(
 export const HttpError: RefusalClass<'HttpError', HttpErrorCode> = refusalClass('HttpError', httpErrors)
 export type HttpError = InstanceType<typeof HttpError>
 
-/** A condition that does not hold, or that cannot be checked. */
+/** Thrown when a request's precondition fails or is not supported. */
 export const ConditionError: RefusalClass<'ConditionError', ConditionErrorCode> = refusalClass(
   'ConditionError',
   conditionErrors,

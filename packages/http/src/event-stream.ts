@@ -1,13 +1,13 @@
-/** A stream of events that adapts to its reader: events that do not fit are dropped, and the reader gets the whole state once there is room. */
+/** An event stream with backpressure: a slow reader misses events and receives the full state when it catches up. */
 import type { Scheduler } from '@joinery/sync'
 
-/** Takes a frame; `last` ends the stream. */
+/** Sends a frame. If `last` is true, the stream ends after it. */
 type Take = (frame: string, last: boolean) => void
-/** Starts to send events. Returns a function that stops it. */
+/** Starts sending events. Resolves to a function that stops them. */
 type Begin = (take: Take) => Promise<() => void>
 
 export interface EventStreamOptions {
-  /** Starts again with the whole state. */
+  /** Restarts the events from the full state after the reader has fallen behind. */
   readonly catchUp: Begin
   readonly scheduler: Scheduler
   readonly heartbeatMs: number
@@ -15,7 +15,7 @@ export interface EventStreamOptions {
   readonly stay: () => () => void
   /** Signals that end the stream: the reader has disconnected, or the server is stopping. */
   readonly ends: readonly AbortSignal[]
-  /** Calls back with a last frame when the reader loses its permission. Returns a function that cancels this. */
+  /** Calls `onEnd` with a final frame when the reader loses access. Returns a function that unsubscribes. */
   readonly hold: (onEnd: (frame: string) => void) => () => void
 }
 
@@ -26,7 +26,7 @@ export const EVENT_STREAM_HEADERS = {
   'X-Accel-Buffering': 'no',
 } as const
 
-/** Bytes that may wait for a reader. A single event may be larger. */
+/** Maximum bytes queued for a reader. A single event may be larger. */
 const WAITING_BYTES_MAX = 262_144
 
 class EventSource {
@@ -64,7 +64,7 @@ class EventSource {
     else this.#beat()
   }
 
-  /** Called when there is room. */
+  /** Called by the stream when its queue has room. */
   pull(): void {
     if (!this.#behind || this.#restarting) return
     this.#restarting = true
@@ -92,7 +92,7 @@ class EventSource {
 
   readonly take: Take = (frame, last) => {
     if (this.#ended || this.#behind) return
-    // The reader falls behind, and gets the whole state later.
+    // The queue is full: drop the event, and send the full state later.
     if (!last && !this.#hasRoom) {
       this.#behind = true
       return
@@ -105,7 +105,7 @@ class EventSource {
     return (this.#controller?.desiredSize ?? 0) > 0
   }
 
-  /** The last frame is sent even if there is no room. */
+  /** Sends a final frame, even if the queue is full, and ends the stream. */
   #endWith(frame: string): void {
     if (this.#ended) return
     this.#controller?.enqueue(this.#encoder.encode(frame))
@@ -129,12 +129,12 @@ class EventSource {
     try {
       this.#controller?.close()
     } catch {
-      // The reader has closed it already.
+      // The reader has already closed the stream.
     }
   }
 }
 
-/** Rejects if `begin` does, before anything is sent. */
+/** Creates an event stream. If `begin` rejects, this function rejects before anything is sent. */
 export async function eventStream(begin: Begin, options: EventStreamOptions): Promise<ReadableStream<Uint8Array>> {
   const source = new EventSource(options)
   const stream = new ReadableStream(source, new ByteLengthQueuingStrategy({ highWaterMark: WAITING_BYTES_MAX }))

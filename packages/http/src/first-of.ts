@@ -1,10 +1,10 @@
-/** A signal that is aborted by the first of several. */
+/** A signal that aborts as soon as any of its source signals does. */
 export interface FirstOf {
   readonly signal: AbortSignal
   release(): void
 }
 
-/** Not `AbortSignal.any`: some signals live as long as the server, and would keep a reference for every request. */
+/** Like `AbortSignal.any`, but releasable, so that long-lived signals do not retain a reference per request. */
 export function firstOf(signals: readonly AbortSignal[]): FirstOf {
   const controller = new AbortController()
   const abort = (): void => controller.abort()

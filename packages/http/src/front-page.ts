@@ -17,7 +17,7 @@ const LINKS: readonly (readonly [path: string, what: string])[] = [
   ['/metrics', 'metrics for Prometheus'],
 ]
 
-/** Call it after the routes that it links to. */
+/** Adds the page at `/`. Call this after registering the routes that the page links to. */
 export function addFrontPage(app: Hono<HttpEnv>, info: Pick<ApiInfo, 'title' | 'description' | 'version'>): void {
   const paths = new Set(app.routes.map(({ path }) => path))
   const links = LINKS.filter(([path]) => paths.has(path))

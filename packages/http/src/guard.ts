@@ -5,7 +5,7 @@ import type { HttpEnv } from './context.ts'
 import { HttpError } from './errors.ts'
 import type { HttpLimits } from './limits.ts'
 
-/** Headers beyond the limit were not read, so the request is refused. */
+/** Rejects a request with more than `headersMax` headers, because the excess ones were not read. */
 export function headersGuard({ headersMax }: Pick<HttpLimits, 'headersMax'>): MiddlewareHandler<HttpEnv> {
   return async (c, next) => {
     const count = (c.env?.incoming?.rawHeaders.length ?? 0) / 2
@@ -17,10 +17,11 @@ export function headersGuard({ headersMax }: Pick<HttpLimits, 'headersMax'>): Mi
 }
 
 /**
- * Without keys, everything on this machine has access, and so have pages in its browser if their site points its own name at 127.0.0.1. Such requests carry that
- * name. Any port is accepted, for tunnels. Once keys are required the check is unnecessary, because such pages have no key.
+ * Prevents DNS rebinding. Without API keys, any local process has access, and so does a web page whose domain resolves
+ * to 127.0.0.1. Such requests carry that domain in `Host`, so only loopback names are accepted, on any port to allow
+ * tunnels. The check is skipped once keys are required, because such pages have no key.
  *
- * @param isOpen whether no keys are required now.
+ * @param isOpen whether requests are currently accepted without a key.
  */
 export function hostGuard(isOpen: () => boolean): MiddlewareHandler<HttpEnv> {
   return async (c, next) => {
@@ -39,27 +40,28 @@ export function hostGuard(isOpen: () => boolean): MiddlewareHandler<HttpEnv> {
 export interface Connecting {
   readonly origin: string | undefined
   readonly host: string
-  /** `X-Forwarded-Host`: the original host, if a proxy has replaced it. Pages of other sites cannot send this header. */
+  /** `X-Forwarded-Host`: the original host, if a proxy replaced it. Cross-site pages cannot send this header. */
   readonly forwardedHost?: string | undefined
   readonly allowOrigins: readonly string[]
 }
 
 /**
- * Whether a page may open a session, or write: pages of this server's origin and of listed origins may. Browsers always send the origin for such requests, and
- * pages cannot change it. Other clients need none. The scheme is ignored, because it may differ behind a proxy.
+ * Returns whether a page may open a session or write: its origin must be the server's own or in `allowOrigins`.
+ * Browsers always send `Origin` with such requests, and pages cannot change it. Other clients may omit it. The scheme
+ * of the server's own origin is ignored, because it may differ behind a proxy.
  */
 export function mayConnect({ origin, host, forwardedHost, allowOrigins }: Connecting): boolean {
   if (origin === undefined || allowOrigins.includes(origin)) return true
   return URL.canParse(origin) && [host, forwardedHost].includes(new URL(origin).host)
 }
 
-/** Characters of an origin in a refusal. A `goodbye` has room for 512 bytes, and names are shorter. */
+/** Maximum length of an origin quoted in an error, which must fit in the 512 bytes of a `goodbye` message. */
 const SHOWN_MAX = 200
 
 /**
- * Explains to the log and to the page why it has no access. Pages without an origin send `null`, which cannot be listed.
+ * Returns the error message for a rejected origin. Pages without an origin send `null`, which cannot be allowed.
  *
- * @param isEmbedded whether the server is part of an application, and has no command line
+ * @param isEmbedded whether the server is embedded in an application, and so has no command line
  */
 export function originRefusal(origin = '', isEmbedded = false): string {
   if (origin === 'null') return 'pages without an origin, such as files, have no access: serve the page over HTTP'
@@ -68,10 +70,10 @@ export function originRefusal(origin = '', isEmbedded = false): string {
 }
 
 /**
- * Restricts pages of other sites to reading while no keys are required, or if cookies replace them. Browsers send a POST without a body to any site without
- * asking first, and only hide the answer from the page, so any open page could write.
+ * Rejects writes from unlisted origins while no API keys are required, or when cookies are used instead. Browsers send
+ * a bodyless POST to any site without a preflight and only hide the response, so any open page could write.
  *
- * @param isOpen whether requests are accepted without a key now.
+ * @param isOpen whether requests are currently accepted without a key.
  */
 export function writeGuard(
   isOpen: () => boolean,
@@ -98,15 +100,15 @@ const PREFLIGHT_SECONDS = '600'
 
 export interface CrossOriginOptions {
   readonly allowOrigins: readonly string[]
-  /** Additional request headers. */
+  /** Additional request headers that CORS allows. */
   readonly headers: readonly string[]
   /** Whether the routes at a path check the origin themselves, so that pages can read the refusal. */
   readonly explainsOrigin?: (path: string) => boolean
-  /** Whether cookies authenticate clients. By default keys do, in a header of their own. */
+  /** Whether clients authenticate with cookies. By default they send an API key in a header. */
   readonly cookies?: boolean
 }
 
-/** Only listed origins have access. */
+/** Creates CORS middleware that allows only the listed origins. */
 export function crossOrigin({
   allowOrigins,
   headers,

@@ -1,4 +1,4 @@
-/** The application of a host without its routes: request ids, log lines, guards, pages, load limits, and refusals as problem documents. */
+/** The base Hono app, without routes: request ids, logging, guards, static files, load limits and error responses. */
 import { OpenAPIHono } from '@hono/zod-openapi'
 import type { Context, MiddlewareHandler } from 'hono'
 import { getPath } from 'hono/utils/url'
@@ -18,7 +18,7 @@ export interface HostAppOptions extends JournalOptions {
   readonly keys: Pick<KeyCheck, 'required'>
   /** Origins of other sites whose pages have access, such as `https://app.example`. */
   readonly allowOrigins: readonly string[]
-  /** Additional request headers. */
+  /** Additional request headers that CORS allows. */
   readonly headers: readonly string[]
   /** Whether the routes at a path check the origin themselves, so that pages can read the refusal. */
   readonly explainsOrigin?: (path: string) => boolean
@@ -26,14 +26,14 @@ export interface HostAppOptions extends JournalOptions {
   readonly cookies?: boolean
   /** The path inside another application, such as `/sync`. */
   readonly mountPath?: string | undefined
-  /** Whether the host listens on loopback only. Requests must name a loopback host then. */
+  /** Whether the server listens only on loopback. If so, and no keys are required, `Host` must be a loopback name. */
   readonly loopbackOnly: boolean
   readonly tls: boolean
-  /** Pages of an application, served beside the API. */
+  /** An application's static files, served alongside the API. */
   readonly site?: Site | undefined
   /** Patterns of API paths. Their requests are counted and limited, and finished before the host stops. */
   readonly gated: readonly string[]
-  /** Whether the resource at a path has an `ETag`, so that conditions are supported. By default none has. */
+  /** Whether the resource at a path has an `ETag` and so supports conditional requests. Defaults to false. */
   readonly isTagged?: (path: string) => boolean
   /** Turns any error into a refusal. The cause of an unexpected error is only logged. */
   readonly asRefusal: (thrown: unknown) => Refusal
@@ -42,7 +42,7 @@ export interface HostAppOptions extends JournalOptions {
 export interface HostApp {
   readonly app: OpenAPIHono<HttpEnv>
   readonly load: Load
-  /** Call it after adding all routes: other requests are refused. */
+  /** Adds the 404 and 405 handlers. Call this after adding all routes. */
   seal(): void
 }
 
@@ -73,7 +73,7 @@ export function hostApp(options: HostAppOptions): HostApp {
   }
 }
 
-/** Paths below the mount path, which frameworks may have removed already. */
+/** Strips the mount path from request paths, unless the outer framework has already done so. */
 function mounted(mountPath: string): (request: Request) => string {
   return (request) => {
     const path = getPath(request)
@@ -90,7 +90,7 @@ const letGoOfUnsent: MiddlewareHandler<HttpEnv> = async (c, next) => {
 const failures: ReadonlySet<string> = new Set(['INTERNAL', 'STORE_UNAVAILABLE'])
 
 function refuse(c: Context<HttpEnv>, thrown: unknown, { limits, log, asRefusal }: HostAppOptions): Response {
-  // Raised by the guard for conditions, so hosts need not know it.
+  // `conditionGuard` throws `ConditionError`, so it is handled here instead of in each host's `asRefusal`.
   const error = thrown instanceof ConditionError ? thrown : asRefusal(thrown)
   const state = c.get('state')
   state.code = error.code
@@ -104,13 +104,13 @@ function refuse(c: Context<HttpEnv>, thrown: unknown, { limits, log, asRefusal }
   }
   if (error.status === 416 && 'size' in error.extra) c.header('Content-Range', `bytes */${error.extra.size}`)
   if (error.code === 'UNAUTHENTICATED') c.header('WWW-Authenticate', 'ApiKey header="X-API-Key"')
-  // The rest of a body that is too large need not be received, and a stopping server keeps no connections.
+  // Close the connection to avoid receiving the rest of an oversized body, or because the server is stopping.
   if (error.code === 'BODY_TOO_LARGE' || error.code === 'SHUTTING_DOWN') c.header('Connection', 'close')
   const problem = problemOf(error, state.requestId)
   return c.body(JSON.stringify(problem), problem.status as 400, { 'Content-Type': 'application/problem+json' })
 }
 
-/** Refuses unknown methods of known paths. */
+/** Responds with 405 to unsupported methods on known paths. */
 function refuseOtherMethods(app: OpenAPIHono<HttpEnv>): void {
   const methods = new Map<string, Set<string>>()
   for (const { path, method } of app.routes) {

@@ -1,4 +1,4 @@
-/** Runs a host on a socket, from choosing the address to the last answer. */
+/** Runs an HTTP server, from binding the address to graceful shutdown. */
 import { type Connections, watchConnections } from './connections.ts'
 import type { HostApp } from './host-app.ts'
 import type { HttpLimits } from './limits.ts'
@@ -16,7 +16,7 @@ export interface HostOptions extends Omit<ShutDownOptions, 'sockets' | 'graceMs'
   readonly limits: HttpLimits
   readonly log: BoundedLog
   readonly random: (bytes: number) => Uint8Array
-  /** Milliseconds. */
+  /** Returns the current time in milliseconds. */
   readonly now: () => number
   /** Adds other handlers, such as for upgrades, before the host listens. */
   readonly prepare?: (listener: Listener, connections: Connections) => void
@@ -27,7 +27,7 @@ export interface RunningHost {
   readonly url: string
   readonly host: string
   readonly port: number
-  /** Refuses new requests, finishes those in progress, and closes. Resolves to `true` if nothing had to be cut off. Idempotent. */
+  /** Rejects new requests, finishes active ones and closes. Resolves to `true` if none was aborted. Idempotent. */
   close(): Promise<boolean>
 }
 

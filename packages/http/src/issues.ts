@@ -1,4 +1,4 @@
-/** Validation errors of schemas as sentences. */
+/** Formats schema validation errors as messages. */
 
 import type { z } from '@hono/zod-openapi'
 import type { JsonValue } from '@joinery/core'
@@ -7,7 +7,7 @@ import { placeName } from '@joinery/sync/exact-json'
 
 type Issue = z.core.$ZodIssue
 
-/** A validation error at one place of a request. */
+/** A validation error for one field of a request. */
 export interface Objection {
   readonly path: readonly PropertyKey[]
   readonly message: string
@@ -15,7 +15,7 @@ export interface Objection {
 
 /** More validation errors would not help the caller. */
 const OBJECTIONS_MAX = 10
-/** Messages may quote the request. */
+/** Messages are truncated because they may quote the request. */
 const MESSAGE_LENGTH_MAX = 300
 
 /** Reports the issues of a nested schema that was chosen at run time. */
@@ -30,7 +30,7 @@ export function forwardIssues(
   }
 }
 
-/** For unions, only the issues of the best matching alternative. */
+/** Converts Zod issues to validation errors. For a union, reports only the closest matching alternative. */
 export function objections(issues: readonly Issue[], at: readonly PropertyKey[] = []): Objection[] {
   return issues
     .flatMap((issue) => {
@@ -47,13 +47,13 @@ function closer(a: Objection[], b: Objection[]): Objection[] {
   return depth(b) > depth(a) || (depth(b) === depth(a) && b.length < a.length) ? b : a
 }
 
-/** `ops[3].elem: is missing`. */
+/** Formats a validation error, for example `ops[3].elem: is missing`. */
 export function sentence({ path, message }: Objection): string {
   const place = placeName(path)
   return place === '' ? message : `${place}: ${message}`
 }
 
-/** As members of a problem document: RFC 9457's `errors` with JSON pointers. */
+/** Formats validation errors as the `errors` field of an RFC 9457 problem document, with JSON pointers. */
 export function pointed(all: readonly Objection[]): JsonValue {
   return all.map(({ path, message }) => ({
     pointer: path.map((step) => `/${String(step).replaceAll('~', '~0').replaceAll('/', '~1')}`).join(''),

@@ -1,29 +1,30 @@
-/** Gives every request an id, and logs every answer. Bodies, keys and headers are never logged. */
+/** Assigns an id to every request and logs every response. Bodies, keys and headers are never logged. */
 import type { MiddlewareHandler } from 'hono'
 import type { HttpEnv, RequestState } from './context.ts'
 import type { BoundedLog } from './log/bounded-log.ts'
 
-/** Request ids that are accepted from callers. Others could forge log lines. */
+/** The format of request ids accepted from callers. Arbitrary ids could be used to forge log lines. */
 const acceptable = /^[\w.:-]{1,128}$/
 const REQUEST_ID_BYTES = 12
 
-/** An answer, for metrics. */
+/** The metrics recorded for one response. */
 export interface AnswerMeasure {
   readonly method: string
   readonly route: string
   readonly status: number
   readonly seconds: number
-  /** The code of a refusal. */
+  /** The error code, if the request failed. */
   readonly code: string | undefined
 }
 
 export interface JournalOptions {
   readonly log: BoundedLog
   readonly random: (bytes: number) => Uint8Array
-  /** Milliseconds. */
+  /** Returns the current time in milliseconds. */
   readonly now: () => number
   /**
-   * The route of a path, for metrics and the log. Arbitrary paths must not create new labels. `isNoted`: successful requests are logged, too.
+   * Maps a path to a route name for metrics and logs. Arbitrary paths must not create new labels. If `isNoted` is true,
+   * successful requests are logged at info instead of debug level.
    */
   readonly routeOf: (path: string) => { readonly route: string; readonly isNoted: boolean }
   readonly onAnswer?: ((measure: AnswerMeasure) => void) | undefined

@@ -1,4 +1,4 @@
-/** The usual kind of endpoint: it answers 200 with JSON. */
+/** Defines an endpoint that responds with status 200 and a JSON body. */
 import { z } from '@hono/zod-openapi'
 import type { EndpointDescription } from './describe.ts'
 import { addEndpoint, type EndpointInput, type Endpoints } from './endpoint.ts'
@@ -9,7 +9,7 @@ type ParameterOf<Path extends string> = Path extends `${string}{${infer Name}}${
   ? Name | ParameterOf<Rest>
   : never
 
-/** A checked request. */
+/** A validated request. */
 export interface JsonInput<Path extends string, Query, Body> extends Omit<EndpointInput<Query, Body>, 'params'> {
   readonly params: Readonly<Record<ParameterOf<Path>, string>>
 }
@@ -44,7 +44,7 @@ export function addJsonEndpoint<Path extends string, Query = unknown, Body = und
   })
 }
 
-/** The `limit` parameter of a list: how many entries a page has at most. */
+/** Returns the schema of the `limit` parameter, the maximum number of entries per page. */
 export function pageLimit(max: number, usual: number): z.ZodType<number> {
   return z
     .string()

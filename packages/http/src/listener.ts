@@ -1,4 +1,4 @@
-/** Node's HTTP server around the application: timeouts, TLS, and answers to malformed requests. */
+/** Wraps the application in Node's HTTP server: timeouts, TLS, and responses to malformed requests. */
 import { createServer as createHttpServer, type IncomingMessage, type Server } from 'node:http'
 import { createServer as createHttpsServer } from 'node:https'
 import type { Socket } from 'node:net'
@@ -24,9 +24,9 @@ export interface ListenerOptions {
   readonly newRequestId: () => string
 }
 
-/** Node's server, which also tracks unsent answers. */
+/** Node's HTTP server, extended to track pending responses. */
 export type Listener = Server & {
-  /** Resolves when all answers are sent. */
+  /** Resolves when all responses have been sent. */
   answered(): Promise<void>
 }
 
@@ -41,7 +41,7 @@ interface RequestListenerOptions {
   readonly keepGlobals?: boolean
 }
 
-/** Answers requests of Node's HTTP server by a fetch handler. */
+/** Adapts a fetch handler to a request listener for Node's HTTP server. */
 export function requestListener(
   fetch: FetchCallback,
   { newRequestId, keepGlobals = false }: RequestListenerOptions,
@@ -60,16 +60,16 @@ export function createListener({ fetch, limits, tls, newRequestId }: ListenerOpt
     keepAliveTimeout: limits.keepAliveTimeoutMs,
     // The TLS handshake has the same limit.
     handshakeTimeout: limits.headersTimeoutMs,
-    // The application refuses requests without this header, with a request id.
+    // Let the application reject a missing `Host` header, so that the error has a request id.
     requireHostHeader: false,
-    // Offers of other protocols are ignored. Node supports this since 22.21 and 24.9.
+    // Ignore upgrades to protocols other than WebSocket. Supported since Node 22.21 and 24.9.
     shouldUpgradeCallback: ({ headers }: IncomingMessage) => headers.upgrade?.toLowerCase() === 'websocket',
     connectionsCheckingInterval: TIMEOUT_CHECK_MS,
   }
   const listener = requestListener(fetch, { newRequestId })
   const server = tls === undefined ? createHttpServer(serverOptions, listener) : secure(serverOptions, tls, listener)
   server.maxConnections = limits.connectionsMax
-  // Node silently drops headers beyond this count. One more than allowed is accepted, so that the application can refuse the request.
+  // Node silently drops excess headers. Accept one extra so that the application can detect and reject the request.
   server.maxHeadersCount = limits.headersMax + 1
   server.setTimeout(limits.idleTimeoutMs)
   makeRoom(server)
@@ -79,13 +79,13 @@ export function createListener({ fetch, limits, tls, newRequestId }: ListenerOpt
       return
     }
     socket.end(rawProblem(refusalOf(error, limits.headersBytesMax), newRequestId()))
-    // Time for the client to read the answer, after which the connection is closed in any case.
+    // Give the client time to read the response, then close the connection regardless.
     setTimeout(() => socket.destroy(), LINGER_MS).unref()
   })
   return Object.assign(server, { answered: trackAnswers(server) })
 }
 
-/** Least time between two searches for idle connections. */
+/** Minimum interval between sweeps for idle connections. */
 const ROOM_MS = 1000
 
 /** Closes idle connections when there are too many. */
@@ -138,7 +138,7 @@ function problemResponse(error: HttpError, requestId: string): Response {
   return new Response(JSON.stringify(problemOf(error, requestId)), { status: error.status, headers })
 }
 
-/** Node cannot write an answer after a parser error, so it is written here. */
+/** Builds a raw HTTP response, because Node provides no response object after a parser error. */
 function rawProblem(error: HttpError, requestId: string): string {
   const body = JSON.stringify(problemOf(error, requestId))
   return [

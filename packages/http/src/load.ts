@@ -1,4 +1,4 @@
-/** Counts requests in progress, refuses too many of all and of one tenant, and reports when all are done. */
+/** Counts active requests, enforces the total and per-tenant limits, and reports when the server is idle. */
 import { setMaxListeners } from 'node:events'
 import { Budget } from '@joinery/sync'
 import type { MiddlewareHandler } from 'hono'
@@ -17,7 +17,7 @@ export function loadGate(limits: LoadLimits): LoadGate {
   let active = 0
   let draining = false
   const leaving = new AbortController()
-  // Every stream and every long poll listens.
+  // Every stream and long poll adds a listener to this signal.
   setMaxListeners(0, leaving.signal)
   const waiting: (() => void)[] = []
   const requests = new Budget(limits.requestsConcurrentMax, limits.requestsTenantMax)
@@ -85,7 +85,7 @@ export function loadGate(limits: LoadLimits): LoadGate {
   return { load, middleware }
 }
 
-/** Counts a request or stream of a tenant. Throws `OVERLOADED` if there are too many, `RATE_LIMITED` if the tenant has too many. */
+/** Reserves a request or stream slot. Throws `OVERLOADED` at the total limit and `RATE_LIMITED` at the tenant's. */
 function take(budget: Budget, tenant: string, what: string): () => void {
   const release = budget.take(tenant, 1)
   if (release !== undefined) return release

@@ -10,13 +10,13 @@ export interface ApiInfo {
   readonly title: string
   readonly version: string
   readonly description: string
-  /** Who needs keys. */
+  /** Explains in the API description when an API key is required. */
   readonly keyDescription: string
-  /** The path inside another application. */
+  /** The path at which the API is mounted in another application. */
   readonly mountPath?: string | undefined
 }
 
-/** @param storeFailure why writes are refused; undefined while they are not. A refusal is sent as it is. */
+/** Adds `/healthz` and `/readyz`. `storeFailure` returns why writes fail, if so; a `Refusal` is sent unchanged. */
 export function addHealthRoutes(
   app: App,
   load: Pick<Load, 'draining'>,
@@ -48,10 +48,10 @@ function explained(cause: Error): string {
   return isFull ? 'the disk is full: nothing is written until there is room' : 'the server has to start again'
 }
 
-/** The text format of Prometheus. */
+/** The media type of the Prometheus text format. */
 const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8'
 
-/** For Prometheus. Once there are keys it needs one, of any tenant, because the metrics cover all tenants. */
+/** Adds `/metrics` for Prometheus. Once keys exist, it requires one from any tenant, as it covers all tenants. */
 export function addMetricsRoute(app: App, keys: KeyCheck, metrics: { text(): Promise<string> }): void {
   const answer = { description: 'Metrics.', content: { 'text/plain': { schema: z.string() } } }
   const refusal = { description: '`UNAUTHENTICATED`', content: { 'application/problem+json': { schema: problem } } }

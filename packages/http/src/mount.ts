@@ -2,7 +2,7 @@
 
 const usual = /^(?:\/(?!\.{1,2}(?:\/|$))[\w.~-]+)*$/
 
-/** The path without a trailing slash; an empty string for the root. Throws `TypeError`. */
+/** Validates a mount path and returns it, or an empty string for the root. Throws `TypeError`. */
 export function checkMountPath(path: string): string {
   if (path === '/') return ''
   if (usual.test(path)) return path

@@ -1,4 +1,4 @@
-/** Changes of a host's data as Server-Sent Events. `reset` is sent at the beginning, and when the reader has missed events. */
+/** Streams data changes as Server-Sent Events. `reset` is sent first, and again if the reader misses events. */
 import type { Scheduler } from '@joinery/sync'
 import type { Load } from './context.ts'
 import type { EndpointAnswer, EndpointInput } from './endpoint.ts'
@@ -9,7 +9,7 @@ import type { HttpLimits } from './limits.ts'
 export type Tell = (event: string, data: object) => void
 
 export interface NewsOptions {
-  /** Starts to send events. Returns a function that stops it. */
+  /** Starts sending events. Returns a function that stops them. */
   readonly watch: (tell: Tell) => () => void
   readonly scheduler: Scheduler
   readonly load: Pick<Load, 'leaving'>

@@ -3,7 +3,7 @@ export class Pending {
   #count = 0
   readonly #waiting: (() => void)[] = []
 
-  /** Starts one. Returns a function that ends it. */
+  /** Registers an operation. Returns a function that marks it as finished. */
   begin(): () => void {
     let hasEnded = false
     this.#count += 1
@@ -15,7 +15,7 @@ export class Pending {
     }
   }
 
-  /** Resolves once none is in progress. */
+  /** Resolves once no operation is in progress. */
   none(): Promise<void> {
     return this.#count === 0 ? Promise.resolve() : new Promise((resolve) => this.#waiting.push(resolve))
   }

@@ -17,9 +17,9 @@ export interface Problem {
 
 export function problemOf(error: Refusal, requestId: string): Problem {
   const { code, title, status, advice, message } = error
-  // A message may quote the beginning of a text, which can end in half an emoji.
+  // A message may quote truncated text, which can end in a lone surrogate.
   const detail = toWellFormed(message)
   const standard = { type: `urn:joinery:error:${code}`, title, status, detail, code, advice, requestId }
-  // Standard members first in order, and never replaced by extra ones.
+  // Spread twice so that the standard fields come first and cannot be overridden by extra ones.
   return { ...standard, ...error.extra, ...standard }
 }

@@ -15,7 +15,7 @@ export const problem: z.ZodType<unknown> = z
   })
   .openapi('Problem', { description: 'RFC 9457 problem details; some codes add members.' })
 
-/** A parameter that is on or off; off by default. */
+/** A boolean query parameter. Defaults to false. */
 export const flag: z.ZodType<boolean> = z
   .enum(['0', '1', 'false', 'true'])
   .optional()

@@ -1,4 +1,4 @@
-/** Runs a host with one tenant: its routes, guards, health, metrics and description, on a socket. */
+/** Runs a single-tenant HTTP API with its routes, guards, health checks, metrics and OpenAPI description. */
 import type { Scheduler } from '@joinery/sync'
 import type { Logger } from 'pino'
 import { bodyReader } from './body.ts'
@@ -14,30 +14,30 @@ import { type ApiInfo, addDescription, addHealthRoutes, addMetricsRoute } from '
 import { readSite, type SiteOptions } from './site.ts'
 import { checkOrigin, chooseAddress } from './start.ts'
 
-/** Options of the person who starts the host. */
+/** Options set by the operator. */
 export interface ServeApiOptions {
-  /** `HOST:PORT` or `:PORT`; port 0 takes a free one. */
+  /** `HOST:PORT` or `:PORT`. Port 0 selects a free port. */
   readonly address: string
   readonly keys: KeyCheck
   readonly logger: Logger
   readonly metrics: { text(): Promise<string> }
-  /** Secure random bytes: request ids. */
+  /** Returns cryptographically secure random bytes, used for request ids. */
   readonly random: (bytes: number) => Uint8Array
-  /** Milliseconds, for durations. */
+  /** Returns the current time in milliseconds, for measuring durations. */
   readonly now: () => number
   readonly scheduler: Scheduler
   /** Shown in `/openapi.json`. */
   readonly version: string
   readonly tls?: TlsIdentity | undefined
   readonly allowOrigins?: readonly string[]
-  /** Allows an address that others can reach, although there are no keys. */
+  /** Allows listening on a non-loopback address without API keys. */
   readonly insecure?: boolean
-  /** Pages of an application, at `/`. */
+  /** An application's static files, served at `/`. */
   readonly site?: SiteOptions | undefined
   readonly limits?: Partial<HttpLimits>
 }
 
-/** Options of the host itself. */
+/** The definition of the API to serve. */
 export interface Api<Code extends string> extends Pick<HostAppOptions, 'headers' | 'gated' | 'asRefusal'> {
   readonly info: Pick<ApiInfo, 'title' | 'description'>
   /** Limits that differ from the default. */
@@ -47,11 +47,11 @@ export interface Api<Code extends string> extends Pick<HostAppOptions, 'headers'
   /** The path without ids, for metrics and the log. */
   readonly routeOf: (path: string) => string
   readonly addRoutes: (to: Endpoints<Code>) => void
-  /** Why the store accepts no writes; undefined while it does. */
+  /** Returns the error that prevents writes to the store, or undefined if it is writable. */
   readonly storeLost?: () => Error | undefined
 }
 
-/** Throws `StartError`. */
+/** Starts an HTTP server for an API. Throws `StartError`. */
 export async function serveApi<Code extends string>(options: ServeApiOptions, api: Api<Code>): Promise<RunningHost> {
   const { keys, logger, now, tls, site, metrics, version, insecure = false } = options
   const limits = { ...defaultHttpLimits, ...api.limits, ...options.limits }

@@ -4,13 +4,13 @@ import type { Load } from './context.ts'
 
 /** The connections of a host. */
 export interface OpenSockets {
-  /** Accepts no new ones. Resolves when all have closed. */
+  /** Stops accepting connections. Resolves when all existing ones have closed. */
   close(): Promise<void>
-  /** Resolves when all answers are sent. */
+  /** Resolves when all responses have been sent. */
   answered(): Promise<void>
-  /** Closes idle ones. */
+  /** Closes idle connections. */
   closeIdle(): void
-  /** Closes all at once. */
+  /** Closes all connections immediately. */
   cutOff(): void
 }
 
@@ -19,20 +19,20 @@ export interface ShutDownOptions {
   readonly load: Load
   readonly logger: Logger
   readonly graceMs: number
-  /** Ends live connections in an orderly way. */
+  /** Closes long-lived connections gracefully. */
   readonly farewell?: () => Promise<void>
   /** Called when all requests are answered, to finish pending writes. */
   readonly drain?: () => Promise<void>
-  /** Cuts off live connections. */
+  /** Closes long-lived connections immediately. */
   readonly terminate?: () => void
 }
 
-/** Connections become idle when their answers are sent, and are closed soon after. */
+/** How often to close connections that have become idle during shutdown. */
 const IDLE_CHECK_MS = 25
-/** Node treats connections without any request as busy. They get this long, in case a request is on its way. */
+/** How long to wait for connections that have not sent a request yet. Node does not treat them as idle. */
 const LINGER_MS = 250
 
-/** Resolves to whether everything ended in time. */
+/** Shuts down gracefully. Resolves to whether everything finished within the grace period. */
 export async function shutDown(options: ShutDownOptions): Promise<boolean> {
   const { sockets, load, logger, graceMs, farewell, drain, terminate } = options
   load.drain()

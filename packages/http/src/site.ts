@@ -1,6 +1,6 @@
 /**
- * Serves the pages of a built application from memory. Browsers cache files with a hash in their names for ever, and revalidate all others. The pages can
- * load resources of their own origin only.
+ * Serves a built application's static files from memory. Browsers cache files with hashed names indefinitely and
+ * revalidate all others. Pages can load only same-origin resources.
  */
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -14,19 +14,19 @@ import { StartError } from './start-error.ts'
 export interface SiteOptions {
   /** The built files. Names in `assets` contain a hash of the content. */
   readonly folder: string
-  /** The file that is the page at `/`, where the folder has pages for several hosts. Default: `index.html`. */
+  /** The file served at `/`, for folders that contain several entry pages. Default: `index.html`. */
   readonly index?: string
-  /** Prefixes of paths that the page itself handles, such as `/list/`. */
+  /** Path prefixes handled by client-side routing, such as `/list/`. */
   readonly pages: readonly string[]
-  /** JSON that is made for each request, by path. */
+  /** Functions that generate a JSON response on each request, keyed by path. */
   readonly made?: Readonly<Record<string, () => object>> | undefined
-  /** Folders of further applications, each by the path that it stands below, such as `/pages/`. All paths there have its page. */
+  /** Folders of additional applications by path prefix, such as `/pages/`. Unknown subpaths get their index page. */
   readonly below?: Readonly<Record<string, string>>
 }
 
 export interface Site extends Pick<SiteOptions, 'pages' | 'made'> {
   readonly files: ReadonlyMap<string, SiteFile>
-  /** Paths of further applications, whose page is at the path itself. */
+  /** Path prefixes of additional applications. Each index page is served at its prefix. */
   readonly others?: readonly string[]
 }
 
@@ -35,14 +35,14 @@ interface SiteFile {
   readonly etag: string
   readonly caching: string
   readonly body: Uint8Array<ArrayBuffer>
-  /** Compressed for the first request that takes it so. Undefined if that saves too little. */
+  /** The gzipped body, computed on first use. Undefined if compression saves too little. */
   readonly gzip: Uint8Array<ArrayBuffer> | undefined
 }
 
 const POLICY = [
   "default-src 'none'",
   ...['script', 'style', 'font', 'connect', 'manifest', 'worker'].map((what) => `${what}-src 'self'`),
-  // Pictures that the page has in memory.
+  // `blob:` allows images that the page holds in memory.
   "img-src 'self' blob:",
   "base-uri 'none'",
   "form-action 'none'",
@@ -53,9 +53,9 @@ const FOR_EVER = 'public, max-age=31536000, immutable'
 const GZIP_RATIO_MAX = 0.9
 
 /**
- * Reads the files. Throws `START_SITE_INVALID` where there are none, or more than `siteBytesMax`.
+ * Loads a site into memory. Throws `START_SITE_INVALID` if files are missing or exceed `siteBytesMax`.
  *
- * @param place the path of the page. Its files stand below it.
+ * @param place the URL path under which the site is served.
  */
 export function readSite(options: SiteOptions, siteBytesMax: number, place = '/'): Site {
   const { folder, index = 'index.html', pages, made, below = {} } = options
@@ -111,7 +111,7 @@ function siteFile(name: string, body: Uint8Array<ArrayBuffer>): SiteFile {
   }
 }
 
-/** Answers requests for files and pages of the site, and passes all others on. */
+/** Serves the site's files and passes all other requests to the next handler. */
 export function siteHandler(site: Site): MiddlewareHandler<HttpEnv> {
   const { files, made = {} } = site
   return async (c, next) => {
@@ -136,7 +136,7 @@ export function siteHandler(site: Site): MiddlewareHandler<HttpEnv> {
   }
 }
 
-/** The page of a path that the page itself handles; empty for others. */
+/** Returns the path of the index page for a client-side route, or an empty string for any other path. */
 function pageOf(path: string, { pages, others = [] }: Site): string {
   const isBelow = (prefix: string): boolean => path.startsWith(prefix) && path.length > prefix.length
   return others.find(isBelow) ?? (pages.some(isBelow) ? '/' : '')

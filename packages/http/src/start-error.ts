@@ -1,12 +1,12 @@
-/** Errors at the start of a server, for the person who starts it. They are never sent over HTTP. */
+/** Startup errors, meant for the operator. They are never sent over HTTP. */
 export type StartErrorCode =
   /** The address is not `HOST:PORT` or `:PORT`. */
   | 'START_ADDRESS_INVALID'
-  /** Others can reach the address, and there are no API keys yet. Create one, listen on loopback, or use `--insecure`. */
+  /** The address is not loopback and no API keys exist. Create a key, listen on loopback, or use `--insecure`. */
   | 'START_ADDRESS_EXPOSED'
-  /** The port is taken, or the address is not one of this machine. */
+  /** The port is in use, or the address does not belong to this machine. */
   | 'START_ADDRESS_UNAVAILABLE'
-  /** An origin consists of scheme, host and an unusual port, without a path, as browsers send it. */
+  /** An origin must be written as browsers send it: scheme, host and any non-default port, with no path. */
   | 'START_ORIGIN_INVALID'
   /** Certificate and key cannot be used: a PEM chain and its unencrypted PEM key are needed. */
   | 'START_TLS_INVALID'

@@ -1,19 +1,19 @@
-/** The address of a host: loopback until there are keys, unless `insecure` is set. */
+/** Chooses and binds the listen address: loopback until API keys exist, unless `insecure` is set. */
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { formatOrigin, isLoopbackHost, type ListenAddress, parseAddress } from './address.ts'
 import type { Listener } from './listener.ts'
 import { StartError } from './start-error.ts'
 
 export interface ChosenAddress extends ListenAddress {
-  /** Only this machine can reach it. */
+  /** Whether the address is reachable only from this machine. */
   readonly loopbackOnly: boolean
 }
 
 export interface AddressChoice {
-  /** `HOST:PORT` or `:PORT`; port 0 takes a free one. */
+  /** `HOST:PORT` or `:PORT`. Port 0 selects a free port. */
   readonly address: string
   readonly keysRequired: boolean
-  /** Allows an address that others can reach, although there are no keys. */
+  /** Allows listening on a non-loopback address without API keys. */
   readonly insecure: boolean
 }
 
@@ -47,7 +47,7 @@ function readAddress(text: string): ListenAddress {
 }
 
 /**
- * Listens briefly, so that a command notices an occupied port before it creates a store. Throws `START_ADDRESS_INVALID`,
+ * Listens briefly, so that a command detects a port in use before it creates a store. Throws `START_ADDRESS_INVALID` or
  * `START_ADDRESS_UNAVAILABLE`.
  */
 export async function tryAddress(text: string): Promise<void> {

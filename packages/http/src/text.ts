@@ -6,13 +6,13 @@ const control = /[\u0000-\u001f\u007f-\u009f]/
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 export interface TextRule {
-  /** Name of the value, for the refusal. */
+  /** The name of the value in error messages. */
   readonly name: string
   readonly bytesMax: number
   readonly code?: HttpErrorCode
 }
 
-/** A header's value as text: Node hands out bytes as Latin-1, senders mean UTF-8. */
+/** Decodes a header value as UTF-8 and validates it. Node exposes header bytes as Latin-1. */
 export function headerText(raw: string, rule: TextRule): string {
   let value: string
   try {
@@ -39,7 +39,7 @@ export function isDotSegment(value: string): boolean {
   return value === '.' || value === '..'
 }
 
-/** The same rule for text from other sources, which may contain lone surrogates. */
+/** Returns whether text is 1 to `bytesMax` bytes long, with no control characters or lone surrogates. */
 export function isUsableText(value: string, bytesMax: number): boolean {
   const bytes = Buffer.byteLength(value)
   const isWellFormed = (value as unknown as { isWellFormed(): boolean }).isWellFormed()

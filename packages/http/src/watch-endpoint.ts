@@ -1,4 +1,4 @@
-/** The endpoint by which clients follow the changes of a host. */
+/** An endpoint that streams changes to clients as Server-Sent Events. */
 import { z } from '@hono/zod-openapi'
 import type { Scheduler } from '@joinery/sync'
 import { addEndpoint, type Endpoints } from './endpoint.ts'
@@ -7,9 +7,9 @@ import { newsStream, type Tell } from './news-stream.ts'
 export interface WatchEndpoint {
   readonly path: string
   readonly operationId: string
-  /** The events beside `reset`. */
+  /** Describes the events other than `reset`, for the API description. */
   readonly events: string
-  /** Starts to send events. Returns a function that stops it. */
+  /** Starts sending events. Returns a function that stops them. */
   readonly watch: (send: Tell) => () => void
 }
 

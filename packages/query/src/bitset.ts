@@ -1,4 +1,4 @@
-/** A set of small numbers with one bit for each: a million entries take 125 kB, and sets are combined 32 numbers at a time. */
+/** A set of small integers, one bit each. A million take 125 kB, and set operations process 32 at a time. */
 export class Bitset {
   #words: Uint32Array
 
@@ -6,7 +6,7 @@ export class Bitset {
     this.#words = new Uint32Array(Math.ceil(size / 32))
   }
 
-  /** The numbers below a limit. */
+  /** Returns the set of all integers from 0 to `limit - 1`. */
   static below(limit: number): Bitset {
     const all = new Bitset(limit)
     all.#words.fill(-1)
@@ -34,7 +34,7 @@ export class Bitset {
     }
   }
 
-  /** Adds the index of each item from `from` to before `to`. Without branches, since nobody can predict them. */
+  /** Adds the index of every item in the range [`from`, `to`). Branchless, because the outcome is unpredictable. */
   addIndexesOf(items: Uint8Array | Uint16Array | Uint32Array, from: number, to: number): void {
     const last = Math.ceil(items.length / 32) - 1
     if (last >= this.#words.length) this.#grow(last + 1)
@@ -43,14 +43,14 @@ export class Bitset {
       let bits = 0
       for (let bit = 0; i < end; i += 1, bit += 1) {
         const item = items[i] as number
-        // Both differences are negative exactly for items within: their common sign is the bit.
+        // Both differences are negative only if the item is in range, so the sign bit of their AND is the result.
         bits |= (((from - 1 - item) & (item - to)) >>> 31) << bit
       }
       this.#words[word]! |= bits
     }
   }
 
-  /** Adds numbers that are given as bits, 32 at a time. */
+  /** Adds the members of a bitmap, given as 32-bit words. */
   addBits(bits: ArrayLike<number>): void {
     if (bits.length > this.#words.length) this.#grow(bits.length)
     const words = this.#words
@@ -66,7 +66,7 @@ export class Bitset {
     return (((this.#words[n >>> 5] ?? 0) >>> (n & 31)) & 1) === 1
   }
 
-  /** An empty set with room for the same numbers. */
+  /** Returns an empty set with the same capacity. */
   empty(): Bitset {
     return new Bitset(32 * this.#words.length)
   }

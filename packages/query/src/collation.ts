@@ -1,9 +1,9 @@
-/** The order of texts in a language, as `Intl.Collator` has it. Numbers, booleans and dates keep their usual order. */
+/** Locale-aware string ordering with `Intl.Collator`. Numbers, booleans and dates keep their usual order. */
 import type { JsonValue } from '@joinery/core'
 import { QueryError } from './errors.ts'
 import { exactTextKey, type IndexKey, isTextKey, keysOf } from './index-key.ts'
 
-/** Has the root order of Unicode. Without it, a language that the platform lacks would be sorted as the host's is. */
+/** English uses the Unicode root collation. Without this fallback, unsupported locales would use the system's. */
 const FALLBACK_LOCALE = 'en'
 
 export class Collation {
@@ -20,13 +20,13 @@ export class Collation {
     }
   }
 
-  /** The usual key of a value, but a text keeps its case: which letters belong together depends on the language. */
+  /** Returns the sort key of a value. Strings keep their case, because case folding depends on the locale. */
   keyOf(value: JsonValue | undefined): IndexKey | null {
     const key = keysOf(value)[0] ?? null
     return typeof value === 'string' && isTextKey(key) ? exactTextKey(value) : key
   }
 
-  /** Undefined unless both keys are of texts. */
+  /** Compares two text keys. Returns undefined if either key is of another type. */
   compare(a: IndexKey | null, b: IndexKey | null): number | undefined {
     return isTextKey(a) && isTextKey(b) ? this.#collator.compare(a.slice(1), b.slice(1)) : undefined
   }

@@ -1,10 +1,10 @@
-/** Cursors name the last entry of a page, not its offset, so that entries added or removed meanwhile do not shift the next page. */
+/** A cursor identifies the last entry of a page, not an offset, so concurrent changes do not shift the next page. */
 import { decodeUtf8, encodeUtf8 } from '@joinery/core'
 import { fromBase64, toBase64 } from '@joinery/core/base64'
 import type { EntryPlace } from './entry.ts'
 import { QueryError } from './errors.ts'
 
-/** @param request what the cursor is valid for. */
+/** Encodes a sort position as a cursor that is valid only for `request`. */
 export function writeCursor({ key, id }: EntryPlace, request: string): string {
   return toBase64(encodeUtf8(JSON.stringify([markOf(request), key, id])))
 }
@@ -28,7 +28,7 @@ function parsed(text: string): readonly unknown[] {
   }
 }
 
-/** A checksum (FNV-1a): it finds mistakes, not forgeries, which could only ask for another page. */
+/** Returns an FNV-1a checksum. It detects only mistakes; a forged cursor can merely select another page. */
 function markOf(request: string): number {
   let hash = 0x811c_9dc5
   for (let i = 0; i < request.length; i += 1) hash = Math.imul(hash ^ request.charCodeAt(i), 0x0100_0193)

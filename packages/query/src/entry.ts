@@ -1,9 +1,9 @@
-/** Entries, and their places in a sorted result. */
+/** Table entries and their positions in a sorted result. */
 import type { JsonValue } from '@joinery/core'
 import { compareKeys, type IndexKey } from './index-key.ts'
 import { compareIds } from './natural-order.ts'
 
-/** The fields of an entry. Their values can be any JSON; values inside of objects are found by their words only. */
+/** The fields of an entry, with any JSON values. Values nested in objects are found only by full-text search. */
 export type EntryFields = Readonly<Record<string, JsonValue>>
 
 export interface Entry {
@@ -11,21 +11,21 @@ export interface Entry {
   readonly fields: EntryFields
 }
 
-/** Where an entry stands in a sorted result. */
+/** The position of an entry in a sorted result. */
 export interface EntryPlace {
-  /** Null for an entry without the field that entries are sorted by. */
+  /** The sort key, or null if the entry does not have the sort field. */
   readonly key: IndexKey | null
   readonly id: string
-  /** The name of its table, where several are searched together. */
+  /** The name of the entry's table, when several tables are searched together. */
   readonly table: string
 }
 
-/** By id in natural order, then by table. */
+/** Compares by id in natural order, then by table name. */
 function compareNames(a: EntryPlace, b: EntryPlace): number {
   return compareIds(a.id, b.id) || (a.table === b.table ? 0 : a.table < b.table ? -1 : 1)
 }
 
-/** Places without a key come last in both directions. */
+/** Compares sort positions. Entries without a key come last in both directions. */
 export function comparePlaces(a: EntryPlace, b: EntryPlace, isDescending: boolean): number {
   if (a.key === null || b.key === null) {
     return a.key === b.key ? compareNames(a, b) : a.key === null ? 1 : -1

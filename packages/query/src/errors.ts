@@ -1,15 +1,15 @@
-/** Stable codes of what a table refuses. */
+/** Stable error codes for queries. */
 export type QueryErrorCode =
   /** The query cannot be understood, or exceeds a limit. The message says where; correct the query. */
   | 'QUERY_INVALID'
-  /** The cursor belongs to another query or order, or to none. Start without a cursor. */
+  /** The cursor is malformed, or belongs to another query or sort order. Start again without a cursor. */
   | 'QUERY_CURSOR_INVALID'
 
-/** The error of this package. `code` is stable, the message is for people. */
+/** The error class of this package. `code` is stable; the message is human-readable. */
 export class QueryError extends Error {
   override readonly name = 'QueryError'
   readonly code: QueryErrorCode
-  /** The offset of the mistake in the text of a query. */
+  /** The offset of the error in the query text. */
   readonly at: number | undefined
 
   constructor(code: QueryErrorCode, message: string, at?: number) {

@@ -1,4 +1,4 @@
-/** Finds the entries of a part that match an expression: with indexes, or by reading every entry for terms without one. */
+/** Finds the entries of a table part that match an expression, using indexes where possible and scanning otherwise. */
 import type { Bitset } from './bitset.ts'
 import { fieldOf } from './entry.ts'
 import type { Expression } from './expression.ts'
@@ -7,7 +7,7 @@ import type { Looks } from './looks.ts'
 import type { Part } from './part.ts'
 import { textsOf } from './words.ts'
 
-/** @param among the only entries that can match. Returns another set. */
+/** Returns the entries in `among` that match the expression. Does not modify `among`. */
 export function evaluate(expression: Expression, part: Part, among: Bitset, looks: Looks): Bitset {
   const within = (inner: Expression, those: Bitset): Bitset => evaluate(inner, part, those, looks)
   switch (expression.type) {
@@ -36,7 +36,7 @@ export function evaluate(expression: Expression, part: Part, among: Bitset, look
   }
 }
 
-/** The entries that an index collects, without those that cannot match. */
+/** Runs an index lookup and restricts its result to `among`. */
 function collected(among: Bitset, collect: (found: Bitset) => void): Bitset {
   const found = among.empty()
   collect(found)

@@ -4,11 +4,11 @@ import type { KeyRange } from './index-key.ts'
 export type Expression =
   | { readonly type: 'and' | 'or'; readonly parts: readonly Expression[] }
   | { readonly type: 'not'; readonly part: Expression }
-  /** All of these words, in the id or any field. */
+  /** Matches entries that contain all of these words, in the id or any field. */
   | { readonly type: 'words'; readonly words: readonly string[] }
-  /** A word with this prefix. */
+  /** Matches entries that contain a word with this prefix. */
   | { readonly type: 'prefix'; readonly prefix: string }
-  /** This text, ignoring case, and all of its words. */
+  /** Matches entries that contain this text, ignoring case, and each of its words as a whole word. */
   | { readonly type: 'phrase'; readonly words: readonly string[]; readonly text: string }
   /** A field with a value in one of these ranges. */
   | { readonly type: 'field'; readonly field: string; readonly ranges: readonly KeyRange[] }

@@ -1,13 +1,13 @@
 /**
- * The keys by which values are compared and sorted: numbers, then null, false, true, dates, and other texts. An array has a key for each of its
- * elements, an object has none. Text ignores case. Text in the form of an ISO 8601 date is a date.
+ * Keys for comparing and sorting values. The order is: numbers, null, false, true, dates, other strings. An array has
+ * one key per element; an object has none. Strings are case-insensitive, and ISO 8601 strings count as dates.
  */
 import type { JsonValue } from '@joinery/core'
 
-/** A number, or text whose first letter is the type. */
+/** A number, or a string whose first character encodes the value's type. */
 export type IndexKey = number | string
 
-/** The common key of all entries, where they are sorted by id only. */
+/** The key shared by all entries when they are sorted only by id. */
 export const LISTED: IndexKey = 0
 
 export const NULL_KEY = 'a'
@@ -15,17 +15,17 @@ const FALSE_KEY = 'b0'
 const TRUE_KEY = 'b1'
 const DATE = 'd'
 const TEXT = 't'
-/** Sort after all dates, and after all texts. */
+/** Sentinels that sort after all date keys and all text keys, respectively. */
 export const AFTER_DATES = 'e'
 export const AFTER_TEXTS = 'u'
 /** Only the beginning of a text is compared. */
 const TEXT_UNITS_MAX = 256
-/** Further elements of an array have no keys. */
+/** Array elements beyond this count are not indexed. */
 const ELEMENTS_MAX = 64
 
 const ISO = /^(\d{4}-\d{2}-\d{2})(?:[T ](\d{2}:\d{2}(?::\d{2}(?:\.\d{1,9})?)?)(Z|[+-]\d{2}:\d{2})?)?$/
 
-/** Milliseconds since 1970, in UTC unless the text has a time zone. Undefined for other text. */
+/** Parses an ISO 8601 date to Unix milliseconds, assuming UTC if it has no zone. Returns undefined if invalid. */
 export function parseDate(text: string): number | undefined {
   if (text.length < 10 || text.length > 40 || text.charCodeAt(4) !== 0x2d) return undefined
   const [, day, time = '00:00', zone = 'Z'] = ISO.exec(text) ?? []
@@ -36,11 +36,11 @@ export function parseDate(text: string): number | undefined {
 
 export function dateKey(ms: number): IndexKey {
   const year = new Date(ms).getUTCFullYear()
-  // Years with another number of digits would not sort correctly.
+  // Only four-digit years sort correctly, so clamp the others.
   return year >= 0 && year <= 9999 ? DATE + new Date(ms).toISOString() : DATE + (ms < 0 ? '' : '9999-99')
 }
 
-/** The common prefix of the keys of dates with this prefix, in UTC. */
+/** Returns the key prefix for dates whose UTC form starts with `prefix`. */
 export function datePrefixKey(prefix: string): string {
   return DATE + prefix.toUpperCase()
 }
@@ -49,7 +49,7 @@ export function textKey(text: string): string {
   return TEXT + text.slice(0, TEXT_UNITS_MAX).toLowerCase()
 }
 
-/** The key of a text with its case, for a collation. */
+/** Returns a case-preserving text key, for locale-aware sorting. */
 export function exactTextKey(text: string): string {
   return TEXT + text.slice(0, TEXT_UNITS_MAX)
 }
@@ -78,7 +78,7 @@ function scalarKey(value: JsonValue): IndexKey | undefined {
   }
 }
 
-/** The length of `2026-01-02T03:04:05.678Z`, which is already a key. */
+/** The length of a date such as `2026-01-02T03:04:05.678Z`, which needs no normalization. */
 const CANONICAL_UNITS = 24
 
 function dateTextKey(text: string, ms: number): IndexKey {

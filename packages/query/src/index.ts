@@ -1,19 +1,19 @@
 /**
- * Tables that are searched by fields and words, the same in browsers and on servers:
+ * Tables that can be searched by field and by full text. They behave the same in browsers and on servers:
  *
  *     const tasks = createTable<Task>({ indexed: ['status', 'due'] })
  *     tasks.set('t1', { status: 'open', due: '2026-01-02', title: 'Call the bank' })
  *     tasks.query({ where: { status: 'open', due: { before: '2026-02-01' } }, sort: 'due', limit: 20 })
  *     tasks.query({ where: 'status:open due<2026-02-01 bank' })
  *
- * An entry has an id and a flat JSON object of fields. Pages are read with the `cursor` of the page before. What a program writes as `where` is
- * plain JSON, so that it can be sent to a server; what people write is text, in the language of docs/guides/catalog.md. An array has to match
- * as a whole: `[{ status: 'open' }, 'bank']`.
+ * An entry has an id and a flat JSON object of fields. To read the next page, pass the previous page's `cursor`.
+ * `where` is either plain JSON, which can be sent to a server, or text in the query language of docs/guides/catalog.md.
+ * In an array, every condition must match: `[{ status: 'open' }, 'bank']`.
  *
- * A table with many entries can be kept with its indexes, and opened again without building them:
+ * A large table can be saved with its indexes and reopened without rebuilding them:
  *
  *     const packed = tasks.pack() // `{ numbers: Uint8Array, texts: string }`
- *     if (!table.open(packed)) … // damaged, or of another version: set all entries again
+ *     if (!table.open(packed)) … // damaged, or from another version: set all entries again
  */
 
 export type { Entry, EntryFields, EntryPlace } from './entry.ts'

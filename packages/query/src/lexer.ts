@@ -5,7 +5,7 @@ export type Operator = ':' | '>' | '>=' | '<' | '<='
 export interface Token {
   readonly type: '(' | ')' | 'quoted' | 'bare' | 'operator' | 'end'
   readonly text: string
-  /** Its offset in the query. */
+  /** The token's offset in the query. */
   readonly at: number
   /** Whether it follows the previous token without a space. */
   readonly joined: boolean

@@ -1,19 +1,19 @@
-/** The limits of queries and indexes: name with its unit last, default, reason. */
+/** Default limits for queries and indexes. Names include the unit. */
 
 export const queryLimits = {
   /** Entries in one page of a query. */
   queryLimitMax: 1_000,
-  /** The same by default. */
+  /** Entries per page if the query sets no limit. */
   queryLimitDefault: 50,
-  /** Text of a query. */
+  /** Maximum size of the query text. */
   queryBytesMax: 4_096,
-  /** Terms of a query. Each takes a pass over its matches. */
+  /** Maximum terms per query. Each term costs one pass over its matches. */
   queryTermsMax: 64,
   /** Nested parentheses and repeated NOT: the parser is recursive. */
   queryDepthMax: 32,
   /**
-   * Entries that a query reads one by one, over all its terms. It blocks other requests for about half a second meanwhile. Beyond it, a
-   * query with further phrases, or fields without an index, is rejected.
+   * Entries that a query may scan across all its terms, which blocks other requests for about half a second. Once the
+   * limit is reached, any further phrase or unindexed field causes the query to be rejected.
    */
   queryLooksMax: 4_000_000,
   /** Words of one value in the full-text index. Further words are not indexed. */

@@ -21,7 +21,7 @@ const day = /^\d{4}-\d{2}-\d{2}$/
 const DAY_MS = 86_400_000
 const ANY = '*'
 
-/** The instants that a date covers: a day or month covers all of its instants. */
+/** The time range that a date literal covers: a single instant, or a whole day or month. */
 interface Instants {
   readonly from: IndexKey
   readonly after: IndexKey
@@ -67,13 +67,13 @@ function equalTo(text: string, isQuoted: boolean): readonly KeyRange[] {
   return ranges
 }
 
-/** The ranges of a value that a program gives, which has a type. */
+/** Returns the key ranges equal to a typed value from a JSON condition. */
 export function rangesEqualTo(value: string | number | boolean | null): readonly KeyRange[] {
   if (typeof value === 'string') return equalTo(value, true)
   return [exactly(value === null ? NULL_KEY : typeof value === 'boolean' ? booleanKey(value) : value)]
 }
 
-/** A name in the form of a date has the key of a date. */
+/** Returns the text and date ranges for a prefix. Both are needed because date-like strings have date keys. */
 export function textsAndDatesLike(prefix: string): readonly KeyRange[] {
   return [textKey(prefix), datePrefixKey(prefix)].map((key) => beginningWith(key))
 }
@@ -82,7 +82,7 @@ function exactly(key: IndexKey): KeyRange {
   return { min: { key, inclusive: true }, max: { key, inclusive: true } }
 }
 
-/** Keys with this prefix. */
+/** Returns the range of keys that start with `prefix`. */
 export function beginningWith(prefix: string): KeyRange {
   return { min: { key: prefix, inclusive: true }, max: { key: `${prefix}\uffff`, inclusive: false } }
 }

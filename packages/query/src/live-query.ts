@@ -1,4 +1,4 @@
-/** The answer to one query, kept up to date: it is told of each change, and tests and sorts only the entry that changed. */
+/** A query result that is maintained incrementally: on each change, only the changed entry is matched and sorted. */
 
 import { Collation } from './collation.ts'
 import { readCursor, writeCursor } from './cursor.ts'
@@ -13,9 +13,9 @@ import { expressionOf, type Where } from './where.ts'
 export interface LiveQueryOptions<Fields extends object = EntryFields> {
   /** Default: all entries. */
   readonly where?: Where<Fields> | undefined
-  /** A field, or `id`; with a minus in descending order. Entries without the field come last. Default: `id`. */
+  /** A field or `id` (the default). Prefix `-` for descending order. Entries without the field come last. */
   readonly sort?: string | undefined
-  /** Sorts texts as this language does, such as `de`, with digits as numbers. Default: by code units, ignoring case. */
+  /** Locale for sorting strings, such as `de`; digits sort numerically. Default: by code unit, ignoring case. */
   readonly locale?: string | undefined
   /** Default: all matches. */
   readonly limit?: number | undefined
@@ -27,11 +27,11 @@ export interface LiveItem<Fields extends object = EntryFields> {
 }
 
 interface Match extends EntryPlace {
-  /** The same object in every answer. */
+  /** Reused in every result, so that its identity is stable. */
   readonly item: LiveItem
 }
 
-/** Above this share of changed matches, sorting all again is faster than moving each. */
+/** If more than this fraction of the matches changed, a full sort is faster than moving each one. */
 const MOVED_SHARE_MAX = 1 / 16
 
 export class LiveQuery<Fields extends object = EntryFields> {
@@ -43,7 +43,7 @@ export class LiveQuery<Fields extends object = EntryFields> {
   readonly #limits: QueryLimits
   readonly #matches = new Map<string, Match>()
   #sorted: Match[] = []
-  /** Matches that `#sorted` lacks, and those that it has too many. */
+  /** Pending additions to and removals from `#sorted`. */
   #added = new Set<Match>()
   #removed = new Set<Match>()
   #items: readonly LiveItem<Fields>[] | undefined
@@ -58,12 +58,12 @@ export class LiveQuery<Fields extends object = EntryFields> {
     this.limit = limit
   }
 
-  /** How many entries match, also beyond the limit. */
+  /** The number of matching entries, ignoring `limit`. */
   get size(): number {
     return this.#matches.size
   }
 
-  /** Ids of all entries that match, in no order. */
+  /** Returns the ids of all matching entries, in no particular order. */
   ids(): Iterable<string> {
     return this.#matches.keys()
   }
@@ -79,13 +79,13 @@ export class LiveQuery<Fields extends object = EntryFields> {
     return one !== undefined && two !== undefined && this.#compare(one, two) < 0
   }
 
-  /** Names the place of a match, which it keeps for later. Undefined if it does not match. @param request what the cursor is valid for. */
+  /** Returns a cursor for an entry's current position, valid for `request`. Undefined if it does not match. */
   cursorOf(id: string, request: string): string | undefined {
     const match = this.#matches.get(id)
     return match && writeCursor(match, request)
   }
 
-  /** How many of `items` come up to the place that a cursor names. Throws `QUERY_CURSOR_INVALID`. */
+  /** Returns the number of `items` at or before a cursor's position. Throws `QUERY_CURSOR_INVALID`. */
   countTo(cursor: string, request: string): number {
     const place = readCursor(cursor, request)
     const { length } = this.items
@@ -116,7 +116,7 @@ export class LiveQuery<Fields extends object = EntryFields> {
     return true
   }
 
-  /** The first matches in order, at most `limit`. The same array until one of them may have changed. */
+  /** The first `limit` matches, sorted. The array is cached until a match changes. */
   get items(): readonly LiveItem<Fields>[] {
     this.#items ??= this.#read()
     return this.#items
@@ -147,7 +147,7 @@ export class LiveQuery<Fields extends object = EntryFields> {
     return (order || compareIds(a.id, b.id)) * (this.#isDescending ? -1 : 1)
   }
 
-  /** Where a match is, or belongs. */
+  /** Returns the index of a match in `#sorted`, or its insertion point. */
   #indexOf(match: EntryPlace): number {
     let [from, to] = [0, this.#sorted.length]
     while (from < to) {

@@ -1,4 +1,4 @@
-/** Reads entries one by one, for terms that no index answers. It limits how many, because that blocks everything else. */
+/** Scans entries for terms that cannot use an index. Scans are limited because they block the event loop. */
 import type { Bitset } from './bitset.ts'
 import type { Entry } from './entry.ts'
 import { QueryError } from './errors.ts'
@@ -11,7 +11,7 @@ const LOOK_UNITS = 32
 
 export class Looks {
   readonly #looksMax: number
-  /** By term, in the order of the query. A term is evaluated on each part. */
+  /** The scan cost of each term, in query order, summed over all table parts. */
   readonly #looks = new Map<Expression, number>()
 
   constructor({ queryLooksMax }: Pick<QueryLimits, 'queryLooksMax'>) {
@@ -19,8 +19,8 @@ export class Looks {
   }
 
   /**
-   * Selects entries of a part. Only the looks of earlier terms count, so that a query with a single such term works in a table of any size.
-   * Throws `QUERY_INVALID`.
+   * Scans `among` for matching entries. Throws `QUERY_INVALID` if earlier terms have used up the scan limit. The
+   * current term does not count, so a query with a single scanning term works on a table of any size.
    */
   select(term: Expression, part: Part, among: Bitset, matches: (entry: Entry) => boolean): Bitset {
     this.#require(term)
@@ -34,7 +34,7 @@ export class Looks {
     return found
   }
 
-  /** Ignores case. @param part in lower case. */
+  /** Returns whether `text` contains `part`, ignoring case. `part` must be lowercase. */
   contains(term: Expression, text: string, part: string): boolean {
     this.#add(term, text.length / LOOK_UNITS)
     return text.toLowerCase().includes(part)

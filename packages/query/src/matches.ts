@@ -1,4 +1,4 @@
-/** Whether a single entry matches an expression, without an index: for queries that are asked again about each change. */
+/** Tests a single entry against an expression, without an index. Live queries use this on each change. */
 import { type Entry, fieldOf } from './entry.ts'
 import type { Expression } from './expression.ts'
 import { type IndexKey, isWithin, type KeyRange, keysOf } from './index-key.ts'

@@ -12,9 +12,9 @@ import { wordsOf } from './words.ts'
 export class MemoryPart implements Part {
   readonly all: Bitset = new Bitset()
   readonly #words = new TextIndex()
-  /** By id, in the order of code units. */
+  /** An index of ids in code unit order. */
   readonly #ids: OrderedIndex
-  /** By id in natural order: all entries have the key `LISTED`. */
+  /** An index of ids in natural order: all entries have the key `LISTED`, and the id breaks the tie. */
   readonly #listed: OrderedIndex
   readonly #fields: ReadonlyMap<string, OrderedIndex>
   readonly #limits: QueryLimits
@@ -52,7 +52,7 @@ export class MemoryPart implements Part {
   set(id: string, fields: EntryFields): void {
     const n = this.#numbers.get(id) ?? this.#number(id)
     const [before, after] = [this.#entries[n], { id, fields }]
-    // Before the indexes are updated: they read the id from here.
+    // Store the entry first, because the indexes read its id from `#entries`.
     this.#entries[n] = after
     this.#reindex(n, before, after)
   }
@@ -75,7 +75,7 @@ export class MemoryPart implements Part {
     const ids = [...this.#numbers.keys()]
     const numberOf = (id: string): number => this.#numbers.get(id) as number
     this.#ids.build(new Map(ids.map((id) => [id, [numberOf(id)]])))
-    // In this order, entries with the same key are sorted, too.
+    // Sort by id first, so that entries with equal keys end up in id order.
     const numbers = sortIds(ids).map(numberOf)
     this.#listed.build(new Map([[LISTED, numbers]]))
     for (const [field, index] of this.#fields) index.build(this.#groupsOf(numbers, field))
@@ -138,7 +138,7 @@ export class MemoryPart implements Part {
     for (const [n] of this.#listed.walk(isRest, from)) yield matchOf(n, null)
   }
 
-  /** Where a walk continues after a place. */
+  /** Converts a result position to the index position after which iteration resumes. */
   #placeOf(place: EntryPlace, key: IndexKey, table: string): IndexPlace {
     const compare = (n: number): number =>
       comparePlaces({ ...place, key: null }, { key: null, id: this.entry(n).id, table }, false)
@@ -150,7 +150,7 @@ export class MemoryPart implements Part {
     return isNatural ? this.#listed : this.#ids
   }
 
-  /** The entries by key. @param numbers in the order of their ids. */
+  /** Groups entries by their keys for a field. `numbers` must be sorted by entry id. */
   #groupsOf(numbers: readonly number[], field: string): Map<IndexKey, number[]> {
     const groups = new Map<IndexKey, number[]>()
     for (const n of numbers) {

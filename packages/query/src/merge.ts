@@ -1,4 +1,4 @@
-/** Merges sorted results lazily: it reads one match ahead of each, however many there are. */
+/** Merges sorted results lazily, reading only one match ahead in each. */
 import { comparePlaces } from './entry.ts'
 import type { Match } from './part.ts'
 
@@ -7,7 +7,7 @@ interface Head {
   readonly rest: Iterator<Match>
 }
 
-/** The first matches of all results together. */
+/** Returns the first `count` matches across all results. */
 export function mergeSorted(results: readonly Iterator<Match>[], count: number, isDescending: boolean): Match[] {
   const isBefore = (a: Head, b: Head): boolean => comparePlaces(a.match.place, b.match.place, isDescending) < 0
   const heap: Head[] = []

@@ -7,12 +7,12 @@ export function compareIds(a: string, b: string): number {
   if (a === b) return 0
   const run = runStart(a, firstDifference(a, b))
   if (!isDigit(a, run) || !isDigit(b, run)) return compareUnits(a, b)
-  // Leading zeros, which are rare, need the rest of both ids.
+  // Leading zeros are rare and require comparing the full sort keys.
   if (a[run] === '0' || b[run] === '0') return compareUnits(sortKey(a), sortKey(b)) || compareUnits(a, b)
   return runEnd(a, run) - runEnd(b, run) || compareUnits(a, b)
 }
 
-/** Sorts by `compareIds`, but faster for many ids: each is examined once, and the engine sorts plain texts. */
+/** Sorts in `compareIds` order, but faster for many ids: computes each key once and uses the native string sort. */
 export function sortIds(ids: Iterable<string>): string[] {
   const idsOf = new Map<string, string | string[]>()
   for (const id of ids) {
@@ -30,12 +30,12 @@ function compareUnits(a: string, b: string): number {
   return a === b ? 0 : a < b ? -1 : 1
 }
 
-/** A text whose code units sort like the id: each number is preceded by its length. */
+/** Returns a string whose code unit order is the id's natural order: each number is prefixed with its length. */
 function sortKey(id: string): string {
   return id.replace(/0*(\d+)/g, (_, digits: string) => lengthMark(digits.length) + digits)
 }
 
-/** Made of digits itself, so that numbers keep their place among letters: 0 for one digit, 8 for nine, 90 for ten. */
+/** Encodes a length as digits, so that numbers still sort the same against letters: 1 is "0", 9 "8", 10 "90". */
 function lengthMark(length: number): string {
   return '9'.repeat(Math.floor((length - 1) / 9)) + ((length - 1) % 9)
 }

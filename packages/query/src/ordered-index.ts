@@ -1,8 +1,8 @@
-/** Entries sorted by a key, then by id. They are in blocks of bounded length, so that an insertion moves few of them. */
+/** An index sorted by key, then by id. Entries are stored in bounded blocks, so an insertion moves only a few. */
 import type { Bitset } from './bitset.ts'
 import { compareKeys, type IndexKey, isBefore, isBeyond, type KeyRange } from './index-key.ts'
 
-/** The order of entries with the same key. Receives their numbers. */
+/** Compares two entries with equal keys, given their entry numbers. */
 type CompareEntries = (a: number, b: number) => number
 
 interface Block {
@@ -11,7 +11,7 @@ interface Block {
 }
 
 const BLOCK_LENGTH_MAX = 512
-/** Equal keys share one string in memory, up to this number of them. */
+/** Maximum number of interned string keys. */
 const SHARED_TEXTS_MAX = 65_536
 
 /** The position after which a walk starts. */
@@ -24,7 +24,7 @@ export interface IndexPlace {
 /** An entry with one of its keys. */
 export type IndexPair = readonly [entry: number, key: IndexKey]
 
-/** Whether a walk stops at an entry. */
+/** Returns whether a walk should yield an entry. */
 type Accepts = (entry: number, key: IndexKey) => boolean
 
 export class OrderedIndex {
@@ -36,7 +36,7 @@ export class OrderedIndex {
     this.#compare = compare
   }
 
-  /** Replaces all entries. @param groups sorted entries by key. */
+  /** Replaces all entries. `groups` maps each key to its entries, already sorted. */
   build(groups: ReadonlyMap<IndexKey, readonly number[]>): void {
     this.#blocks = []
     const length = BLOCK_LENGTH_MAX / 2
@@ -107,7 +107,7 @@ export class OrderedIndex {
     }
   }
 
-  /** The same in reverse order. */
+  /** Like `walk`, but in reverse order. */
   *walkBack(accepts: Accepts, before?: IndexPlace): Generator<IndexPair> {
     const end: [number, number] = [this.#blocks.length - 1, Number.POSITIVE_INFINITY]
     const [from, within] = before === undefined ? end : this.#find((key, entry) => orderOf(before, key, entry) < 0)
@@ -125,7 +125,7 @@ export class OrderedIndex {
     return this.#blocks.reduce((sum, { keys }) => sum + keys.length, 0)
   }
 
-  /** The position of the first pair for which `isLess` is false, as block and index in it. */
+  /** Returns the block and offset of the first pair for which `isLess` is false. */
   #find(isLess: (key: IndexKey, entry: number) => boolean): [number, number] {
     let [low, high] = [0, this.#blocks.length]
     // The pair is in the last block whose first pair is less, or right after it.
@@ -165,7 +165,7 @@ export class OrderedIndex {
   }
 }
 
-/** The order of `compareKeys`, but much faster than sorting with it. */
+/** Sorts keys in `compareKeys` order, using native sorts, which are much faster than a comparator. */
 function sortedKeys(keys: Iterable<IndexKey>): IndexKey[] {
   const numbers: number[] = []
   const texts: string[] = []

@@ -6,8 +6,8 @@
  *     not  = { "NOT" | "-" } primary
  *     primary = "(" or ")" | field operator value | field ":*" | word | word "*" | "quoted text"
  *
- * Operators are `:` (or `=`), `!=`, `>`, `>=`, `<` and `<=`. A value is a number, a date, true, false, null, text, text followed by `*`, or a range
- * `a..b` or `[a TO b]`. `id:` is always the id, even if there is a field of that name.
+ * Operators are `:` (or `=`), `!=`, `>`, `>=`, `<` and `<=`. A value is a number, a date, true, false, null, text, text
+ * followed by `*`, or a range `a..b` or `[a TO b]`. `id:` always means the entry id, even if a field has that name.
  */
 import { encodeUtf8 } from '@joinery/core'
 import { QueryError } from './errors.ts'

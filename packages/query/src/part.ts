@@ -1,4 +1,4 @@
-/** What a search needs of the entries of a table, which may be in several parts: each part has numbers and indexes of its own. */
+/** The search interface of a table part. A table has one or more parts, each with its own entry numbers and indexes. */
 import type { Bitset } from './bitset.ts'
 import type { Entry, EntryPlace } from './entry.ts'
 import type { KeyRange } from './index-key.ts'
@@ -8,7 +8,7 @@ export interface Order {
   /** Undefined to sort by id. */
   readonly field: string | undefined
   readonly isDescending: boolean
-  /** Whether ids are in natural order. Entries with equal fields always are. */
+  /** Whether sorting by id uses natural order. Ties on a field are always broken in natural id order. */
   readonly isNatural: boolean
 }
 
@@ -16,18 +16,18 @@ export interface Order {
 export interface Match {
   readonly place: EntryPlace
   readonly part: Part
-  /** Its number in the part. */
+  /** The entry's number within the part. */
   readonly n: number
 }
 
 export interface WalkOptions {
-  /** The name of the table, for places. */
+  /** The table name to record in each `EntryPlace`. */
   readonly table: string
   readonly order: Order
   /** The only entries to visit. */
   readonly among: Bitset
   readonly after: EntryPlace | undefined
-  /** Whether there are so few of them that a part may rather have them sorted. */
+  /** Whether there are so few matches that sorting them may be faster than walking an index. */
   readonly isFew: boolean
 }
 
@@ -36,16 +36,16 @@ export interface Part {
   readonly all: Bitset
   /** @param n the number of an existing entry. */
   entry(n: number): Entry
-  /** Adds the entries with a word to a set. The same for the others. */
+  /** Adds the entries that contain `word` to `into`. The other `collect` methods work the same way. */
   collectWord(word: string, into: Bitset): void
   collectPrefix(prefix: string, into: Bitset): void
   collectIds(range: KeyRange, into: Bitset): void
   /** Returns false if the field has no index. */
   collectField(field: string, ranges: readonly KeyRange[], into: Bitset): boolean
-  /** The same for entries with any value in a field. */
+  /** Adds the entries that have the field to `into`. Returns false if no index supports this. */
   collectExisting(field: string, into: Bitset): boolean
-  /** @param table the name of the table. */
+  /** Returns the sort position of entry `n` in the table named `table`. */
   place(n: number, order: Order, table: string): EntryPlace
-  /** Visits entries in order, one by one as they are needed. Undefined if they have to be sorted. */
+  /** Iterates lazily over entries in order. Returns undefined if the caller must sort them instead. */
   walk(options: WalkOptions): Iterator<Match> | undefined
 }

@@ -18,12 +18,12 @@ export interface TablePart {
 }
 
 export interface SearchOptions {
-  /** Undefined for all entries. */
+  /** The filter. Undefined matches all entries. */
   readonly expression: Expression | undefined
-  /** A field, or `id`; with a minus in descending order. */
+  /** A field or `id`. Prefix `-` for descending order. */
   readonly sort?: string | undefined
   readonly natural?: boolean | undefined
-  /** The last entry of the page before. */
+  /** The last entry of the previous page. */
   readonly after?: EntryPlace | undefined
   readonly count: number
   readonly limits: Pick<QueryLimits, 'queryLooksMax'>
@@ -62,7 +62,7 @@ function isMoreThan(max: number, found: readonly { readonly among: Bitset }[]): 
   return false
 }
 
-/** Reads every match and keeps the first ones in order. */
+/** Scans all matches and returns the first `count` in sort order. */
 function sorted(part: Part, { table, order, among, after }: WalkOptions, count: number): Iterator<Match> {
   const { isDescending } = order
   const kept: Match[] = []

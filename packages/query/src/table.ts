@@ -12,14 +12,14 @@ import { firstMatches } from './search.ts'
 import { expressionOf, type Where } from './where.ts'
 
 export interface TableOptions {
-  /** Fields with an index. Queries find others, too, by reading every entry. */
+  /** Fields to index. Other fields can be queried too, but require a full scan. */
   readonly indexed?: readonly string[]
   readonly limits?: Partial<QueryLimits>
-  /** The section that an id belongs to, for tables that are packed in several: a change makes only its section out of date. */
+  /** Maps an id to a section. Sections are packed separately, so a change invalidates only its own section. */
   readonly sectionOf?: (id: string) => string
 }
 
-/** A changed entry; without fields it was deleted. */
+/** A changed entry. `fields` is undefined if the entry was deleted. */
 export interface EntryChange {
   readonly id: string
   readonly fields: EntryFields | undefined
@@ -28,11 +28,11 @@ export interface EntryChange {
 export interface TableQuery<Fields extends object = EntryFields> {
   /** Default: all entries. */
   readonly where?: Where<Fields> | undefined
-  /** A field, or `id`; with a minus in descending order. Entries without the field come last. Default: `id`. */
+  /** A field or `id` (the default). Prefix `-` for descending order. Entries without the field come last. */
   readonly sort?: string | undefined
   /** Default: 50. */
   readonly limit?: number | undefined
-  /** From the page before, for the same `where` and `sort`. */
+  /** The cursor of the previous page. `where` and `sort` must be unchanged. */
   readonly cursor?: string | undefined
 }
 
@@ -51,24 +51,24 @@ export interface Table<Fields extends object = EntryFields> {
   delete(id: string): boolean
   /** Throws `QUERY_INVALID`, `QUERY_CURSOR_INVALID`. */
   query(request?: TableQuery<Fields>): TablePage<Fields>
-  /** @param section default: all. */
+  /** Returns the entries of one section, or of the whole table by default. */
   entries(section?: string): Iterable<Entry>
   /**
-   * Packs the entries of a section with their indexes. They take a fifth of the memory, and can be stored: `open` needs no time for its content.
-   * Later changes are kept beside it, until it is packed again.
+   * Packs a section's entries and indexes. The result takes a fifth of the memory, can be stored, and loads with `open`
+   * without parsing. Later changes are kept separately until the section is packed again.
    */
   pack(section?: string): Packed
   /** Replaces the entries of a section, and packs them. For many entries this takes a third of the time of `set`. */
   fill(entries: Iterable<Entry>, section?: string): void
-  /** Replaces the entries of a section by packed ones. Returns false if these are damaged, or of another version. */
+  /** Replaces a section with packed data. Returns false if the data is damaged or from another version. */
   open(packed: Packed, section?: string): boolean
-  /** What has changed in a section since it was packed or opened. */
+  /** Returns the changes to a section since it was last packed or opened. */
   changes(section?: string): Iterable<EntryChange>
-  /** Builds the indexes, which the first query does otherwise. Entries that are set before are indexed several times faster. */
+  /** Builds the indexes now instead of on the first query. Entries set beforehand are indexed several times faster. */
   build(): void
 }
 
-/** An empty table. */
+/** Creates an empty table. */
 export function createTable<Fields extends object = EntryFields>(options: TableOptions = {}): Table<Fields> {
   return new IndexedTable(options) as Table<object> as Table<Fields>
 }
@@ -76,7 +76,7 @@ export function createTable<Fields extends object = EntryFields>(options: TableO
 class IndexedTable implements Table {
   readonly #limits: QueryLimits
   readonly #sectionOf: (id: string) => string
-  /** What was set since its section was packed. */
+  /** Entries set since their section was last packed. */
   readonly #recent: MemoryPart
   readonly #packed = new Map<string, PackedPart>()
   /** Ids that were set or deleted since their section was packed. */
@@ -177,13 +177,13 @@ class IndexedTable implements Table {
 }
 
 export interface SearchRequest {
-  /** Undefined for all entries. */
+  /** The filter. Undefined matches all entries. */
   readonly expression: Expression | undefined
   readonly sort?: string | undefined
   /** Natural order of ids, `snap2` before `snap10`, instead of the order of code units. */
   readonly natural?: boolean | undefined
   readonly limit?: number | undefined
-  /** The last entry of the page before. */
+  /** The last entry of the previous page. */
   readonly after?: EntryPlace | undefined
   readonly limits: QueryLimits
 }
@@ -195,14 +195,14 @@ export interface SearchPage {
   readonly last?: EntryPlace
 }
 
-/** Searches several tables together. For hosts with cursors of their own; others use `query`. Throws `QUERY_INVALID`. */
+/** Searches several tables at once, for callers that manage their own cursors. Throws `QUERY_INVALID`. */
 export function searchTables(tables: Readonly<Record<string, Table>>, request: SearchRequest): SearchPage {
   const { limits, limit = limits.queryLimitDefault, ...rest } = request
   const size = Math.min(limit, limits.queryLimitMax)
   const parts = Object.entries(tables).flatMap(([table, entries]) =>
     (entries as IndexedTable).parts().map((part) => ({ table, part })),
   )
-  // One more than returned: it tells whether there is another page.
+  // Fetch one extra match to find out whether there is another page.
   const matches = firstMatches(parts, { ...rest, limits, count: size + 1 })
   const items = matches.slice(0, size).map(({ part, n, place: { table } }) => ({ ...part.entry(n), table }))
   const last = matches[size - 1]?.place

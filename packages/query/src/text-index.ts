@@ -1,4 +1,4 @@
-/** An inverted index of words. Most words occur in one entry only, whose number then takes the place of a list. */
+/** An inverted index of words. Most words occur in only one entry, so its number is stored instead of a list. */
 import type { Bitset } from './bitset.ts'
 
 /** The entries with a word, unsorted. */
@@ -8,8 +8,8 @@ interface Postings {
 }
 
 /**
- * Words are spread over several maps by their first letter: a search for a prefix reads only one of them, and together they can hold more than
- * the 2^24 keys of a single map.
+ * Words are sharded by their first character. A prefix search reads only one shard, and the index can exceed the limit
+ * of 2^24 keys per `Map`.
  */
 const PARTS = 64
 

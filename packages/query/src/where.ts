@@ -1,4 +1,4 @@
-/** What a query selects, as a program writes it: conditions on fields, as plain JSON. */
+/** Structured query filters: conditions on fields, written as plain JSON. */
 import type { EntryFields } from './entry.ts'
 import { QueryError } from './errors.ts'
 import type { Expression } from './expression.ts'
@@ -9,36 +9,36 @@ import { type ParseLimits, parseQuery } from './parse.ts'
 
 type Scalar = string | number | boolean | null
 
-/** All of these hold. Numbers, dates (as ISO 8601 text) and other texts are only compared with values of their own type. */
+/** Comparisons that must all hold. Numbers, ISO 8601 dates and other strings match only values of the same type. */
 export interface Comparison {
   /** The field has none of these values. */
   readonly not?: Scalar | readonly Scalar[]
-  /** Larger or later. */
+  /** Greater than, or later than, this value. */
   readonly after?: string | number
-  /** Smaller or earlier. */
+  /** Less than, or earlier than, this value. */
   readonly before?: string | number
-  /** As `after`, and the value itself. */
+  /** Like `after`, but inclusive. */
   readonly from?: string | number
-  /** As `before`, and the value itself: for a date all of its day. */
+  /** Like `before`, but inclusive. A date without a time includes the whole day. */
   readonly to?: string | number
   readonly startsWith?: string
   /** Whether the entry has the field. */
   readonly exists?: boolean
 }
 
-/** A value that the field has, several of which it has one, or a comparison. Text ignores case. */
+/** A value to match, an array of alternatives, or a comparison. Strings are compared case-insensitively. */
 export type Condition = Scalar | readonly Scalar[] | Comparison
 
-/** Conditions on fields, all of which hold. `id` is always the id. */
+/** Conditions on fields, all of which must hold. `id` always refers to the entry id. */
 export type Conditions<Fields extends object = EntryFields> = { readonly [Field in keyof Fields | 'id']?: Condition }
 
-/** Conditions; a query in text, as people write it; or several of both, all of which hold. */
+/** A filter: a conditions object, a text query, or an array of these that must all match. */
 export type Where<Fields extends object = EntryFields> =
   | string
   | Conditions<Fields>
   | readonly (string | Conditions<Fields>)[]
 
-/** Undefined for a query that selects everything. It may come from another program. Throws `QUERY_INVALID`. */
+/** Compiles an untrusted filter. Returns undefined if it matches everything. Throws `QUERY_INVALID`. */
 export function expressionOf(where: unknown, limits: ParseLimits): Expression | undefined {
   const parts = (Array.isArray(where) ? where : [where]).flatMap((each: unknown) => {
     if (typeof each !== 'string') return each === undefined ? [] : conditionsOf(each)

@@ -1,6 +1,6 @@
 /**
- * Moving data: everything that a store has, as a sequence of things that can be hashed, written into another store, or written
- * into a file and read back.
+ * Backup, restore and migration. A store is read as a sequence of items that can be hashed, copied to another store, or
+ * written to a file and read back.
  */
 export { type ArchivedPiece, archiveWithFiles, type PieceListener } from './archive/archived-files.ts'
 export { type ArchiveHeader, archiveFormat, type EncodeOptions, encodeArchive } from './archive/encode-archive.ts'

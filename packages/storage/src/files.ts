@@ -1,4 +1,4 @@
-/** Where the content of files is kept: beside the documents, unless it has an address of its own. */
+/** Locates and opens file storage. Files are stored next to the documents unless a separate URL is given. */
 import { resolve } from 'node:path'
 import type { FileStore } from '@joinery/sync'
 import { formatStoreUrl, type PostgresUrl, parseStoreUrl, type StoreUrl, StoreUrlError } from './url.ts'
@@ -23,13 +23,14 @@ function refuse(message: string): never {
   throw Object.assign(new StoreUrlError(message), { advice: ADVICE })
 }
 
-/** The usual place for the files of a store. */
+/** Returns the default file storage location for a store. */
 export function filesBeside(store: StoreUrl): FilesUrl {
   return 'path' in store ? { kind: 'folder', path: `${store.path}.files` } : store
 }
 
 /**
- * Reads `folder:PATH`, `s3://BUCKET/PREFIX?endpoint=…&region=…` or `memory:`. The address of a store names the place beside it. Throws `StoreUrlError`.
+ * Parses `folder:PATH`, `s3://BUCKET/PREFIX?endpoint=…&region=…` or `memory:`. A store URL stands for that store's
+ * default file location. Throws `StoreUrlError`.
  */
 export function parseFilesUrl(text: string): FilesUrl {
   const [, scheme, rest = ''] = /^([a-z][a-z0-9+.-]+):(.*)$/is.exec(text) ?? []
@@ -40,7 +41,7 @@ export function parseFilesUrl(text: string): FilesUrl {
   return refuse(`${JSON.stringify(text)} is not a place for files`)
 }
 
-/** The text that `parseFilesUrl` reads, without passwords. */
+/** Formats a location in the syntax of `parseFilesUrl`, without passwords. */
 export function formatFilesUrl(url: FilesUrl): string {
   if (url.kind === 'folder') return `folder:${url.path}`
   if (url.kind !== 's3') return formatStoreUrl(url)
@@ -49,7 +50,7 @@ export function formatFilesUrl(url: FilesUrl): string {
   return `s3://${bucket}/${prefix}${query.size > 0 ? `?${query}` : ''}`
 }
 
-/** Letters that need no escapes in addresses and lists. */
+/** Allows only characters that need no escaping in URLs and listings. */
 const NAME = /^[\w.-]+$/
 const PREFIX = /^(\/[\w.-]+)*\/?$/
 const ENDPOINT = /^https?:\/\/[^/]+(\/[\w.~-]+)*\/?$/
@@ -75,7 +76,7 @@ function parseS3(text: string): FilesUrl {
 
 type Variables = Readonly<Record<string, string | undefined>>
 
-/** Opens the place. Only its own adapter is loaded. @param variables have the key of a bucket. Throws `StoreUrlError`, `StoreError`. */
+/** Lazily loads and opens a file store. `variables` holds S3 credentials. Throws `StoreUrlError` or `StoreError`. */
 export async function openFileStore(url: FilesUrl, variables: Variables = process.env): Promise<FileStore> {
   switch (url.kind) {
     case 'memory': {

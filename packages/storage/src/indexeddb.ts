@@ -1,9 +1,9 @@
 /**
- * A store in IndexedDB, the database of browsers: in pages and in workers.
+ * An IndexedDB store for pages and workers.
  *
- * One page of the origin owns the store. Commits that arrive while a transaction is under way share the next one, and each
- * resolves after that transaction was flushed. `DESIGN.md` has the layout, and says what happens when the browser runs out of
- * room or the user deletes the data.
+ * One page per origin owns the store. Commits that arrive during a transaction share the next one, and resolve once it
+ * is flushed. `DESIGN.md` describes the layout, and what happens when the browser runs out of space or the user deletes
+ * the data.
  */
 import { adapterStore } from './common/adapter-store.ts'
 import type { RandomBytes } from './common/random.ts'
@@ -18,8 +18,8 @@ export type { IndexedDbLimits, IndexedDbPlatform, IndexedDbStore, IndexedDbStore
 export { afterRunning, defaultIndexedDbLimits, withTimeout }
 
 /**
- * Opens the store. Refused with `STORE_LOCKED` while another page has it open, `STORE_FORMAT` when the database is something else,
- * has lost a part of itself or has another format, `STORE_FULL`, and `STORE_IO`, also where the platform has no IndexedDB.
+ * Opens the store. Rejects with `STORE_LOCKED` if another page has it open; `STORE_FORMAT` if the database is not a
+ * store, is incomplete or has another format; `STORE_FULL`; or `STORE_IO`, including when IndexedDB is unavailable.
  */
 export function openIndexedDbStore(options: IndexedDbStoreOptions): Promise<IndexedDbStore> {
   return openWith(options, (adapter, queue) =>

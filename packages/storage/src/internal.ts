@@ -1,4 +1,4 @@
-/** What the command needs of the stores beyond their public API. It is not published. */
+/** Unpublished store functions used by the command-line tool. */
 import { realpath, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Store } from '@joinery/sync'
@@ -18,13 +18,13 @@ export async function openCheckedStore({ kind, path }: EmbeddedUrl): Promise<Sto
   return (await import('./leveldb.ts')).levelStore(options)
 }
 
-/** Opens what is readable of an embedded store whose files fail their check. Writes to it are lost. */
+/** Opens a temporary copy of the readable data in a damaged embedded store. Writes to the copy are discarded. */
 export async function openDamagedStore({ kind, path }: EmbeddedUrl): Promise<DamagedCopy> {
   if (kind === 'sqlite') return (await import('./sqlite/damaged-copy.ts')).openDamagedCopy(path)
   return (await import('./leveldb/damaged-copy.ts')).openDamagedCopy(path)
 }
 
-/** Makes a store get a new id when it is opened next. The caller has it open, so that no server has its files. */
+/** Forces a new store id on the next open. The caller must have the store open, so that no server is using it. */
 export async function discardIdentity(url: StoreUrl): Promise<void> {
   if (url.kind === 'postgres') {
     const { forgetPlace } = await import('./postgres/forget-place.ts')

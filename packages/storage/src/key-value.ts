@@ -1,5 +1,6 @@
 /**
- * A store in any key-value store that an application has: AsyncStorage or MMKV of React Native, files, a service. All data is in memory as well.
+ * A store backed by any key-value storage, such as React Native's AsyncStorage or MMKV, files, or a service. All data
+ * is also kept in memory.
  */
 import { type Store, StoreError } from '@joinery/sync'
 import type { Adapter, Write } from './common/adapter.ts'
@@ -18,11 +19,11 @@ export type { KeyValueLimits }
 
 type Answer<T> = T | Promise<T>
 
-/** What the application passes. Keys and values are ASCII text, keys without `/`. */
+/** The storage backend that the application provides. Keys and values are ASCII, and keys never contain `/`. */
 export interface KeyValues {
-  /** Called with keys that `list` has named. */
+  /** Called only with keys that `list` has returned. */
   get(key: string): Answer<string | null | undefined>
-  /** Resolves when the value is durable. It may fail half-way. */
+  /** Must resolve only once the value is durable. Need not be atomic. */
   put(key: string, value: string): Answer<unknown>
   /** All keys, or those that begin with the name of the store. */
   list(): Answer<Iterable<string>>
@@ -30,19 +31,19 @@ export interface KeyValues {
 }
 
 export interface KeyValueStoreOptions {
-  /** What the keys begin with. Default `joinery`. */
+  /** The prefix of all keys. Default `joinery`. */
   readonly name?: string
   readonly limits?: Partial<KeyValueLimits>
-  /** A secure generator of random bytes: needed where the platform has no `crypto.getRandomValues`, such as React Native. */
+  /** A secure source of random bytes. Required on platforms without `crypto.getRandomValues`, like React Native. */
   readonly randomBytes?: RandomBytes
 }
 
-/** Names of the stores that are open here. */
+/** The names of the stores open in this process, by backend. */
 const open = new WeakMap<KeyValues, Set<string>>()
 
 /**
- * Opens the store. Refused with `STORE_LOCKED` while it is open in this process, `STORE_FORMAT` when a part of it is missing or it has another format,
- * `STORE_ARGUMENT`, `STORE_IO`, `STORE_FULL`.
+ * Opens the store. Rejects with `STORE_LOCKED` if it is already open in this process, `STORE_FORMAT` if it is
+ * incomplete or has another format, or `STORE_ARGUMENT`, `STORE_IO` or `STORE_FULL`.
  */
 export async function keyValueStore(values: KeyValues, options: KeyValueStoreOptions = {}): Promise<Store> {
   const { name = 'joinery' } = options
@@ -55,7 +56,7 @@ export async function keyValueStore(values: KeyValues, options: KeyValueStoreOpt
     const medium = new Medium()
     const journal = new Journal({ values, name, limits })
     for (const change of await journal.read()) applyChange(medium, change)
-    // Like a store that was restored from a backup.
+    // An acknowledged write may be lost, so assign a new id, as after a restore from backup.
     if (journal.hasLostLast) medium.storeId = undefined
     const continuous = medium.storeId !== undefined
     medium.storeId ??= newStoreId(options.randomBytes ?? platformRandom)
@@ -77,7 +78,7 @@ export async function keyValueStore(values: KeyValues, options: KeyValueStoreOpt
   }
 }
 
-/** Stores what the writes change as one record; only then it can be read. */
+/** Appends a batch of writes to the journal as one record, and only then makes them visible to reads. */
 async function flush(
   writes: readonly Write<KeyValueTransaction>[],
   medium: Medium,
@@ -91,7 +92,7 @@ async function flush(
     for (const change of transaction.changes) applyChange(medium, change)
     if (journal.isLong) {
       await journal.rewrite(changesTo(medium)).catch(() => {
-        // The journal has everything, so a failure only costs room. It is tried again after as many changes.
+        // A failed rewrite loses no data and only wastes space. It is retried after the journal grows again.
       })
     }
     return outcomes
@@ -113,7 +114,7 @@ function checkArguments(values: KeyValues, { limits, randomBytes }: KeyValueStor
   }
 }
 
-/** Stores have no codes in common, but words. */
+/** Detects full storage from the error message, because backends have no common error codes. */
 function failure(error: unknown, doing: string): StoreError {
   return toStoreError(error, doing, /quota|full|no space/i.test(String(error)) ? 'STORE_FULL' : 'STORE_IO')
 }

@@ -1,8 +1,8 @@
 /**
- * A store in one directory of LevelDB.
+ * A store in a LevelDB directory.
  *
- * One process owns the directory. Commits that arrive in one turn share a batch, and each resolves after that batch was
- * flushed; the event loop goes on meanwhile. `DESIGN.md` has the layout of the keys and says how a restored backup is noticed.
+ * One process owns the directory. Commits from the same event loop turn share a batch and resolve once it is flushed,
+ * without blocking the event loop. `DESIGN.md` describes the key layout and how a restored backup is detected.
  */
 import type { Store } from '@joinery/sync'
 import type { DiskSpace } from './common/disk-space.ts'
@@ -14,8 +14,8 @@ import { type LevelStoreOptions, storeOver } from './leveldb/store.ts'
 export type { DiskSpace, LevelLimits, LevelStoreOptions, RandomBytes }
 
 /**
- * Opens the store. Refused with `STORE_LOCKED` while another store has the directory open, `STORE_FORMAT` when the directory is
- * something else or of another format, `STORE_IO`.
+ * Opens the store. Rejects with `STORE_LOCKED` if the directory is in use, `STORE_FORMAT` if it is not a store or has
+ * another format, or `STORE_IO`.
  */
 export function levelStore(options: LevelStoreOptions): Promise<Store> {
   return storeOver(openStore, options)

@@ -1,8 +1,8 @@
 /**
- * A store in memory: the whole contract of the port, nothing on disk. For tests, simulations and hosts that may forget.
+ * A complete in-memory `Store`, for tests, simulations and hosts that need no persistence.
  *
- * What survives `close` is the medium. Hand the same one to a second store and it continues where the first stopped, so that
- * a test restarts a host without files.
+ * The data lives in a `MemoryMedium`, which survives `close`. Pass the same medium to a second store to simulate a
+ * restart without using files.
  */
 import { type Store, StoreError } from '@joinery/sync'
 import type { Adapter } from './common/adapter.ts'
@@ -16,19 +16,19 @@ import { memoryReads } from './memory/reads.ts'
 
 export type { RandomBytes }
 
-/** What outlives a store in memory. Opaque: only `memoryStore` looks inside. */
+/** An opaque handle to in-memory data that outlives a store. */
 export type MemoryMedium = { readonly brand: 'MemoryMedium' }
 
 const media = new WeakMap<MemoryMedium, Medium>()
 
 export interface MemoryStoreOptions {
-  /** Kept by the caller to open the same data again. Default: one of its own, gone with the store. */
+  /** Pass the same medium again to reopen its data. Default: a new medium that is discarded with the store. */
   readonly medium?: MemoryMedium
-  /** Where the store id comes from. Default: the platform. */
+  /** The source of randomness for the store id. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes
 }
 
-/** An empty medium. */
+/** Creates an empty medium. */
 export function memoryMedium(): MemoryMedium {
   const handle: MemoryMedium = { brand: 'MemoryMedium' }
   media.set(handle, new Medium())
@@ -48,13 +48,13 @@ export function memoryStore(options: MemoryStoreOptions = {}): Store {
     source: medium,
     flush: (writes) => writes.map((write) => runWrite(write, medium)),
     purge: async (nowMs) => medium.purgeReceipts(nowMs),
-    // There are no files.
+    // Deleted data leaves nothing on disk to scrub.
     scrub: async () => undefined,
     failure: toStoreError,
     release() {
       medium.open = false
     },
   }
-  // There is nothing to wait for: each write is stored by the call that asks for it.
+  // Flush synchronously, because batching gains nothing in memory.
   return adapterStore(adapter, { limits: { ...defaultQueueLimits, gatherMsMax: 0 }, schedule: (run) => run() })
 }

@@ -1,8 +1,8 @@
 /**
- * A store in a schema of a PostgreSQL database, which several processes may have open at once.
+ * A store in a PostgreSQL schema, which several processes (owners) may have open at once.
  *
- * Commits that arrive in one turn share a transaction. `DESIGN.md` says how owners are kept apart, what happens when a
- * connection is lost, and which restored backups are noticed.
+ * Commits from the same event loop turn share a transaction. `DESIGN.md` explains how owners are isolated, what happens
+ * when a connection is lost, and which restored backups are detected.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Store } from '@joinery/sync'
@@ -31,25 +31,25 @@ export type { PostgresLimits, RandomBytes }
 
 export interface PostgresStoreOptions {
   /**
-   * `postgres://user@host:port/database`. What is left out comes from the variables of libpq (`PGHOST`, `PGPASSWORD`, …) and
-   * from `~/.pgpass`, which is the better place for a password.
+   * `postgres://user@host:port/database`. Omitted parts come from the libpq environment variables (`PGHOST`,
+   * `PGPASSWORD`, …) and from `~/.pgpass`, which is the recommended place for a password.
    */
   readonly url: string
-  /** The schema that holds the store; made when missing. Default `joinery`. */
+  /** The schema that holds the store. It is created if missing. Default `joinery`. */
   readonly schema?: string
-  /** Whether a store that is missing is made. Without, it is refused with `STORE_ARGUMENT`. Default true. */
+  /** Whether to create a missing store instead of rejecting with `STORE_ARGUMENT`. Default true. */
   readonly mayCreate?: boolean
   /**
-   * Converts the store for good to the format with compressed snapshots, which 0.2.0 and earlier cannot open. Refused with
-   * `STORE_LOCKED` while one of them has it open. Default false.
+   * Permanently upgrades the store to use compressed snapshots, which 0.2.0 and earlier cannot open. Fails with
+   * `STORE_LOCKED` while such a release has the store open. Default false.
    */
   readonly compress?: boolean
   readonly limits?: Partial<PostgresLimits>
-  /** Where the store id comes from. Default: the platform. */
+  /** The source of randomness for the store id. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes
-  /** Puts off a flush until the input of this turn was handled. Default: `setImmediate`. */
+  /** Defers a flush until the current event loop turn's input has been handled. Default: `setImmediate`. */
   readonly schedule?: (run: () => void) => void
-  /** Paces attempts to connect again, and looks at the connection that listens. Default: the platform's timer. */
+  /** The sleep function used between reconnection attempts and health checks. Default: a standard timer. */
   readonly wait?: Wait
 }
 
@@ -60,8 +60,8 @@ const platformWait: Wait = async (ms, signal) => {
 }
 
 /**
- * Opens the store, claims an owner slot and listens for the commits of other owners. Refused with `STORE_LOCKED`
- * when all slots are taken, `STORE_FORMAT` when the schema is something else or newer, `STORE_ARGUMENT`, `STORE_IO`.
+ * Opens the store, claims an owner slot and listens for other owners' commits. Rejects with `STORE_LOCKED` if all slots
+ * are taken, `STORE_FORMAT` if the schema is not a store or is too new, `STORE_ARGUMENT` or `STORE_IO`.
  */
 export async function postgresStore(options: PostgresStoreOptions): Promise<Store> {
   const {
@@ -104,7 +104,7 @@ export async function postgresStore(options: PostgresStoreOptions): Promise<Stor
     }
     const shared = {
       ...limits,
-      /** Grows with the number of owners that write: each of their commits is work for the database and for all of them. */
+      /** Scales with the number of active writers, as each commit loads the database and every other owner. */
       get gatherMsMax() {
         return limits.gatherMsMax * session.writers()
       },

@@ -1,8 +1,8 @@
 /**
- * A store in one SQLite file.
+ * A store in a single SQLite file.
  *
- * One process owns the file. Commits that arrive beside each other share a transaction, and each resolves after that was flushed;
- * the event loop goes on during the flush. `DESIGN.md` has the argument for its durability and says how a restored backup is noticed.
+ * One process owns the file. Concurrent commits share a transaction and resolve once it is flushed. Flushing does not
+ * block the event loop. `DESIGN.md` explains why this is durable and how a restored backup is detected.
  */
 import { dirname } from 'node:path'
 import type { Store } from '@joinery/sync'
@@ -35,21 +35,21 @@ export interface SqliteStoreOptions {
   /** The database file; it and its directory are created when missing. `PATH-wal` and `PATH.fence` appear beside it. */
   readonly path: string
   readonly limits?: Partial<SqliteLimits>
-  /** Where store id and fencing token come from. Default: the platform. */
+  /** The source of randomness for the store id and fencing token. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes
-  /** Another SQLite with the API of `node:sqlite`. Default: that of Node, or the package that stands in for it. */
+  /** A driver compatible with `node:sqlite`. Default: `node:sqlite`, or else `@photostructure/sqlite`. */
   readonly driver?: SqliteDriver
-  /** Room on the disk of a directory. Default: asks the file system. */
+  /** Returns the disk space for a directory. Default: queries the file system. */
   readonly space?: (directory: string) => DiskSpace
-  /** Puts off a flush until the input of this turn was handled. Default: `setImmediate`. */
+  /** Defers a flush until the current event loop turn's input has been handled. Default: `setImmediate`. */
   readonly schedule?: (run: () => void) => void
-  /** Opens the write-ahead log to flush it. Default: `fdatasync`, beside the event loop. */
+  /** Opens the write-ahead log for flushing. The default uses asynchronous `fdatasync`. */
   readonly openLog?: (path: string) => LogFile
 }
 
 /**
- * Opens the store. Refused with `STORE_LOCKED` while another store has the file open, `STORE_FORMAT` when the file is something
- * else or newer, `STORE_ARGUMENT`, `STORE_IO`.
+ * Opens the store. Rejects with `STORE_LOCKED` if the file is in use, `STORE_FORMAT` if it is not a store or has a
+ * newer format, `STORE_ARGUMENT` or `STORE_IO`.
  */
 export async function sqliteStore(options: SqliteStoreOptions): Promise<Store> {
   const { path, random = platformRandom, schedule = setImmediate, openLog = openLogFile, space } = options

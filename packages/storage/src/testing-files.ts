@@ -1,9 +1,10 @@
 /**
- * The contract of stores for the content of files as a test suite that every adapter runs.
+ * The conformance test suite for `FileStore` adapters.
  *
  *     import { describe, test } from 'vitest'
  *
- *     testFileStore({ name: 'folder', runner: { describe, test }, open: async (place) => folderFiles(join(directory, place)), isShared: true })
+ *     const open = async (place: string) => folderFiles(join(directory, place))
+ *     testFileStore({ name: 'folder', runner: { describe, test }, open, isShared: true })
  */
 import type { FileStore } from '@joinery/sync'
 import { fileStoreCases } from './testing/file-store-cases.ts'
@@ -12,9 +13,9 @@ import type { TestRunner } from './testing.ts'
 export interface TestFileStoreOptions {
   readonly name: string
   readonly runner: TestRunner
-  /** Opens the pieces of a place, a name of letters, digits and hyphens. A place not seen before is empty. */
+  /** Opens the file store named `place` (letters, digits and hyphens). A new name must give an empty store. */
   readonly open: (place: string) => Promise<FileStore>
-  /** Whether a place can be open several times, and whoever opens it sees what is there. */
+  /** Whether the same place can be opened several times, with all instances sharing its data. */
   readonly isShared: boolean
 }
 

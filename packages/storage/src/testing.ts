@@ -1,5 +1,5 @@
 /**
- * The contract of the storage port as a test suite that every adapter runs.
+ * The conformance test suite for `Store` adapters.
  *
  * ```ts
  * import { describe, test } from 'vitest'
@@ -12,7 +12,7 @@
  * })
  * ```
  *
- * It needs no test framework of its own: `describe` and `test` of vitest, of `node:test` and of mocha fit.
+ * It works with `describe` and `test` from vitest, `node:test` or mocha.
  */
 import type { Store } from '@joinery/sync'
 import type { CaseContext, StoreCapabilities, StoreCase } from './testing/case.ts'
@@ -44,8 +44,8 @@ export interface TestStoreOptions {
   readonly name: string
   readonly runner: TestRunner
   /**
-   * Opens the store of a place. A place not seen before is empty; one seen before is opened again, after its store was closed
-   * or, to be refused, while it is open. A place is a name of letters, digits and hyphens.
+   * Opens the store named `place` (letters, digits and hyphens). A new name must give an empty store. A known name is
+   * reopened either after its store was closed, or while it is still open to test locking.
    */
   readonly open: (place: string) => Promise<Store>
   readonly supports: StoreCapabilities
@@ -101,7 +101,7 @@ interface Places {
   readonly openForRun: () => Promise<RunPlace>
 }
 
-/** Gives each case a place of its own and closes whatever it leaves open. */
+/** Gives each test case its own store location, and closes any stores that it leaves open. */
 function placesOf({ open, supports }: TestStoreOptions): Places {
   let count = 0
   const nextPlace = () => {

@@ -1,4 +1,4 @@
-/** `sqlite:PATH`, `leveldb:DIR`, `postgres://…` and `memory:`, and the stores behind them. */
+/** Parses and opens store URLs: `sqlite:PATH`, `leveldb:DIR`, `postgres://…` and `memory:`. */
 import { resolve } from 'node:path'
 import type { Store } from '@joinery/sync'
 
@@ -11,19 +11,19 @@ export interface PostgresUrl {
   readonly kind: 'postgres'
   readonly address: string
   readonly schema?: string
-  /** See `compress` of `postgresStore`. */
+  /** See the `compress` option of `postgresStore`. */
   readonly compress?: boolean
   /** The address without its password: the only form that may be printed or logged. */
   readonly shown: string
 }
 
-/** Where a server keeps its documents that is told nothing else. */
+/** The store that a server uses if none is configured. */
 export const defaultStoreUrl = 'sqlite:joinery.sqlite'
 
 const ADVICE =
   'Use sqlite:PATH for a file, leveldb:DIR for a directory, postgres://USER@HOST/DATABASE for a database, or memory: for what does not last.'
 
-/** A text that is no address of a store. Its message quotes no password. */
+/** Thrown for an invalid store URL. The message does not quote the password of a PostgreSQL URL. */
 export class StoreUrlError extends Error {
   override readonly name = 'StoreUrlError'
   readonly code = 'STORE_URL_INVALID'
@@ -53,7 +53,7 @@ export function parseStoreUrl(text: string): StoreUrl {
   }
 }
 
-/** What is wrong with it is not quoted: it may hold a password. */
+/** Parses a PostgreSQL URL. Errors never quote it, because it may contain a password. */
 function parsePostgres(text: string): StoreUrl {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (!url || !/^postgres(ql)?:\/\//.test(text)) {
@@ -66,7 +66,7 @@ function parsePostgres(text: string): StoreUrl {
   url.searchParams.delete('compress')
   const address = url.href
   url.password = ''
-  // A password may stand among the parameters as well.
+  // The query string may contain a password too.
   url.search = ''
   const shown = schema === null ? url.href : `${url.href}?schema=${encodeURIComponent(schema)}`
   return {
@@ -78,7 +78,7 @@ function parsePostgres(text: string): StoreUrl {
   }
 }
 
-/** Opens the store. Only its own adapter is loaded: the drivers of the others would cost a tenth of the memory and of the start. */
+/** Opens a store, loading only its adapter. The other drivers would add about 10 % to memory and startup time. */
 export async function openStore(
   url: StoreUrl,
   { mayCreate = true }: { readonly mayCreate?: boolean } = {},
@@ -115,7 +115,7 @@ export function formatStoreUrl(url: StoreUrl): string {
   }
 }
 
-/** Where the store is in the file system; undefined when it is not there. */
+/** Returns the store's file system path, or undefined for in-memory and PostgreSQL stores. */
 export function storePath(url: StoreUrl): string | undefined {
   return 'path' in url ? url.path : undefined
 }

@@ -1,6 +1,6 @@
 /**
- * The log of requests and sessions. Callers could flood it, so each kind of line has a rate limit. The next line of the same kind says how many were left
- * out. Refusals have a limit of their own, so that they cannot crowd out successful requests.
+ * A log of requests and sessions, rate-limited per kind of line so that callers cannot flood it. The next line of a
+ * kind reports how many were dropped. Refusals are limited separately and cannot crowd out successful requests.
  */
 import { truncate } from '@joinery/core/internal'
 import { TokenBucket } from '@joinery/sync'
@@ -8,7 +8,7 @@ import type { Logger } from 'pino'
 import type { HttpLimits } from '../limits.ts'
 import { shownFailure } from './failure.ts'
 
-/** Ids and names, counts and codes: no bodies, no values, no keys. */
+/** The fields of a log line: ids, names, counts and codes. Never bodies, values or keys. */
 export type LogMembers = Readonly<Record<string, string | number | boolean | undefined>>
 
 export interface BoundedLog {
@@ -24,7 +24,7 @@ export interface BoundedLog {
 
 export interface BoundedLogOptions {
   readonly logger: Logger
-  /** Milliseconds. */
+  /** Returns the current time in milliseconds. */
   readonly now: () => number
   readonly limits: Pick<HttpLimits, 'logLinesPerSecondMax' | 'logLinesBurstMax'>
   /** Called for each line that is left out. */

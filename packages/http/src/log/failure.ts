@@ -1,10 +1,10 @@
-/** An error for the log: its type, code and place, without any data of users. */
+/** A loggable form of an error: its type, code and stack, without user data. */
 import { truncate } from '@joinery/core/internal'
 
 export interface FailureShown {
   readonly type: string
   readonly code?: string
-  /** Only for errors with a code. Other messages may quote their input, as those of parsers do. */
+  /** Set only for errors with a code. Other messages, such as parser errors, may quote user input. */
   readonly message?: string
   /** The stack. */
   readonly at?: readonly string[]
@@ -18,7 +18,8 @@ const codeShape = /^[A-Z0-9_]{1,60}$/
 const frameShape = /^\s+at /
 
 /**
- * Do not log the result as `err`: loggers treat that field specially. Other properties of errors, such as a row that a database quotes, are left out.
+ * Converts an error to a loggable form, omitting other properties, such as a row quoted by a database. Do not log the
+ * result as `err`: loggers treat that field specially.
  */
 export function shownFailure(thrown: unknown, causes: number = CAUSES_MAX): FailureShown {
   if (!(thrown instanceof Error)) return { type: typeof thrown }

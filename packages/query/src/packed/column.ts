@@ -1,13 +1,13 @@
 /**
- * The values of one field in a packed part. Each distinct value is kept once, in the order of its key, and each entry has the number of its
- * value. So a range of keys is a range of numbers, and the column is its own index.
+ * The dictionary-encoded values of one field in a packed part. Distinct values are stored once, sorted by key, and each
+ * entry stores the number of its value. A key range is thus a range of numbers, so the column is its own index.
  */
 import type { JsonValue } from '@joinery/core'
 import type { Bitset } from '../bitset.ts'
 import { compareKeys, type IndexKey, isBefore, isBeyond, isWithin, type KeyRange, keysOf } from '../index-key.ts'
 import type { Numbers, PackReader, PackWriter, Texts } from './sections.ts'
 
-/** Begins the text of a value that is text itself, which is kept as it is. No JSON begins like this, nor does JSON have to escape it. */
+/** Marks a string that is stored verbatim. JSON never starts with this character and does not need to escape it. */
 const QUOTE = "'"
 
 function textOf(value: JsonValue): string {
@@ -28,7 +28,7 @@ interface Distinct {
 export class ColumnWriter {
   readonly #values = new Map<string, Distinct>()
 
-  /** @param entry its number; ascending. */
+  /** Records the value of an entry. Entries must be added in ascending order of their numbers. */
   add(entry: number, value: JsonValue): void {
     const text = textOf(value)
     const known = this.#values.get(text)
@@ -36,7 +36,7 @@ export class ColumnWriter {
     else known.entries.push(entry)
   }
 
-  /** @param count of entries in the part. */
+  /** @param count the number of entries in the part. */
   write(writer: PackWriter, count: number): void {
     const values = [...this.#values.values()].sort(compareDistinct)
     const numbers = new Array<number>(count).fill(0)
@@ -51,7 +51,7 @@ export class ColumnWriter {
   }
 }
 
-/** By their first keys. Values without a key come last. */
+/** Compares values by their first keys. Values without a key come last. */
 function compareDistinct({ keys: [a], text: textA }: Distinct, { keys: [b], text: textB }: Distinct): number {
   if (a !== undefined && b !== undefined) return compareKeys(a, b) || compareKeys(textA, textB)
   return a === b ? compareKeys(textA, textB) : a === undefined ? 1 : -1
@@ -60,19 +60,19 @@ function compareDistinct({ keys: [a], text: textA }: Distinct, { keys: [b], text
 /** Entries with a key, sorted by it, then by number. */
 interface SortedEntries {
   readonly entries: Numbers
-  /** Where the entries of each value begin. Those of values with the same key are together. */
+  /** The offset in `entries` at which each value's entries start. Values with equal keys share one run. */
   readonly starts: Uint32Array
 }
 
 export class Column {
-  /** So many values have keys. */
+  /** The number of distinct values that have a key. */
   readonly #keyed: number
-  /** For each entry 0, or the number of its value and 1. */
+  /** For each entry, the index of its value plus 1, or 0 if it does not have the field. */
   readonly #numbers: Numbers
   readonly #values: Texts
-  /** Values with the first key of the one before. */
+  /** Indexes of values whose first key equals that of the previous value. */
   readonly #same: Numbers
-  /** Arrays with several keys. */
+  /** Indexes of array values that have more than one key. */
   readonly #multiple: Numbers
   #order: SortedEntries | undefined
 
@@ -126,7 +126,7 @@ export class Column {
     return this.#order
   }
 
-  /** The first value from `first` on whose key is not less. It is often near. */
+  /** Returns the first value at or after `first` for which `isLess` is false. Gallops, as it is often nearby. */
   #find(isLess: (key: IndexKey) => boolean, first = 0): number {
     let [from, to] = [first, this.#keyed]
     for (let step = 1; first > 0 && from + step < to; step *= 2) {
@@ -145,10 +145,10 @@ export class Column {
     return keysOf(parsed(this.#values.at(value)))[0] as IndexKey
   }
 
-  /** Counting sort: the values are in order already. Plain loops, because the first query of a large table sorts all of it. */
+  /** Counting sort, as the values are already ordered. Uses plain loops because the first query sorts everything. */
   #sort(): SortedEntries {
     const [keyed, numbers] = [this.#keyed, this.#numbers]
-    // Values with the same key share the first of their places.
+    // Values with equal keys share the bucket of the first one.
     const places = new Uint32Array(keyed)
     for (let value = 0; value < keyed; value += 1) places[value] = value
     for (const value of this.#same) places[value] = places[value - 1] as number

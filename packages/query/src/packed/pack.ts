@@ -1,4 +1,4 @@
-/** Packs entries with their indexes into a form that is opened at once. */
+/** Packs entries and their indexes into a form that opens without rebuilding anything. */
 import type { Entry } from '../entry.ts'
 import type { QueryLimits } from '../limits.ts'
 import { sortIds } from '../natural-order.ts'
@@ -7,7 +7,7 @@ import { ColumnWriter } from './column.ts'
 import { type Packed, PackWriter } from './sections.ts'
 import { writeWords } from './word-list.ts'
 
-/** Entries are numbered in the natural order of their ids, which is their order among equals. */
+/** Packs entries, numbering them in natural id order, which is also the tie-breaker for sorting. */
 export function pack(entries: Iterable<Entry>, limits: QueryLimits): Packed {
   const byId = new Map<string, Entry>()
   for (const entry of entries) byId.set(entry.id, entry)

@@ -1,4 +1,4 @@
-/** Entries in packed form, with their indexes. They do not change: what is replaced or deleted leaves the set of its entries. */
+/** Immutable packed entries and their indexes. Replacing or deleting an entry only removes it from the `all` set. */
 import type { JsonValue } from '@joinery/core'
 import { Bitset } from '../bitset.ts'
 import { comparePlaces, type Entry, type EntryFields, type EntryPlace } from '../entry.ts'
@@ -10,12 +10,12 @@ import { type Numbers, openPacked, type Packed, type PackReader, type Texts } fr
 import { WordList } from './word-list.ts'
 
 export class PackedPart implements Part {
-  /** As it was opened, with entries that were deleted since. */
+  /** The original packed data, including entries that have since been deleted. */
   readonly source: Packed
   readonly all: Bitset
-  /** In natural order. */
+  /** Entry ids in natural order. */
   readonly #ids: Texts
-  /** The numbers of the entries in the order of code units of their ids. */
+  /** Entry numbers, sorted by id in code unit order. */
   readonly #byUnits: Numbers
   readonly #columns: ReadonlyMap<string, Column>
   readonly #words: WordList
@@ -133,7 +133,7 @@ export class PackedPart implements Part {
     }
   }
 
-  /** Entries that have a key in this order, ascending. */
+  /** Returns the entries that have a sort key for the given order, in ascending order. */
   #sorted({ field, isNatural }: Order): Numbers {
     if (field !== undefined) return this.#columns.get(field)?.sorted.entries ?? NONE
     if (!isNatural) return this.#byUnits
@@ -149,7 +149,7 @@ export class PackedPart implements Part {
 
 const NONE = new Uint8Array(0)
 
-/** The first index for which something holds, if it holds for all after it, too. */
+/** Binary search for the first index at which `holds` is true. It must also be true at all later indexes. */
 function firstWhere(length: number, holds: (i: number) => boolean): number {
   let [from, to] = [0, length]
   while (from < to) {

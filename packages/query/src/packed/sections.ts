@@ -1,21 +1,21 @@
 /**
- * Lists of numbers and texts, one after the other: numbers as bytes that are used in place, texts as one string that is cut when one of them is
- * shown. So a packed part takes a fifth of the memory of objects, and is opened without looking at its content.
+ * The packed format: a sequence of number and string lists. Numbers are read in place from one buffer, and strings are
+ * sliced on demand from one long string. This takes a fifth of the memory of objects and opens without parsing.
  */
 
 /** Numbers from 0 to 2^32 - 1. */
 export type Numbers = Uint8Array | Uint16Array | Uint32Array
 
-/** What is stored: both members as they are, wherever the host keeps them. */
+/** Packed table data. The caller can store it anywhere, but must preserve both fields exactly. */
 export interface Packed {
   readonly numbers: Uint8Array
   readonly texts: string
 }
 
 const FORMAT = 1
-/** Lists begin at multiples of this, as numbers of four bytes need it. */
+/** Lists start at multiples of this many bytes, as `Uint32Array` requires. */
 const ALIGNMENT = 4
-/** Bytes of a number, count, and so on: each list is preceded by these two. */
+/** Each list has a header of two 32-bit words: the element size and the element count. */
 const HEAD_LENGTH = 2
 
 export class PackWriter {
@@ -57,7 +57,7 @@ function aligned(length: number): number {
   return Math.ceil(length / ALIGNMENT) * ALIGNMENT
 }
 
-/** Texts that are cut out of a longer one. */
+/** A list of strings stored as slices of one long string. */
 export class Texts {
   readonly #all: string
   readonly #from: number
@@ -73,7 +73,7 @@ export class Texts {
     return this.#ends.length - 1
   }
 
-  /** @param i of an existing text. */
+  /** Returns the string at index `i`, which must be in range. */
   at(i: number): string {
     return this.#all.slice(this.#from + (this.#ends[i] as number), this.#from + (this.#ends[i + 1] as number))
   }
@@ -108,10 +108,10 @@ export class PackReader {
   }
 }
 
-/** Undefined for what is damaged, or of another format. */
+/** Returns a reader, or undefined if the data is damaged or in another format. */
 export function openPacked({ numbers, texts }: Packed): PackReader | undefined {
   if (numbers.length < 3 * ALIGNMENT || numbers.length % ALIGNMENT !== 0) return undefined
-  // Lists of larger numbers can only be used in place where they are aligned.
+  // Typed array views require alignment, so copy the bytes if they are unaligned.
   const bytes = numbers.byteOffset % ALIGNMENT === 0 ? numbers : Uint8Array.from(numbers)
   const [format, checksum, length] = new Uint32Array(bytes.buffer, bytes.byteOffset, 3)
   if (format !== FORMAT || length !== texts.length || checksum !== checksumOf(bytes, texts)) return undefined
@@ -120,7 +120,7 @@ export function openPacked({ numbers, texts }: Packed): PackReader | undefined {
 
 const PRIME = 0x0100_0193
 
-/** FNV-1a over all but the place of the checksum, in four lanes, which a processor computes at the same time. */
+/** FNV-1a over everything after the checksum field, in four lanes that the CPU can compute in parallel. */
 function checksumOf(bytes: Uint8Array, texts: string): number {
   const words = new Uint32Array(bytes.buffer, bytes.byteOffset, bytes.length / ALIGNMENT)
   let [a, b, c, d] = [1, 2, 3, 4]

@@ -1,11 +1,11 @@
-/** The words of a packed part, sorted, each with the entries that have it. Those of frequent words are bits, which are smaller and faster. */
+/** The sorted inverted index of a packed part. Frequent words use bitmaps, which are smaller and faster than lists. */
 import type { Bitset } from '../bitset.ts'
 import type { Numbers, PackReader, PackWriter, Texts } from './sections.ts'
 
-/** In more entries than this share, a word is frequent: a number takes as much room as 16 bits. */
+/** A word gets a bitmap if it occurs in more than this fraction of entries, since a list item takes 16 bits. */
 const FREQUENT_SHARE = 1 / 16
 
-/** @param entriesOf the entries of each word, ascending. @param count of entries in the part. */
+/** Writes the word index. `entriesOf` maps words to ascending entry numbers; `count` is the number of entries. */
 export function writeWords(writer: PackWriter, entriesOf: ReadonlyMap<string, readonly number[]>, count: number): void {
   const words = [...entriesOf.keys()].sort()
   const ends = [0]
@@ -66,7 +66,7 @@ export class WordList {
     for (const [word, bits] of this.#bits) if (word >= from && word < to) into.addBits(bits)
   }
 
-  /** The first word that is not less. */
+  /** Returns the index of the first word that is greater than or equal to `word`. */
   #find(word: string): number {
     let [from, to] = [0, this.#words.length]
     while (from < to) {

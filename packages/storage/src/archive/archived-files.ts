@@ -1,4 +1,4 @@
-/** The files of documents in an archive. They follow the documents, in pieces, so that neither side has a whole file in memory. */
+/** Attached files in an archive. They follow the documents, in pieces, so no whole file is ever held in memory. */
 import { archiveWithFilesFormat, base64, inPieces } from './encode-archive.ts'
 import type { Fields } from './fields.ts'
 import { Digest } from './hash.ts'
@@ -11,14 +11,14 @@ export interface ArchivedPiece {
   readonly bytes: Uint8Array
 }
 
-/** The next piece is read after it has resolved. */
+/** Receives a piece. The next piece is not read until the returned promise resolves. */
 export type PieceListener = (piece: ArchivedPiece) => Promise<void>
 
-/** Names become paths, so nothing in them may lead out of a folder. */
+/** Piece names become paths, so they must not allow path traversal. */
 const NAME = /^(?=.{1,200}$)[a-z0-9][a-z0-9.-]*(\/[a-z0-9][a-z0-9.-]*)*$/
 const NEWLINE = 0x0a
 
-/** Adds files to an archive of documents, which may come from a running server. @param pieces are read after the documents. */
+/** Appends files to a document archive, which may come from a running server. Reads `pieces` after the documents. */
 export async function* archiveWithFiles(
   archive: AsyncIterable<Uint8Array>,
   pieces: AsyncIterable<ArchivedPiece>,
@@ -36,7 +36,7 @@ function* encoded(line: Line): Iterable<Uint8Array> {
   for (const part of inPieces(line, archiveLimits.pieceCharsMax)) yield Buffer.from(sealed(part), 'utf8')
 }
 
-/** The archive with the number of the format with files in its first line. */
+/** Rewrites the archive header to declare the format version that includes files. */
 async function* withFormat(archive: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let begin: Uint8Array | undefined = new Uint8Array()
   for await (const chunk of archive) {
@@ -54,7 +54,7 @@ async function* withFormat(archive: AsyncIterable<Uint8Array>): AsyncGenerator<U
   }
 }
 
-/** Reads the lines behind the documents, up to the last one. */
+/** Reads the file pieces that follow the documents, and verifies their totals. */
 export async function readPieces(next: () => Promise<Fields>, onPiece: PieceListener): Promise<void> {
   const hash = new PiecesHash()
   for (;;) {

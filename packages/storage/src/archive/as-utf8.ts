@@ -1,4 +1,4 @@
-/** Archives that an editor or a shell has saved as UTF-16 are converted back to UTF-8, for which the checksums were made. */
+/** Converts archives that an editor or shell saved as UTF-16 back to UTF-8, over which the checksums were computed. */
 
 const marks: readonly (readonly [string, readonly number[]])[] = [
   ['utf-8', [0xef, 0xbb, 0xbf]],
@@ -7,7 +7,7 @@ const marks: readonly (readonly [string, readonly number[]])[] = [
 ]
 const MARK_BYTES_MAX = 3
 
-/** The same text in UTF-8, without a byte order mark. Text that cannot be decoded is found by the checksums of the lines. */
+/** Converts text to UTF-8 without a byte order mark. Decoding errors are caught later by the line checksums. */
 export async function* asUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   let begin: Uint8Array | undefined = new Uint8Array()
   let decoder: InstanceType<typeof TextDecoder> | undefined

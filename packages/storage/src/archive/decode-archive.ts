@@ -1,6 +1,6 @@
 /**
- * Reads an archive. Nothing in it is trusted: lines are bounded before they are read, each is checked against its checksum, each
- * document against its hash and the rules of a store, and the whole against the hash in the last line.
+ * Reads an archive as untrusted input. Each line is limited in length and verified against its checksum, each document
+ * against its hash and the store invariants, and the whole archive against the hash in its last line.
  */
 import { type LogEntry, ownValuePrefix, type Receipt, type StoredDocument, type StoredSnapshot } from '@joinery/sync'
 import { misfit } from '../common/stored-document.ts'
@@ -21,7 +21,10 @@ export interface Archive {
   items(): AsyncGenerator<StoreItem, Totals, undefined>
 }
 
-/** Reads the first line. @param onPiece takes the files behind the last item. Throws `DATA_FORMAT`, `DATA_DAMAGED`, `DATA_TRUNCATED`; so does reading on. */
+/**
+ * Opens an archive and reads its header. `onPiece` receives the file pieces that follow the last item. Both opening and
+ * iterating can throw `DATA_FORMAT`, `DATA_DAMAGED` or `DATA_TRUNCATED`.
+ */
 export async function openArchive(
   chunks: AsyncIterable<Uint8Array>,
   limits: Partial<ArchiveLimits> = {},
@@ -29,7 +32,7 @@ export async function openArchive(
 ): Promise<Archive> {
   const lines = new Lines(chunks, { ...archiveLimits, ...limits })
   const first = await lines.next().catch((error: unknown) => {
-    // Errors of the source of the bytes pass unchanged.
+    // Rethrow errors from the input stream unchanged.
     const isOfLine = error instanceof DataError && error.line !== undefined
     if (!isOfLine || lines.isLikeFirst) throw error
     throw new DataError('DATA_FORMAT', 'this is no archive', { cause: error })
@@ -39,10 +42,10 @@ export async function openArchive(
   return { header, items: () => itemsOf(lines, hasFiles ? onPiece : undefined) }
 }
 
-/** Memory of a piece or an entry beside its text and bytes. */
+/** Estimated memory overhead of a piece or log entry, in addition to its content. */
 const PART_BYTES = 100
 
-/** Lines with the pieces before them, one after the other. */
+/** Reads archive lines in order, each together with the `part` lines that precede it. */
 class Lines {
   readonly documentBytesMax: number
   readonly #lines: ReturnType<typeof splitLines>
@@ -53,13 +56,13 @@ class Lines {
     this.documentBytesMax = limits.documentBytesMax
   }
 
-  /** Whether the line that was read begins as the first one of an archive, damaged or not. */
+  /** Whether the last line read starts like an archive header, even if it is damaged. */
   get isLikeFirst(): boolean {
     const begin = Buffer.from(this.#last?.bytes.subarray(0, 40) ?? []).toString('latin1')
     return begin.startsWith('{"kind":"archive","joinery":"archive",')
   }
 
-  /** The next line. There is always one more until the one that says `end`. */
+  /** Returns the next line. Throws `DATA_TRUNCATED` at the end of the input. */
   async next(): Promise<Fields> {
     const pieces: string[] = []
     let bytes = 0
@@ -84,7 +87,7 @@ class Lines {
     throw new DataError('DATA_TRUNCATED', 'the file ends before its last line', { line: (this.#last?.number ?? 0) + 1 })
   }
 
-  /** Refuses anything behind the last line. */
+  /** Throws if any data follows the last line. */
   async end(): Promise<void> {
     const read = await this.#lines.next()
     if (!read.done)
@@ -171,7 +174,7 @@ function hostValueOf(fields: Fields): { readonly name: string; readonly value: s
 }
 
 async function documentOf(fields: Fields, lines: Lines): Promise<StoredDocument> {
-  // The value for human readers comes first.
+  // Skip the human-readable value first, because its pieces precede those of the other fields.
   fields.skip('value')
   fields.skipPieces('valueParts')
   const key = { tenant: fields.text('tenant'), id: fields.text('id') }
@@ -201,7 +204,7 @@ async function documentOf(fields: Fields, lines: Lines): Promise<StoredDocument>
   return document
 }
 
-/** The lines that follow the first one of a document, bounded all together. */
+/** Reads the lines that follow a document's first line, and limits their total size. */
 class DocumentLines {
   readonly #first: Fields
   readonly #lines: Lines

@@ -7,23 +7,23 @@ import { type ArchiveLimits, archiveLimits } from './limits.ts'
 import { type Line, sealed } from './lines.ts'
 
 /**
- * Version of the format, in the first line. A change is a new number, with its reason here.
+ * The format version, written in the first line. Every format change needs a new number and an entry here.
  *
- * 1. The first.
- * 2. Files follow the documents (`archived-files.ts`). Archives without files still have format 1, which earlier releases read.
+ * 1. Initial format.
+ * 2. Files follow the documents (`archived-files.ts`). Archives without files keep format 1 for earlier releases.
  */
 export const archiveFormat = 1
 export const archiveWithFilesFormat = 2
 
 /** The first line of an archive. */
 export interface ArchiveHeader {
-  /** Documents alone, or receipts and values as well. */
+  /** Whether the archive contains only documents, or also receipts and values. */
   readonly content: 'documents' | 'everything'
-  /** Which part of the store. */
+  /** The part of the store that was archived. */
   readonly scope: Scope
-  /** The id of the store that it was made from. */
+  /** The id of the source store. */
   readonly storeId: string
-  /** When it was begun, in ISO 8601. */
+  /** When archiving started, in ISO 8601 format. */
   readonly madeAt: string
 }
 
@@ -36,7 +36,7 @@ export interface EncodeOptions {
 /** The approximate size of a chunk. */
 const CHUNK_CHARS = 65_536
 
-/** The bytes of an archive, in chunks. They end with the hash over everything. */
+/** Encodes an archive as a stream of chunks. The last line contains a hash of all items. */
 export async function* encodeArchive(
   header: ArchiveHeader,
   items: AsyncIterable<StoreItem>,
@@ -95,7 +95,7 @@ function* documentLines(document: StoredDocument, show: EncodeOptions['show'], p
   for (const entry of log) yield { kind: 'entry', ...entryMembers(entry) }
 }
 
-/** A value that is too long for a line is written in pieces before it, as the text of its JSON. */
+/** Returns a document's `value` field. If its JSON is too long for one line, yields it as `part` lines instead. */
 function* valueMember(value: unknown, pieceCharsMax: number): Generator<Line, Line> {
   if (value === undefined) return {}
   const text = JSON.stringify(value)
@@ -113,7 +113,7 @@ export function base64({ buffer, byteOffset, byteLength }: Uint8Array): string {
   return Buffer.from(buffer, byteOffset, byteLength).toString('base64')
 }
 
-/** The line, and before it the pieces of texts that are too long for it. */
+/** Yields a line, preceded by `part` lines for any strings that are too long to fit in it. */
 export function* inPieces(line: Line, pieceCharsMax: number): Iterable<Line> {
   const members: Record<string, unknown> = {}
   for (const [name, value] of Object.entries(line)) {

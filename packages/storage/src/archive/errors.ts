@@ -1,32 +1,32 @@
-/** Stable codes of what moves data between stores and files. */
+/** Stable error codes for backup, restore, import and migration. */
 export type DataErrorCode =
-  /** The target holds other data. Give an empty store; nothing was written to this one. */
+  /** The target contains other data and was not modified. Use an empty store. */
   | 'DATA_TARGET_NOT_EMPTY'
-  /** Source and target are the same store. Give another target. */
+  /** The source and target are the same store. Use a different target. */
   | 'DATA_TARGET_IS_SOURCE'
-  /** The target differs from the source: another program wrote to one of them meanwhile. Stop it, then run the command again. */
+  /** The target differs from the source because another program wrote to one of them. Stop it and retry. */
   | 'DATA_DIFFERS'
-  /** It was interrupted. Run the same command again: it goes on where it stopped. */
+  /** The operation was interrupted. Run the same command again to resume it. */
   | 'DATA_INTERRUPTED'
-  /** A line of the file is damaged, or has content that no store can have; `line` is its number. Use another copy of the file. */
+  /** The line numbered `line` is damaged or has invalid content. Use another copy of the file. */
   | 'DATA_DAMAGED'
-  /** The file ends before its last line: it was cut, or its writer was interrupted. Use another copy of the file. */
+  /** The file is truncated, or writing it was interrupted. Use another copy of the file. */
   | 'DATA_TRUNCATED'
-  /** This is no archive, or one of a newer format. Use a version of Joinery at least as new as the one that wrote it. */
+  /** The file is not an archive, or has a newer format. Use the Joinery version that wrote it, or a later one. */
   | 'DATA_FORMAT'
   /** The archive has only a part of a store. Use `joinery import`, which adds documents to a store. */
   | 'DATA_NOT_BACKUP'
-  /** The store has the document, or had it and deleted it. Choose what to do with those by `--existing`, or import into another store. */
+  /** The document exists or was deleted in the store. Choose an action with `--existing`, or use another store. */
   | 'DATA_EXISTS'
   /** There is no such document or tenant. */
   | 'DATA_NOT_FOUND'
 
 export interface DataErrorOptions extends ErrorOptions {
-  /** The number of the line in the file; the first one is 1. */
+  /** The 1-based line number in the file. */
   readonly line?: number
 }
 
-/** Moving data was refused, or failed. */
+/** An error during backup, restore, import or migration. */
 export class DataError extends Error {
   override readonly name = 'DataError'
   readonly code: DataErrorCode

@@ -1,4 +1,4 @@
-/** Reads the members of a line one by one and checks their types. A long text is in pieces, in the lines before. */
+/** Reads and type-checks the fields of an archive line. Long strings are joined from the preceding `part` lines. */
 import { DataError } from './errors.ts'
 import type { Line } from './lines.ts'
 
@@ -35,7 +35,7 @@ export class Fields {
     const count = piecesOf(value)
     if (typeof value !== 'string' && count === undefined) throw this.damaged(`"${name}" is a text`)
     const text = count === undefined ? (value as string) : this.#join(count)
-    // A store would store another one.
+    // Reject lone surrogates, which a store would replace with U+FFFD.
     if (/\p{Surrogate}/u.test(text)) throw this.damaged(`"${name}" is well-formed text`)
     return text
   }
@@ -68,7 +68,7 @@ export class Fields {
     if (this.has(name)) this.#join(this.whole(name))
   }
 
-  /** Refuses unknown members. */
+  /** Throws if the line has unknown fields or unused pieces. */
   end(): void {
     const [name] = this.#left
     if (name !== undefined) throw this.damaged(`there is no member ${JSON.stringify(name)} in such a line`)
@@ -98,7 +98,7 @@ function piecesOf(value: unknown): number | undefined {
   return typeof parts === 'number' && Number.isSafeInteger(parts) && Object.keys(value).length === 1 ? parts : undefined
 }
 
-/** The bytes, if the text is what an encoder makes of them: nothing but its characters, padded, no stray bits at the end. */
+/** Decodes canonical base64. Returns undefined for invalid characters, missing padding or nonzero trailing bits. */
 function fromBase64(text: string): Uint8Array | undefined {
   if (text.length % 4 !== 0 || /[^A-Za-z0-9+/=]/.test(text)) return undefined
   const padding = text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0

@@ -1,6 +1,6 @@
 /**
- * Fills an empty store. Meanwhile the store is marked as unfinished, and hosts refuse to serve from it: half of the data must not be taken
- * for all of it. An interrupted copy is resumed with the same source, and skips what is stored already.
+ * Fills an empty store. Until the copy is complete, the store is marked as unfinished and hosts refuse to serve its
+ * partial data. An interrupted copy can be resumed from the same source, and skips data that is already stored.
  */
 import {
   type DocumentHead,
@@ -20,7 +20,8 @@ import { type ArchiveLimits, archiveLimits } from './limits.ts'
 import { isEmpty } from './read-store.ts'
 
 /**
- * Marks a store as being filled from a source, which has the same name each time. Answers whether the copy is resumed. Refused with `DATA_TARGET_NOT_EMPTY` when the store holds data of its own, or part of another source's.
+ * Marks a store as being filled from `source`, a name that is stable across attempts. Returns whether an earlier copy
+ * is being resumed. Throws `DATA_TARGET_NOT_EMPTY` if the store has its own data or data from another source.
  */
 export async function beginFilling(target: Store, source: string): Promise<{ readonly isResumed: boolean }> {
   const begun = await target.value(unfinishedValue)
@@ -37,14 +38,14 @@ export async function beginFilling(target: Store, source: string): Promise<{ rea
 }
 
 export interface FillOptions {
-  /** Some documents may be stored already. */
+  /** Whether an earlier copy is being resumed, so that some documents may already be stored. */
   readonly isResumed?: boolean
-  /** Called after each document, when it is stored or was there. */
+  /** Called after each document is stored or found to be present already. */
   readonly onDocument?: () => void
   readonly limits?: Partial<ArchiveLimits> | undefined
 }
 
-/** Writes items to a store that is being filled. Documents are written concurrently; all are durable when it resolves. */
+/** Writes items concurrently to a store that is being filled. Resolves when all of them are durable. */
 export async function fillStore(
   target: Store,
   items: AsyncIterable<StoreItem>,
@@ -73,7 +74,7 @@ export async function fillStore(
   await storeReceipts().work()
 }
 
-/** Whether a store has a document with exactly this head, so that nothing of it has to be written. */
+/** Returns whether the store has a document with exactly this head, in which case it need not be copied. */
 export async function hasHead(store: Store, head: DocumentHead): Promise<boolean> {
   const there = await store.head(head.key)
   if (!there) return false
@@ -93,14 +94,14 @@ async function importOne(target: Store, document: StoredDocument, isResumed: boo
   await target.importDocument(document, { arrival: 'kept', replaces: isResumed })
 }
 
-/** Removes all values, because the source may have deleted some since. */
+/** Removes all copied values, because the source may have deleted some since the last attempt. */
 export async function dropValues(target: Store): Promise<void> {
   for (const { name } of await target.values('')) {
     if (!name.startsWith(ownValuePrefix)) await target.setValue(name, undefined)
   }
 }
 
-/** Runs the caller's last steps and removes the mark, if source and target are equal. Otherwise throws `DATA_DIFFERS`. */
+/** Runs `onFilled` and clears the unfinished mark if source and target are equal. Otherwise throws `DATA_DIFFERS`. */
 export async function finishFilling(
   target: Store,
   found: Totals,
@@ -119,7 +120,7 @@ export async function finishFilling(
 
 export type HashListener = (key: DocumentKey, hash: string) => void
 
-/** The hash over everything. `onDocument` gets the hash of each document. */
+/** Counts and hashes all items. `onDocument` receives the hash of each document. */
 export async function totalsOf(items: AsyncIterable<StoreItem>, onDocument?: HashListener): Promise<Totals> {
   const all = new ContentHash()
   for await (const item of items) {

@@ -1,6 +1,6 @@
 import type { ArchiveLimits } from './limits.ts'
 
-/** The work on one item, and about how much memory it holds meanwhile. */
+/** A task for one item, and the approximate memory that it uses while running. */
 export interface Work {
   readonly bytes: number
   readonly work: () => Promise<void>
@@ -17,7 +17,7 @@ export class Flow {
     this.#limits = limits
   }
 
-  /** Works on all items concurrently. All started work is settled when it resolves or rejects. */
+  /** Processes items concurrently. Waits for all started tasks before resolving or rejecting. */
   async each<T>(items: AsyncIterable<T>, workOf: (item: T) => Work | undefined): Promise<void> {
     try {
       for await (const item of items) {
@@ -30,7 +30,7 @@ export class Flow {
     this.#throwFailure()
   }
 
-  /** Begins the work as soon as there is room for it. */
+  /** Starts a task as soon as the concurrency and memory limits allow. */
   async #begin({ bytes, work }: Work): Promise<void> {
     const { inFlightDocumentsMax, inFlightBytesMax } = this.#limits
     const isFull = () => this.#running.size >= inFlightDocumentsMax || this.#bytes + bytes > inFlightBytesMax

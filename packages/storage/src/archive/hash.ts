@@ -1,8 +1,8 @@
 /**
- * The canonical hashes, by which two stores, or a store and a file, are compared.
+ * Canonical hashes for comparing two stores, or a store and an archive.
  *
- * Everything is SHA-256 over the same plain encoding: a number is 8 bytes, big-endian; a text is its length in bytes as such a
- * number, then its UTF-8; bytes likewise. `docs/guides/data.md` says which in which order.
+ * All use SHA-256 over the same encoding. A number is 8 bytes, big-endian. A string (as UTF-8) or byte array is
+ * prefixed with its byte length, encoded as a number. `docs/guides/data.md` lists the fields and their order.
  */
 import { createHash, type Hash } from 'node:crypto'
 import type { LogEntry, Receipt, StoredDocument } from '@joinery/sync'
@@ -38,7 +38,7 @@ export class Digest {
   }
 }
 
-/** The hash of one document: the same in every store that has it. Positions are not part of it. */
+/** Returns the hash of a document. It excludes log positions, so it is the same in every store. */
 export function documentHash({ head, tombstone, snapshot, log }: StoredDocument): string {
   const digest = new Digest('joinery document 1').text(head.key.tenant).text(head.key.id)
   digest
@@ -60,7 +60,7 @@ function addEntry(digest: Digest, { version, attributes, change }: LogEntry): vo
   digest.number(version).text(attributes).bytes(change)
 }
 
-/** How much there is, and the hash of all of it. */
+/** Item counts and the hash of all items. */
 export interface Totals {
   readonly documents: number
   readonly receipts: number
@@ -68,12 +68,12 @@ export interface Totals {
   readonly hash: string
 }
 
-/** The hash over everything, in the order of a store. Positions are part of it. */
+/** Hashes all items in store order, including log positions. */
 export class ContentHash {
   readonly #digest = new Digest('joinery store 1')
   readonly #counts = { document: 0, receipt: 0, value: 0 }
 
-  /** Answers the hash of a document. */
+  /** Adds an item. If it is a document, returns its hash. */
   add(item: StoreItem): string | undefined {
     this.#counts[item.type] += 1
     this.#digest.text(item.type)

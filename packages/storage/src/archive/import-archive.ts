@@ -1,4 +1,4 @@
-/** Adds documents of an archive to a store that has others. */
+/** Imports documents from an archive into a store that may already contain other documents. */
 import { type DocumentHead, type DocumentKey, type Store, type StoredDocument, StoreError } from '@joinery/sync'
 import { isCompanionTenant, ownerOf } from '@joinery/sync/internal'
 import { documentBytes } from '../common/stored-document.ts'
@@ -13,39 +13,39 @@ import { type ArchiveLimits, archiveLimits } from './limits.ts'
 import { checkArchive, type OpenBytes, stoppable } from './restore.ts'
 import { unpacked } from './unpack.ts'
 
-/** Decides what reaches the store, for a caller that knows the attributes of documents. */
+/** Hooks with which a caller that understands document attributes can check and modify an import. */
 interface Guard {
-  /** Called for each document before anything is written, with the head that the store has under its key. */
+  /** Called for each document before anything is written. `present` is the store's existing head, if any. */
   examine(document: StoredDocument, present: DocumentHead | undefined): Promise<void>
-  /** The document as it is to be stored. */
+  /** Returns the document in the form in which it should be stored. */
   prepare(document: StoredDocument): StoredDocument
-  /** Whether the companions of a document stay out. */
+  /** Returns whether a document's companion documents should be skipped. */
   withholds(key: DocumentKey): Promise<boolean>
 }
 
 export interface ImportArchiveOptions {
   readonly open: OpenBytes
   readonly to: Store
-  /** Only these documents of the archive. */
+  /** Restricts the import to a tenant or document. */
   readonly scope?: Scope
   /**
-   * What to do when the store has one of the documents, or had it and deleted it. `refuse`: import nothing at all. `skip`: leave the one in the
-   * store as it is. Replacing it is impossible: clients may have seen its versions.
+   * How to handle a document that exists or was deleted in the store. `refuse` imports nothing at all; `skip` leaves
+   * that document unchanged. Documents are never replaced, because clients may have seen their versions.
    */
   readonly existing: 'refuse' | 'skip'
   readonly guard?: Guard
   readonly onProgress?: (progress: { readonly phase: 'reading' | 'importing'; readonly done: number }) => void
   /** Called for each imported document. */
   readonly onHash?: HashListener
-  /** Called for each value of the archive, although none is imported. */
+  /** Called for each value in the archive. Values are not imported. */
   readonly onValue?: (name: string, value: string) => void
-  /** Called before the first piece for each document that the store has deleted, or whose id another document has. */
+  /** Called, before any file piece, for each document that is deleted or has another incarnation in the store. */
   readonly onUnrelated?: (key: DocumentKey) => void
-  /** Sees each piece while the archive is checked, after all its documents. */
+  /** Called for each file piece during the validation pass, after all documents. */
   readonly onPieceFound?: PieceListener
   /** Called when the import is accepted, before anything is written. */
   readonly onAccepted?: () => Promise<void>
-  /** Writes the files of the archive, piece by piece. They are those of all its documents. */
+  /** Writes the archive's files, piece by piece. Receives the files of all documents, regardless of `scope`. */
   readonly onPiece?: PieceListener | undefined
   readonly signal?: AbortSignal | undefined
   readonly limits?: Partial<ArchiveLimits> | undefined
@@ -58,13 +58,14 @@ export interface Imported {
   readonly totals: Totals
 }
 
-/** So many existing documents are named in the error. */
+/** Maximum number of existing documents listed in the error message. */
 const NAMED_MAX = 5
 
 /**
- * Reads the archive through, and only then writes: a damaged one changes nothing. Each document keeps its versions and
- * arrives now. Receipts and values are left out. Throws `DATA_EXISTS`, `DATA_NOT_FOUND` when nothing of the scope is in the archive,
- * `DATA_INTERRUPTED` (with `skip` the same call goes on), `DATA_DAMAGED` and its like, and the errors of the store.
+ * Imports documents after validating the whole archive, so a damaged archive changes nothing. Documents keep their
+ * versions but get new log positions. Receipts and values are not imported. Throws `DATA_EXISTS`, `DATA_NOT_FOUND` if
+ * nothing matches the scope, `DATA_INTERRUPTED` (repeat with `skip` to resume), archive errors such as `DATA_DAMAGED`,
+ * and store errors.
  */
 export async function importArchive(options: ImportArchiveOptions): Promise<Imported> {
   const { open, to, scope = {}, existing, guard, signal, limits, onHash, onPiece, onProgress = () => {} } = options
@@ -118,7 +119,7 @@ export async function importArchive(options: ImportArchiveOptions): Promise<Impo
   return { ...counts, totals }
 }
 
-/** Throws what an import into an empty store would throw about the archive, before that store is created. */
+/** Checks that an archive can be imported into an empty store, so that errors surface before one is created. */
 export async function requireImportable(
   open: OpenBytes,
   { scope = {}, signal }: Pick<ImportArchiveOptions, 'scope' | 'signal'>,
@@ -143,7 +144,7 @@ function documentIn(item: StoreItem, { tenant, id }: Scope): StoredDocument | un
   return isMeant ? item.document : undefined
 }
 
-/** False when the store has, or had, such a document. */
+/** Imports a document. Returns false if it already exists or was deleted in the store. */
 async function importNew(to: Store, document: StoredDocument): Promise<boolean> {
   try {
     await to.importDocument(document, { arrival: 'now' })

@@ -1,8 +1,8 @@
 /** Concurrent work whose results are yielded in order. */
 export interface AheadOptions<T, R> {
-  /** Begins the work on one item. */
+  /** Processes one item. */
   readonly run: (item: T) => Promise<R>
-  /** How many may be under way; called before each one. */
+  /** Returns the maximum concurrency. Called again for each item. */
   readonly widthMax: () => number
 }
 
@@ -16,7 +16,7 @@ export async function* inOrder<T, R>(
     for await (const item of items) {
       const work = run(item)
       work.catch(() => {
-        // Its failure is thrown when its result is due. Until then it is not unhandled.
+        // Avoid an unhandled rejection. The error is thrown when this result is awaited.
       })
       waiting.push(work)
       while (waiting.length >= widthMax()) yield await waiting.shift()!

@@ -1,14 +1,14 @@
 /**
- * The lines of an archive: a JSON object each, which ends with a checksum of the text before it, so that damage is reported by line
- * number. `docs/guides/data.md` describes the format.
+ * Archive lines. Each is a JSON object that ends with a checksum of its preceding text, so that damage can be reported
+ * by line number. `docs/guides/data.md` describes the format.
  */
 import { createHash } from 'node:crypto'
 import { DataError } from './errors.ts'
 
-/** The members of a line. */
+/** The fields of an archive line. */
 export type Line = Readonly<Record<string, unknown>>
 
-/** `,"sum":"01234567"}` */
+/** The length of the checksum suffix `,"sum":"01234567"}`. */
 const SUM_BYTES = 18
 const SUM_DIGITS = 8
 const NEWLINE = 0x0a
@@ -18,22 +18,22 @@ function sumOf(text: string | Uint8Array): string {
   return createHash('sha256').update(text).digest('hex').slice(0, SUM_DIGITS)
 }
 
-/** The line of an object that has members. */
+/** Serializes a non-empty object as an archive line with a checksum. */
 export function sealed(line: Line): string {
   const text = JSON.stringify(line).slice(0, -1)
   return `${text},"sum":"${sumOf(text)}"}\n`
 }
 
-/** A line as it was read. */
+/** A raw, unparsed line. */
 export interface ReadLine {
   readonly bytes: Uint8Array
-  /** The first line is 1. */
+  /** The 1-based line number. */
   readonly number: number
-  /** It is the last one and has no line break: the file may have been cut in it. */
+  /** Whether this is the last line and has no line break, which may indicate truncation. */
   readonly isOpen: boolean
 }
 
-/** Splits text into lines, with any kind of line break, and skips empty ones. A line longer than the bound is refused before more of it is read. */
+/** Splits input at LF or CRLF and skips empty lines. Throws as soon as a line exceeds `lineBytesMax`. */
 export async function* splitLines(
   chunks: AsyncIterable<Uint8Array>,
   lineBytesMax: number,
@@ -69,7 +69,7 @@ export async function* splitLines(
   if (begunBytes > 0) yield finish(true)
 }
 
-/** Parses a line. Throws `DATA_DAMAGED`, or `DATA_TRUNCATED` where the file was cut in the line. */
+/** Verifies and parses a line. Throws `DATA_DAMAGED`, or `DATA_TRUNCATED` if the file ends mid-line. */
 export function opened({ bytes, number, isOpen }: ReadLine): Line {
   const end = bytes.length - SUM_BYTES
   const seal = Buffer.from(bytes.subarray(Math.max(0, end))).toString('latin1')

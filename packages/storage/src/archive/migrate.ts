@@ -15,7 +15,7 @@ import type { ArchiveLimits } from './limits.ts'
 import { counter } from './progress.ts'
 import { countDocuments, readStore } from './read-store.ts'
 
-/** `copying` counts documents written, `checking` documents read again, in both stores. */
+/** `copying` counts documents written. `checking` counts documents read back from both stores. */
 export interface MigrateProgress {
   readonly phase: 'copying' | 'checking'
   readonly done: number
@@ -29,11 +29,11 @@ export interface MigrateOptions {
   readonly nowMs: number
   /** Called after each document. */
   readonly onProgress?: (progress: MigrateProgress) => void
-  /** Called for each document of the target when it is read again. */
+  /** Called with the hash of each document when the target is verified. */
   readonly onHash?: HashListener
-  /** Called when the target has all documents. Until it resolves, the target is unfinished. */
+  /** Called once the target has all documents. The target stays marked as unfinished until this resolves. */
   readonly onFilled?: () => Promise<void>
-  /** Stops at the next document. The same call resumes the copy. */
+  /** Aborts the copy at the next document. Repeat the call to resume. */
   readonly signal?: AbortSignal | undefined
   readonly limits?: Partial<ArchiveLimits> | undefined
 }
@@ -44,9 +44,9 @@ export interface Migrated extends Totals {
 }
 
 /**
- * Copies everything but the values that belong to one store alone. Throws `DATA_TARGET_NOT_EMPTY`, `DATA_TARGET_IS_SOURCE`,
- * `DATA_INTERRUPTED`, `DATA_DIFFERS` when another program wrote to either store meanwhile, and the errors of the stores. After all but the
- * first two the target is unfinished, and the same call resumes the copy.
+ * Copies everything except store-specific values. Throws `DATA_TARGET_NOT_EMPTY` or `DATA_TARGET_IS_SOURCE` before
+ * writing. Later it can throw `DATA_INTERRUPTED`, `DATA_DIFFERS` (another program wrote to either store) or a store
+ * error; the target is then marked as unfinished, and repeating the call resumes the copy.
  */
 export async function migrate(options: MigrateOptions): Promise<Migrated> {
   const { from, to, nowMs, onProgress = () => {}, signal, limits } = options

@@ -1,11 +1,11 @@
 import { compareUtf8 } from '@joinery/core'
 import type { StoreItem } from './items.ts'
 
-/** Checks that items come in the order of a store, none of them twice. */
+/** Checks that items arrive in store order, without duplicates. */
 export class Order {
   #last: readonly string[] = []
 
-  /** False when the item does not come after the one before. */
+  /** Records an item. Returns false unless it sorts after the previous one. */
   take(item: StoreItem): boolean {
     const place = placeOf(item)
     const comes = compare(place, this.#last) > 0
@@ -14,7 +14,7 @@ export class Order {
   }
 }
 
-/** Values come last; of a tenant, documents come before receipts. */
+/** Returns an item's sort key. Within a tenant, documents precede receipts. Values come last. */
 function placeOf(item: StoreItem): readonly string[] {
   switch (item.type) {
     case 'document':

@@ -1,4 +1,4 @@
-/** Reports 0, and one more each time that the returned function is called. */
+/** Reports 0, then returns a function that increments the count and reports it. */
 export function counter(report: (done: number) => void): () => void {
   let done = 0
   report(done)

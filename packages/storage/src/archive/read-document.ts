@@ -10,10 +10,7 @@ import { damaged } from '../common/checked-records.ts'
 import { misfit } from '../common/stored-document.ts'
 import type { ArchiveLimits } from './limits.ts'
 
-/**
- * Reads a document with everything that a store keeps of it, as it is at one moment, also while others write to it. Undefined when there
- * never was such a document.
- */
+/** Reads all stored parts of a document consistently, despite concurrent writes. Undefined if it never existed. */
 export async function readDocument(
   store: Store,
   key: DocumentKey,
@@ -21,7 +18,7 @@ export async function readDocument(
 ): Promise<StoredDocument | undefined> {
   let misfitting: DocumentHead | undefined
   const read = async (head: DocumentHead) => {
-    // No write explains parts that do not fit a head which has stayed the same.
+    // The parts were inconsistent although the head did not change, so the cause is damage, not a write.
     if (misfitting && JSON.stringify(misfitting) === JSON.stringify(head)) throw damaged('change', key)
     misfitting = head
     return readParts(store, head, pageEntriesMax)
@@ -29,7 +26,7 @@ export async function readDocument(
   return readConsistently(store, key, read, readAttemptsMax)
 }
 
-/** Undefined where the parts do not fit each other. */
+/** Reads the tombstone, snapshot and log for a head. Returns undefined if they are inconsistent. */
 async function readParts(
   store: Store,
   head: DocumentHead,

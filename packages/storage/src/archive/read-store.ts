@@ -1,4 +1,4 @@
-/** Reads all items of a store, in the order in which the hash over everything is computed. */
+/** Reads all items of a store in the canonical order used for hashing. */
 import {
   DamagedRecordError,
   DamagedStoreError,
@@ -22,24 +22,24 @@ import { readDocument } from './read-document.ts'
 import { ReceiptMarks } from './receipt-marks.ts'
 
 export interface ReadStoreOptions {
-  /** Default: all of it. */
+  /** Default: the whole store. */
   readonly scope?: Scope
-  /** Documents alone, or receipts and values as well. Values belong to no tenant: a part of a store has none. */
+  /** Whether to read only documents, or also receipts and values. Scoped reads omit values, which have no tenant. */
   readonly content: 'documents' | 'everything'
-  /** Receipts that have expired by then are left out. */
+  /** Receipts that expire at or before this time are skipped. */
   readonly expiredMs?: number
-  /** Leaves out documents for which it answers false; called with the head before the content is read. */
+  /** Called with each head before the content is read. Return false to skip the document. */
   readonly wants?: (head: DocumentHead) => Promise<boolean>
-  /** Leaves out damaged documents, receipts and values, and reports each once. Without it they fail the read. */
+  /** If set, damaged documents, receipts and values are skipped and reported once each instead of throwing. */
   readonly onDamaged?: OnDamaged | undefined
   readonly signal?: AbortSignal | undefined
   readonly limits?: Partial<ArchiveLimits> | undefined
 }
 
 /**
- * Yields the items. Each document is consistent, also while others write to the store, but different documents are read at different
- * moments. Receipts are those that existed before the documents of their tenant were read. Throws `DATA_NOT_FOUND` where the
- * scope names a tenant or document that is not there, `DATA_INTERRUPTED` when the signal says so, and the errors of the store.
+ * Yields a store's items. Each document is consistent despite concurrent writes, but different documents are read at
+ * different times. Only receipts that existed before their tenant's documents were read are included. Throws
+ * `DATA_NOT_FOUND` if the scope names a missing tenant or document, `DATA_INTERRUPTED` on abort, and store errors.
  */
 export async function* readStore(store: Store, options: ReadStoreOptions): AsyncGenerator<StoreItem, void, undefined> {
   const { scope = {}, content } = options
@@ -76,13 +76,13 @@ export async function* readStore(store: Store, options: ReadStoreOptions): Async
   if (!found && scope.tenant !== undefined && options.wants === undefined) throw notFound(scope)
 }
 
-/** No listing shows a document whose head is gone. */
+/** Reports documents whose head is missing, which do not appear in any listing. */
 async function reportHeadless(store: Store, onDamaged: OnDamaged): Promise<void> {
   for (const key of (await structureOf(store)?.headless()) ?? [])
     onDamaged(new DamagedRecordError({ type: 'head', ...key }))
 }
 
-/** The heads of all documents of a scope, deleted ones included, in the order of a store. */
+/** Yields the heads of all documents in a scope, including deleted ones, in store order. */
 export async function* readHeads(
   store: Store,
   scope: Scope = {},
@@ -103,7 +103,7 @@ export async function* readHeads(
   }
 }
 
-/** How many documents there are, deleted ones included. Those whose head is damaged are left to the read that follows. */
+/** Counts documents, including deleted ones. Skips damaged heads, which the subsequent read reports. */
 export async function countDocuments(store: Store, scope: Scope = {}): Promise<number> {
   let count = 0
   for await (const _ of readHeads(store, scope, archiveLimits, () => {})) count += 1
@@ -113,7 +113,7 @@ export async function countDocuments(store: Store, scope: Scope = {}): Promise<n
   return count
 }
 
-/** Whether a store has no documents, receipts or values, except values of its own. */
+/** Returns whether a store has no documents, receipts or values, ignoring store-specific values. */
 export async function isEmpty(store: Store): Promise<boolean> {
   for await (const _ of valuesOf(store)) return false
   for await (const tenant of tenantsIn(store, {}, archiveLimits)) {
@@ -168,7 +168,7 @@ async function* keysIn(store: Store, tenant: string, reading: Reading): AsyncGen
   }
 }
 
-/** The companions of the documents in a scope. Deleted ones hold nothing. */
+/** Yields the keys of the companion documents in a scope. Skips deleted ones, which have no content. */
 async function* companionsIn(store: Store, tenant: string, reading: Reading): AsyncGenerator<DocumentKey> {
   const { scope, signal, limits, onDamaged } = reading
   const prefix = scope?.id === undefined ? '' : companionPrefix(scope.id)
@@ -192,7 +192,7 @@ async function* wantedOf(
   for await (const key of inOrder(heads, { run, widthMax: () => aheadDocumentsMax })) if (key) yield key
 }
 
-/** Documents in the order of their ids. Some are read ahead: about as many as fit the bound on bytes. */
+/** Yields documents in id order, prefetching about as many as fit in `inFlightBytesMax`. */
 async function* documentsIn(
   store: Store,
   keys: AsyncIterable<DocumentKey>,
@@ -203,7 +203,7 @@ async function* documentsIn(
   const run = (key: DocumentKey) =>
     readDocument(store, key, limits).catch((error: unknown) => {
       if (!onDamaged || !(error instanceof DamagedStoreError)) throw error
-      // The database itself may find a page damaged, and name no record.
+      // The database may report a corrupt page without identifying a record.
       onDamaged(error instanceof DamagedRecordError ? error : new DamagedRecordError({ type: 'change', ...key }))
       return undefined
     })
@@ -211,7 +211,7 @@ async function* documentsIn(
     Math.max(1, Math.min(limits.aheadDocumentsMax, Math.floor(limits.inFlightBytesMax / usualBytes)))
   for await (const document of inOrder(keys, { run, widthMax })) {
     if (!document) continue
-    // It rises at once and falls slowly: after a large document the next may be large, too.
+    // The size estimate rises immediately and decays slowly, as more large documents may follow.
     usualBytes = Math.max(documentBytes(document), Math.floor(usualBytes * 0.9), 1)
     yield { type: 'document', document }
   }

@@ -1,11 +1,11 @@
 /**
- * Remembers the receipts of one moment by 44 bits of a hash each, because a day's requests leave millions. Fewer than one in a million are
- * mistaken for another one; then a later receipt is copied, too.
+ * A compact set of receipts that stores 44 hash bits for each, because a day's requests leave millions. False positives
+ * are rarer than one in a million, and cause a newer receipt to be copied too.
  */
 import { createHash } from 'node:crypto'
 import type { Receipt } from '@joinery/sync'
 
-/** Several sets, because one would block the process whenever it grows, and holds 16 million at most. */
+/** Number of shards. A single `Set` would block the process when it grows, and holds at most 16 million items. */
 const SETS = 4_096
 
 export class ReceiptMarks {
@@ -24,7 +24,7 @@ export class ReceiptMarks {
   }
 }
 
-/** The hash covers the whole receipt: a replaced one counts as another one. */
+/** Hashes the receipt's content as well as its key, so that a replaced receipt counts as different. */
 function markOf({ scope, key, requestHash, answer, expiresAtMs }: Receipt): readonly [number, number] {
   const digest = createHash('sha256')
     .update(JSON.stringify([scope, key, requestHash, answer, expiresAtMs]))

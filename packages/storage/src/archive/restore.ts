@@ -15,7 +15,7 @@ import { unpacked } from './unpack.ts'
 /** Opens the bytes of an archive from the beginning; called once per pass over it. */
 export type OpenBytes = () => AsyncIterable<Uint8Array>
 
-/** `reading` checks the file, `writing` fills the store, `checking` reads it again. */
+/** `reading` validates the file, `writing` fills the store, and `checking` verifies the store. */
 export interface RestoreProgress {
   readonly phase: 'reading' | 'writing' | 'checking'
   readonly done: number
@@ -27,7 +27,7 @@ export interface RestoreOptions {
   readonly open: OpenBytes
   readonly to: Store
   readonly onProgress?: (progress: RestoreProgress) => void
-  /** Called for each document of the target when it is read again. */
+  /** Called with the hash of each document when the target is verified. */
   readonly onHash?: HashListener
   /** Writes the files of the archive, piece by piece. Until the last one is written, the target is unfinished. */
   readonly onPiece?: PieceListener | undefined
@@ -36,19 +36,20 @@ export interface RestoreOptions {
    * the attributes of documents: a resumed restore puts those back first.
    */
   readonly onFilled?: () => Promise<void>
-  /** Stops at the next document. The same call resumes the copy. */
+  /** Aborts the restore at the next document. Repeat the call to resume. */
   readonly signal?: AbortSignal | undefined
   readonly limits?: Partial<ArchiveLimits> | undefined
 }
 
 interface OpeningRestoreOptions extends Omit<RestoreOptions, 'to'> {
-  /** Called once the archive has passed its check, so that a refused one creates no store. */
+  /** Opens the target. Called only after validation, so that an invalid archive does not create a store. */
   readonly to: (header: ArchiveHeader) => Promise<Store>
 }
 
 /**
- * Reads the archive through, and only then writes: a damaged one changes nothing. Throws `DATA_NOT_BACKUP` for an archive of a part
- * of a store, `DATA_TARGET_NOT_EMPTY`, `DATA_INTERRUPTED`, `DATA_DIFFERS`, `DATA_DAMAGED` and its like, and the errors of the store.
+ * Restores an archive after validating all of it, so a damaged archive changes nothing. Throws `DATA_NOT_BACKUP` for a
+ * partial archive, `DATA_TARGET_NOT_EMPTY`, `DATA_INTERRUPTED`, `DATA_DIFFERS`, archive errors such as `DATA_DAMAGED`,
+ * and store errors.
  */
 export async function restore(
   options: RestoreOptions | OpeningRestoreOptions,
@@ -80,20 +81,20 @@ export async function restore(
 
 export interface CheckOptions {
   readonly onDocument?: HashListener
-  /** The next item is read after it has resolved. */
+  /** Called for each item. The next item is not read until the returned promise resolves. */
   readonly onItem?: (item: StoreItem) => Promise<void>
   readonly onPiece?: PieceListener | undefined
   readonly signal?: AbortSignal | undefined
   readonly limits?: Partial<ArchiveLimits> | undefined
 }
 
-/** Checks a whole archive. Throws `DATA_DAMAGED` and the like for any fault in it. */
+/** Validates a whole archive. Throws `DATA_DAMAGED`, `DATA_TRUNCATED` or `DATA_FORMAT` if it is invalid. */
 export async function checkArchive(
   open: OpenBytes,
   { onDocument, onItem, onPiece, signal, limits }: CheckOptions = {},
 ): Promise<{ readonly header: ArchiveHeader; readonly totals: Totals }> {
   const archive = await openArchive(unpacked(open()), { ...archiveLimits, ...limits }, onPiece)
-  // At their end, the items are compared with the last line of the archive.
+  // Iterating to the end also verifies the items against the totals in the archive.
   const items = stoppable(archive.items(), signal)
   return { header: archive.header, totals: await totalsOf(onItem ? observed(items, onItem) : items, onDocument) }
 }
@@ -108,7 +109,7 @@ async function* observed(
   }
 }
 
-/** The items, until the signal aborts. */
+/** Yields the items, and throws `DATA_INTERRUPTED` if the signal is aborted. */
 export async function* stoppable(
   items: ReturnType<Archive['items']>,
   signal: AbortSignal | undefined,

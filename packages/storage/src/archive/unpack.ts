@@ -1,4 +1,4 @@
-/** Archives may be packed by gzip. */
+/** Decompresses gzipped archives. */
 import { Readable } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { asUtf8 } from './as-utf8.ts'
@@ -6,7 +6,7 @@ import { DataError } from './errors.ts'
 
 const MAGIC: readonly number[] = [0x1f, 0x8b]
 
-/** The text of an archive, whether or not it is packed: the first two bytes tell. Throws `DATA_DAMAGED`, `DATA_TRUNCATED`. */
+/** Yields an archive as UTF-8, detecting gzip by its magic bytes. Throws `DATA_DAMAGED` or `DATA_TRUNCATED`. */
 export function unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   return asUtf8(whetherOrNotPacked(chunks))
 }

@@ -1,4 +1,4 @@
-/** The whole store over an adapter: to `BasicStore` it adds what servers, nodes and backups need, such as receipts and imports. */
+/** Implements `Store` on an adapter. Adds receipts, imports and other server-side features to `BasicStore`. */
 import type {
   DocumentKey,
   ImportOptions,

@@ -1,8 +1,8 @@
 /**
- * The port of an adapter: what a database does to become a store. `adapterStore` makes the store of it.
+ * The interface that a database adapter implements. `adapterStore` builds a `Store` on top of it.
  *
- * An adapter only finds and stores. Arguments were checked before it is called, cursors are decoded, and which writes are refused is decided
- * in `writes.ts`. It stores each record with its checksum (`checksums.ts`), and returns both without comparing them.
+ * An adapter only reads and writes. It receives validated arguments and decoded cursors, and `writes.ts` decides which
+ * writes to reject. It stores each record with its checksum (`checksums.ts`) and returns both unverified.
  */
 import type {
   Commit,
@@ -29,9 +29,9 @@ export interface HostValue {
   readonly value: string
 }
 
-/** A part of a listing, ascending by the bytes of the names. */
+/** A range of a listing, in ascending byte order of names. */
 export interface Range<Place = string> {
-  /** Only what sorts behind this, which need not exist. */
+  /** The exclusive lower bound, which need not exist. */
   readonly after: Place | undefined
   readonly limit: number
 }
@@ -42,7 +42,7 @@ export interface DocumentRange extends Range {
   readonly deleted: boolean
 }
 
-/** The reads of a `BasicStore`, each on the data as it is at one moment. `Source` is what they read from. */
+/** The read operations of a `BasicStore`. Each sees a consistent view of `Source`, the database handle. */
 export interface BasicReads<Source> {
   head(source: Source, key: DocumentKey): Answer<Unchecked<DocumentHead> | undefined>
   log(source: Source, key: DocumentKey, options: LogOptions): Answer<readonly Unchecked<LogEntry>[]>
@@ -57,9 +57,9 @@ export interface SuspectedHead {
   readonly isSuspect: boolean
 }
 
-/** The reads of a whole `Store`. */
+/** The read operations of a full `Store`. */
 export interface Reads<Source> extends BasicReads<Source> {
-  /** `head`, where one record can be older than the others. `isSuspect` is true if the document may have a later one. */
+  /** Like `head`, for databases in which a record can be stale. `isSuspect` means that a newer head may exist. */
   headAndSuspicion?(source: Source, key: DocumentKey): Answer<SuspectedHead | undefined>
   tenantLog(source: Source, tenant: string, options: LogOptions): Answer<readonly Unchecked<LogEntry>[]>
   tombstone(source: Source, key: DocumentKey): Answer<Unchecked<LogEntry> | undefined>
@@ -73,20 +73,20 @@ export interface Reads<Source> extends BasicReads<Source> {
 }
 
 /**
- * A transaction that several writes share. Each write sees what those before it have changed. Calls that concern a document follow a call of
- * `head` or `append` for it.
+ * A transaction shared by several writes. Each write sees the changes of earlier ones. `head` or `append` is always
+ * called for a document before any other method that affects it.
  */
 export interface Transaction {
-  /** The head of the document that the write names. */
+  /** Returns the head of the document named in `Write.document`. */
   head(key: DocumentKey): Unchecked<DocumentHead> | undefined
-  /** Replaces the head, which was `before`. */
+  /** Replaces the head. `before` is its previous value. */
   setHead(head: DocumentHead, before: DocumentHead | undefined): void
   /**
-   * Only where one statement does what `head` and `setHead` do: moves the head to the last version of a commit that appends. Answers false,
-   * with nothing changed, unless the document is exactly as the commit expects it.
+   * Optional fast path that combines `head` and `setHead` in one statement: advances the head to the last version of an
+   * append commit. Returns false and changes nothing unless the document is in the expected state.
    */
   append?(commit: Commit): boolean
-  /** The position behind all others of the tenant. `putEntry` takes it. */
+  /** Returns the next free position in the tenant's log. It is not consumed until `putEntry` is called. */
   nextPosition(tenant: string): number
   putEntry(entry: LogEntry, isTombstone: boolean): void
   putSnapshot(key: DocumentKey, snapshot: StoredSnapshot): void
@@ -94,20 +94,20 @@ export interface Transaction {
   cutLog(head: DocumentHead, upTo: number): void
   /** Deletes log, snapshot and tombstone. */
   dropContent(head: DocumentHead): void
-  /** Throws `positionTaken` where another document has an entry at one of these positions. Absent where storing such an entry fails by itself. */
+  /** Throws `positionTaken` if another document uses one of these positions. Omit if the database enforces this. */
   requireFree?(key: DocumentKey, entries: readonly LogEntry[]): Answer<void>
   putReceipt(receipt: Receipt): void
-  /** `undefined` removes. */
+  /** Sets a value, or deletes it if `value` is undefined. */
   setValue(name: string, value: string | undefined): void
 }
 
-/** A write that waits for its transaction. */
+/** A write queued for the next transaction. */
 export interface Write<T extends Transaction = Transaction> {
-  /** The document whose head it reads. */
+  /** The document whose head this write reads. */
   readonly document?: DocumentKey
-  /** It is stored on a full disk, too: a host writes a little when it starts. */
+  /** Allows the write even if the disk is full, because a host must write a little data at startup. */
   readonly isSmall?: boolean
-  /** Answers with what the caller gets. Throws a `StoreError` before it has changed anything. */
+  /** Applies the write and returns its result. May throw a `StoreError`, but only before changing anything. */
   run(transaction: T): unknown
 }
 
@@ -115,21 +115,21 @@ export interface BasicAdapter<Source, T extends Transaction, Queries = BasicRead
   readonly identity: StoreIdentity
   readonly reads: Queries
   readonly source: Source
-  /** Absent where snapshots are stored as they are. */
+  /** Omit to store snapshots uncompressed. */
   readonly compression?: Compression
-  /** Runs each read, where there is more to it than the read itself. */
+  /** An optional wrapper around every read. */
   readonly guard?: <R>(read: () => Answer<R>) => Answer<R>
-  /** Stores writes in one transaction and answers when it is durable. Must neither throw nor reject. */
+  /** Stores writes in one transaction and returns once it is durable. Must not throw or reject. */
   flush(writes: readonly Write<T>[]): Answer<readonly Outcome[]>
-  /** The refusal that a failure amounts to. */
+  /** Converts a database error to a `StoreError`. */
   failure(error: unknown, doing: string): StoreError
-  /** Lets go of everything. Nothing is under way any more. */
+  /** Releases all resources. Called after all operations have finished. */
   release(): Answer<void>
 }
 
 export interface Adapter<Source, T extends Transaction>
   extends BasicAdapter<Source, T, Reads<Source>>,
     Pick<Store, 'watch' | 'turn' | 'usage' | 'scrub' | 'lost' | 'full'> {
-  /** Deletes at most `limit` expired receipts; answers how many. What it writes may go through the queue. */
+  /** Deletes up to `limit` expired receipts and returns the count. May queue its writes through `submit`. */
   purge(nowMs: number, limit: number, submit: (write: Write<T>) => Promise<number>): Promise<number>
 }

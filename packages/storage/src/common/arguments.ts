@@ -2,14 +2,11 @@ import type { Commit, LogOptions, Receipt, StoredSnapshot } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 import type { ReceiptKey } from './adapter.ts'
 
-/**
- * What every adapter checks before it looks at its data. A mistake of the caller is refused here, whatever is stored, so that
- * it never reaches a driver as a strange value.
- */
+/** Argument validation for all adapters. Runs before any data is read, so invalid values never reach a driver. */
 
 const receiptMark = 'receipt:'
 
-/** The names that a cursor of receipts continues after. */
+/** The scope and key after which a receipt listing continues. */
 export type ReceiptPlace = Omit<ReceiptKey, 'tenant'>
 
 export function cursorAfterReceipt({ scope, key }: ReceiptPlace): string {

@@ -1,4 +1,4 @@
-/** The part of a store that clients use: documents and values. `adapter-store.ts` adds the rest, which pages therefore do not load. */
+/** The store operations that clients need: documents and values. `adapter-store.ts` keeps the rest out of browsers. */
 import type {
   Commit,
   DocumentHead,
@@ -87,7 +87,7 @@ export class BasicStore<Source, T extends Transaction, Queries extends BasicRead
   }
 }
 
-/** Memory that a waiting commit holds, near enough: characters count as bytes. */
+/** Estimates the memory used by a queued commit, counting one byte per character. */
 function commitBytes({ entries, attributes = '', receipt }: Commit): number {
   let bytes = attributes.length + (receipt?.answer.length ?? 0)
   for (const entry of entries) bytes += entry.change.byteLength + entry.attributes.length

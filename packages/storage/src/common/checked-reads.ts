@@ -1,6 +1,6 @@
 /**
- * Reads that notice damage. Checksums show that a record has changed, and the head of a document shows that one of its
- * records is missing. Both are a `DamagedRecordError`.
+ * Reads that detect damage. A checksum reveals a modified record, and a document's head reveals a missing one. Both
+ * throw `DamagedRecordError`.
  */
 import type { DocumentHead, DocumentKey, LogEntry, LogOptions, OnDamaged, StoredSnapshot } from '@joinery/sync'
 import { DamagedRecordError } from '@joinery/sync/internal/store'
@@ -57,7 +57,7 @@ export async function readTombstone<Source>(
     return tombstone && checkedEntry(tombstone, 'tombstone')
   }
   const found = await read()
-  // Without a snapshot, only the end of an incarnation cuts the log.
+  // Without a snapshot, the log can only have been truncated by a deletion, which leaves a tombstone.
   const isMissing = (tombstone: unknown, head: DocumentHead) =>
     !tombstone && head.snapshotVersion === 0 && head.compactedVersion > 0
   return found ?? requireComplete(ask, { key, type: 'tombstone', found, read }, isMissing)
@@ -71,8 +71,8 @@ interface Part<T> {
 }
 
 /**
- * Returns a part of a document unless it lacks something that the head promises. A concurrent write looks the same, so
- * the part is then read again, between two reads of the head.
+ * Returns a part of a document, or throws if the head shows that it is incomplete. A concurrent write can have the same
+ * symptom, so an incomplete part is read again between two reads of the head.
  */
 async function requireComplete<Source, T>(
   ask: Ask<Source>,
@@ -84,7 +84,7 @@ async function requireComplete<Source, T>(
   const again = await read()
   if (!isIncomplete(again, before)) return again
   const after = await readHead(ask, key)
-  // Ending an incarnation cuts the log as well.
+  // Both compaction and deletion change `compactedVersion`. If neither happened, the record is lost.
   if (after?.compactedVersion === before.compactedVersion) throw damaged(type, key)
   return again
 }
@@ -95,8 +95,8 @@ interface IntactOptions {
 }
 
 /**
- * The first `limit` intact records of a listing. After damaged ones it is read again from its start with a larger
- * limit, because the key of a damaged record does not tell where to continue.
+ * Returns the first `limit` intact records of a listing. If some are damaged, rereads from the start with a larger
+ * limit, because a damaged record's key cannot be trusted as a cursor.
  */
 export async function readIntact<T>(
   read: (limit: number) => Answer<readonly Unchecked<T>[]>,

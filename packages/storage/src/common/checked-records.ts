@@ -1,4 +1,4 @@
-/** Compares a record with its checksum. Each function returns the record without it, or throws `DamagedRecordError`. */
+/** Checksum verification. Each function returns the record without its checksum, or throws `DamagedRecordError`. */
 import type { DamagedRecord, DocumentHead, DocumentKey, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import { DamagedRecordError } from '@joinery/sync/internal/store'
 import type { HostValue } from './adapter.ts'

@@ -12,10 +12,10 @@ export type Unchecked<T> = T & { readonly checksum?: number | undefined }
 const OFFSET_BASIS = 0x811c9dc5
 const PRIME = 0x01000193
 
-/** Stores that keep text as UTF-8 return U+FFFD in its place. */
+/** Hashed as U+FFFD, because stores that keep text as UTF-8 replace lone surrogates with it. */
 const LONE_SURROGATE = /\p{Surrogate}/gu
 
-/** FNV-1a, 32 bits, with one step for each byte or UTF-16 unit. It detects every change of a single one. */
+/** 32-bit FNV-1a with one step per byte or UTF-16 unit. Detects any change to a single byte or unit. */
 function checksum(numbers: readonly number[], texts: readonly string[], bytes?: Uint8Array): number {
   let hash = OFFSET_BASIS
   for (const number of numbers) hash = Math.imul(Math.imul(hash ^ number, PRIME) ^ (number / 2 ** 32), PRIME)

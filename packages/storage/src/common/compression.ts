@@ -5,13 +5,13 @@
 import type { DocumentKey, StoredSnapshot } from '@joinery/sync'
 import { damaged } from './checked-records.ts'
 
-/** No encoding of a document begins like this. */
+/** Marks a compressed snapshot. No document encoding starts with these bytes. */
 export const MARKER: readonly number[] = [0xff, 0x4a, 0x4e, 0x52, 0x59, 0x7a, 0x00, 0x01]
 export const HEADER_BYTES = 12
 
-/** Smaller snapshots gain too little. */
+/** Smaller snapshots are not worth compressing. */
 const PLAIN_BYTES_MIN = 512
-/** Larger ones are stored as they are, so no record inflates to more. */
+/** Larger snapshots are stored uncompressed, so this also limits the output of decompression. */
 export const PLAIN_BYTES_MAX = 268_435_456
 
 export interface Codec {
@@ -22,7 +22,7 @@ export interface Codec {
 
 export interface Compression {
   readonly codec: Codec
-  /** False while earlier releases may open the store. Compressed snapshots are read in any case. */
+  /** False while earlier releases may still open the store. Compressed snapshots are always readable. */
   readonly isEnabled: boolean
 }
 
@@ -32,7 +32,7 @@ export function plainLength(bytes: Uint8Array): number | undefined {
   return new DataView(bytes.buffer, bytes.byteOffset).getUint32(MARKER.length)
 }
 
-/** Plain bytes that look compressed are always compressed, so that they are read back as they were. */
+/** Returns whether to compress a snapshot. Always true if it starts with `MARKER`, so that it round-trips. */
 export function isToCompress({ isEnabled }: Compression, { bytes }: StoredSnapshot): boolean {
   const isWorthIt = isEnabled && bytes.length >= PLAIN_BYTES_MIN && bytes.length <= PLAIN_BYTES_MAX
   return isWorthIt || plainLength(bytes) !== undefined

@@ -1,6 +1,6 @@
 /**
- * Reads that notice a head or snapshot from an earlier moment than the rest of its document. It has a valid checksum,
- * and may have grants that have ended. It is returned with a wrong one, and so counts as damaged.
+ * Reads that detect a head or snapshot older than the rest of its document. Such a record has a valid checksum but may
+ * contain revoked grants, so it is returned with an invalid checksum and treated as damaged.
  */
 import type { DocumentHead, DocumentKey, StoredSnapshot } from '@joinery/sync'
 import type { Reads } from './adapter.ts'
@@ -8,7 +8,7 @@ import { entryChecksum, headChecksum, snapshotChecksum, type Unchecked } from '.
 
 const OUTDATED = -1
 
-/** For reads that have `headAndSuspicion`. Each returns what it has read first: a later read may not be durable yet. */
+/** Wraps reads that have `headAndSuspicion`. Each returns its first result, as a reread may not be durable yet. */
 export function currentReads<Source>(reads: Reads<Source>): Reads<Source> {
   return {
     ...reads,
@@ -27,13 +27,13 @@ export function currentReads<Source>(reads: Reads<Source>): Reads<Source> {
   }
 }
 
-/** A concurrent write looks like damage, but changes the head. */
+/** Rereads the head to rule out a concurrent write, which would otherwise look like damage. */
 async function isUnchanged<Source>(reads: Reads<Source>, source: Source, head: DocumentHead): Promise<boolean> {
   const now = await reads.head(source, head.key)
   return now !== undefined && headChecksum(now) === headChecksum(head)
 }
 
-/** Only an intact record counts: the version of a damaged one says nothing about the head. */
+/** Returns whether an intact record is newer than the head. The versions of damaged records are unreliable. */
 async function hasLaterRecord<Source>(reads: Reads<Source>, source: Source, head: DocumentHead): Promise<boolean> {
   const { key, version } = head
   const log = await reads.log(source, key, { after: version, limit: 2 })

@@ -1,13 +1,13 @@
-/** What is readable of a damaged embedded store is copied into a new one, so that the original stays as it is. */
+/** Copies the readable data of a damaged embedded store into a new store, leaving the original untouched. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DamagedStoreError, type Store } from '@joinery/sync'
 
 export interface DamagedCopy {
-  /** Closing it removes the copy. */
+  /** The temporary copy, which is deleted when closed. */
   readonly store: Store
-  /** It is proved that no lost write has replaced or deleted any of its records. */
+  /** True if it is certain that no lost write replaced or deleted any record in the copy. */
   readonly isCurrent: boolean
 }
 

@@ -1,6 +1,6 @@
 /**
- * Whether the disk has room for more. An embedded store stops in time: a flush that finds none may leave it open what is on the disk, and
- * reading, too, needs some room where tables are merged.
+ * Free-space checks. An embedded store stops writing before the disk is full, because a failed flush can leave the
+ * stored state unknown, and because even reads need space when they trigger a table compaction.
  */
 import { statfsSync } from 'node:fs'
 import { StoreError } from '@joinery/sync'
@@ -12,10 +12,10 @@ export interface DiskSpace {
   readonly sizeBytes: number
 }
 
-/** On small disks this part of them stays free, where that is less. */
+/** The fraction of a disk to keep free, if that is less than `freeBytesMin`. */
 const FREE_PART = 1 / 8
 
-/** The refusal of whatever is written now; undefined where there is room. */
+/** Returns a `STORE_FULL` error if the disk is nearly full, otherwise undefined. */
 export type FullDisk = () => StoreError | undefined
 
 export function fullDisk(
@@ -30,7 +30,7 @@ export function fullDisk(
   }
 }
 
-/** Some file systems do not say: there it is found out by writing. */
+/** Returns the free and total space, or zeros if the file system does not report them. */
 export function diskSpace(directory: string): DiskSpace {
   try {
     const { bavail, blocks, bsize } = statfsSync(directory)
@@ -43,7 +43,7 @@ export function diskSpace(directory: string): DiskSpace {
 
 type Flush<T extends Transaction> = (writes: readonly Write<T>[]) => Answer<readonly Outcome[]>
 
-/** A flush that looks at the disk first. Where there is too little room, it refuses all but small writes. */
+/** Wraps a flush with a free-space check. If space is low, only writes marked `isSmall` are accepted. */
 export function withSpaceCheck<T extends Transaction>(full: FullDisk, flush: Flush<T>): Flush<T> {
   return (writes) => {
     const refusal = full()

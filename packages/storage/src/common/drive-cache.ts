@@ -1,13 +1,13 @@
 /**
- * Empties the cache of a drive, for what was flushed by code that does not. On macOS `fsync` only hands the data to the drive, which may keep it
- * in a cache that a loss of power empties. Node's own asks the drive to write all that it has (F_FULLFSYNC), whichever file it is called
- * for. Elsewhere any flush does.
+ * Flushes the drive's write cache on behalf of code that does not. On macOS, plain `fsync` leaves data in that cache,
+ * where a power failure can lose it. Node's `fsync` uses F_FULLFSYNC, which flushes the whole cache whichever file it
+ * is called on. Other systems do not need this.
  */
 import { close, fsync, openSync } from 'node:fs'
 import { promisify } from 'node:util'
 
 export interface DriveCache {
-  /** Resolves when all that was flushed before is on the drive's medium. */
+  /** Resolves when all previously flushed data is on permanent storage. */
   empty(): Promise<void>
   close(): Promise<void>
 }

@@ -1,7 +1,7 @@
 import type { StoreErrorCode } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 
-/** The refusal that a failure of a driver or of the file system amounts to. A refusal passes unchanged. */
+/** Wraps a driver or file system error in a `StoreError`. Returns a `StoreError` unchanged. */
 export function toStoreError(
   error: unknown,
   doing: string,

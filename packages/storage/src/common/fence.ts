@@ -1,11 +1,11 @@
 /**
- * The fence: a small file beside the database that notices when the database was put back or copied.
+ * The fence: a small file beside the database that detects when the database has been restored or copied.
  *
- * Both hold the same random token and a count of transactions. After each transaction the file gets the new count with one
- * plain write. The database is flushed and the file is not, so after any crash the file may lag, but it is never ahead. A file
- * that is ahead, differs or is missing means that the database is not what was last acknowledged.
+ * Both hold the same random token and a transaction count. After each transaction, the count is written to the file
+ * without a flush. The database is flushed, so after a crash the file may be behind it but never ahead. If the file is
+ * ahead, different or missing, the database may not be in its last acknowledged state.
  *
- * The file also holds its own inode number: a directory copied or restored together with its fence gets other numbers.
+ * The file also stores its own inode number, which changes if the directory is copied or restored along with it.
  *
  *      0         8              24        32        40         48
  *      | JNRYFNC1 | token (16)   | inode   | count   | ~count   |      big-endian
@@ -30,37 +30,37 @@ const recordBytes = 48
 const countOffset = 32
 export const tokenBytes = 16
 
-/** What the database says; the file must agree. */
+/** The token and transaction count stored in the database, against which the fence file is checked. */
 export interface FenceState {
   readonly token: Uint8Array
   readonly transactions: number
 }
 
 export interface Fence {
-  /** Notes that this many transactions are durable. Never throws: what it is told about has been committed already. */
+  /** Records the number of durable transactions. Never throws, because they have already been committed. */
   advance(transactions: number): void
   close(): void
 }
 
-/** The fence at this path, if it vouches for the database; `undefined` means that the store needs a new identity. */
+/** Opens the fence if it matches the database. Returns undefined if the store needs a new identity. */
 export function continueFence(path: string, state: FenceState): Fence | undefined {
   let file: number
   try {
     file = openSync(path, 'r+')
   } catch {
-    // Whatever the reason, a new identity is safe. Creating the new fence reports a lasting failure.
+    // A new identity is always safe. If the error persists, creating the new fence will report it.
     return undefined
   }
   try {
     if (vouches(file, state)) return fenceOver(file, path)
   } catch {
-    // A fence that cannot be read vouches for nothing.
+    // Treat an unreadable fence as a mismatch.
   }
   closeSync(file)
   return undefined
 }
 
-/** How many transactions the fence at this path knows of and the database does not: 0 where it is that of another one. */
+/** Returns how many transactions the fence is ahead of the database, or 0 if it belongs to another database. */
 export function transactionsAhead(path: string, { token, transactions }: FenceState): number {
   try {
     const record = readFileSync(path)
@@ -102,7 +102,7 @@ function vouches(file: number, { token, transactions }: FenceState): boolean {
   return BigInt(transactions) >= record.readBigUInt64BE(countOffset)
 }
 
-/** A new fence in place of whatever is there. It is flushed, so that a loss of power does not cost the identity. */
+/** Creates or overwrites a fence, and flushes it so that the store keeps its identity after a power failure. */
 export function createFence(path: string, { token, transactions }: FenceState): Fence {
   const file = openSync(path, 'w+', 0o600)
   const record = Buffer.alloc(recordBytes)
@@ -148,11 +148,11 @@ function fenceOver(file: number, path: string): Fence {
   }
 }
 
-/** A count that stays behind would vouch for an older database; without a fence the next open takes a new identity. */
+/** Removes a fence that cannot be updated, because its stale count would match an older copy of the database. */
 function removeQuietly(path: string): void {
   try {
     rmSync(path, { force: true })
   } catch {
-    // Then the count stays behind. Still no crash is mistaken; only a restored backup of after this moment could be.
+    // The stale fence remains. Crash recovery still works, but restoring a later backup could go undetected.
   }
 }

@@ -1,4 +1,4 @@
-/** Index of the first item that is not `before`, in a sorted array: its length when all are. */
+/** Returns the first index in a sorted array at which `isBefore` is false, or the array's length if none. */
 export function firstIndex<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
   let low = 0
   let high = items.length

@@ -2,11 +2,11 @@ import type { StoreIdentity } from '@joinery/sync'
 import { continueFence, createFence, type Fence, tokenBytes, transactionsAhead } from './fence.ts'
 import { newStoreId, type RandomBytes } from './random.ts'
 
-/** What the data itself says about whose it is. */
+/** The identity record stored inside the database. */
 export interface StoreMark {
   readonly storeId: string
   readonly token: Uint8Array
-  /** Transactions ever committed: what the fence counts along. */
+  /** The total number of committed transactions, mirrored in the fence file. */
   readonly transactions: number
 }
 
@@ -19,18 +19,18 @@ export interface Established {
 export interface IdentityOptions {
   readonly mark: StoreMark
   readonly fencePath: string
-  /** Another fence, which counts only if it is ahead of the data. */
+  /** The path of a second fence, which is considered only if it is ahead of the data. */
   readonly outerFencePath?: string
   readonly random: RandomBytes
   /** The content of `missingStepsValue`. */
   readonly notedMissing: string | undefined
-  /** A part of the data is older than its mark, so it lacks at least one transaction. */
+  /** Whether some data is older than the `StoreMark`, which means that at least one transaction is missing. */
   readonly isMixed?: boolean | undefined
-  /** The data has vanished from its place, and with it at least one transaction. */
+  /** Whether the data files have disappeared, which means that at least one transaction is missing. */
   readonly isEmptied?: boolean
 }
 
-/** The identity, if the fence vouches for the data; `undefined` means that the store needs a new mark. */
+/** Returns the existing identity if the fence matches the data, or undefined if the store needs a new one. */
 export function continueIdentity(options: IdentityOptions): Established | undefined {
   const { mark, fencePath } = options
   const fence = stepsAhead(options) > 0 ? undefined : continueFence(fencePath, mark)
@@ -38,14 +38,14 @@ export function continueIdentity(options: IdentityOptions): Established | undefi
 }
 
 /**
- * How many acknowledged transactions the data lacks. The fence shows a loss only until the mark is replaced, so the
- * number is stored in the same transaction as the new mark.
+ * Returns the number of acknowledged transactions missing from the data. The fence reveals a loss only until the
+ * `StoreMark` is replaced, so this number must be stored in the same transaction as the new one.
  */
 export function missingSteps(options: IdentityOptions): number {
   return notedSteps(options.notedMissing) + stepsAhead(options)
 }
 
-/** Reads the content of `missingStepsValue`. Even a damaged note shows that something is missing. */
+/** Parses the content of `missingStepsValue`. An unparsable value still counts as one missing transaction. */
 export function notedSteps(note: string | undefined): number {
   return note === undefined ? 0 : Math.max(1, Number.parseInt(note, 10) || 0)
 }
@@ -59,12 +59,12 @@ function identityOf({ storeId }: StoreMark, continuous: boolean, missing: number
   return { storeId, continuous, ...(missing > 0 && { missingSteps: missing }) }
 }
 
-/** A mark for data that nothing vouches for. It goes into the data first, so that a crash in between leads here again. */
+/** Creates a new identity record. Store it before creating the fence, so that a crash in between starts over. */
 export function newMark({ mark, random }: IdentityOptions): StoreMark {
   return { storeId: newStoreId(random), token: random(tokenBytes), transactions: mark.transactions + 1 }
 }
 
-/** The fence of a mark that is in the data. */
+/** Creates the fence for a new identity record that has already been stored. */
 export function beginIdentity(options: IdentityOptions, mark: StoreMark): Established {
   const identity = identityOf(mark, false, missingSteps(options))
   return { fence: createFence(options.fencePath, mark), mark, identity }

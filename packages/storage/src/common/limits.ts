@@ -1,44 +1,44 @@
-/** Bounds of every store that queues its writes: what may wait, and how much one flush takes. */
+/** Limits on the write queue and flush size, shared by all stores that queue writes. */
 export const defaultQueueLimits = {
   /**
-   * Writes that wait for a transaction. At a full queue a write is refused with `STORE_BUSY`: the caller holds the request and
-   * can delay its answer, while a longer queue would only hide that the medium is behind. Default 10 000, some seconds of work.
+   * Queued writes. When the queue is full, writes fail with `STORE_BUSY` so that the caller can apply backpressure; a
+   * longer queue would only hide a slow disk. Default 10 000, a few seconds of work.
    */
   queueWritesMax: 10_000,
   /**
-   * Bytes of the writes that wait, changes, attributes and snapshots together. A write larger than this is taken when nothing
-   * else waits. Default 64 MiB, so that a burst of snapshots cannot exhaust memory.
+   * Total bytes of queued writes, including changes, attributes and snapshots. A larger write is accepted if the queue
+   * is empty. Default 64 MiB, so that a burst of snapshots cannot exhaust memory.
    */
   queueBytesMax: 67_108_864,
   /**
-   * Writes that share one transaction. They are checked and laid out on the thread of the host, so this bounds how long the
-   * host cannot answer requests. Default 500, about 20 ms.
+   * Writes per transaction. They are validated and encoded on the main thread, so this limits how long the event loop
+   * is blocked. Default 500, about 20 ms.
    */
   flushWritesMax: 500,
-  /** Bytes that share one transaction, for the same reason; one larger write flushes alone. Default 4 MiB. */
+  /** Bytes per transaction, to limit event loop blocking. A larger write is flushed alone. Default 4 MiB. */
   flushBytesMax: 4_194_304,
   /**
-   * Milliseconds between the beginnings of two flushes while concurrent writes arrive, so that more of them share one. A
-   * flush that takes longer, as on a slow disk, is followed by the next at once, and a writer that waits for each of its writes never
-   * waits for this. Default 8 ms, which is not noticeable; at some hundred writes a second it halves what they cost.
+   * Interval between the starts of flushes under concurrent load, so that more writes share a flush. It adds no delay
+   * after a flush that takes longer, or for a single writer that awaits each write. Default 8 ms, which is
+   * imperceptible and halves the cost at a few hundred writes per second.
    */
   gatherMsMax: 8,
-  /** Receipts forgotten in one transaction, for the same reason; a purge takes as many transactions as it needs. Default 1 000. */
+  /** Receipts deleted per transaction of a purge, to limit event loop blocking. Default 1 000. */
   purgeReceiptsMax: 1_000,
 } as const
 
 export type QueueLimits = { readonly [Name in keyof typeof defaultQueueLimits]: number }
 
-/** Bounds of stores that keep files of their own. */
+/** Limits for stores that manage their own files. */
 export const ownFileLimits = {
   /**
-   * Bytes that stay free on the disk, or an eighth of a disk that is smaller: below it writes are refused with `STORE_FULL`, before a flush
-   * finds no room and leaves it unknown what is stored. Default 32 MiB, twice what LevelDB writes at a time.
+   * Disk space to keep free, capped at an eighth of the disk. Below it, writes fail with `STORE_FULL`, before a flush
+   * can run out of space and leave the stored state unknown. Default 32 MiB, twice what LevelDB writes at a time.
    */
   freeBytesMin: 33_554_432,
   /**
-   * Bytes that are looked through for damage when a store is opened: of LevelDB the youngest tables, of SQLite all of a database that is no
-   * larger. Default 256 MiB, a second or two.
+   * Bytes checked for corruption when a store opens. LevelDB checks its newest tables; SQLite checks the whole database
+   * if it is within this size. Default 256 MiB, which takes a second or two.
    */
   checkedBytesMax: 268_435_456,
 } as const

@@ -1,8 +1,8 @@
 import type { StoreError } from '@joinery/sync'
 
-/** Tells, once, that a store takes nothing more until it is opened again. */
+/** A one-time signal that a store is unusable until it is reopened. */
 export interface Loss {
-  /** Resolves with the reason; pending as long as all is well. */
+  /** Resolves with the cause of the failure. Stays pending while the store is healthy. */
   readonly lost: Promise<StoreError>
   readonly lose: (reason: StoreError) => void
 }

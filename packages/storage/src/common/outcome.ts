@@ -1,6 +1,6 @@
 import { StoreError } from '@joinery/sync/internal/store'
 
-/** What came of one write. `error` is what the caller gets. */
+/** The result of one write. On failure, the caller's promise rejects with `error`. */
 export type Outcome =
   | { readonly ok: true; readonly value: unknown }
   | { readonly ok: false; readonly error: StoreError }
@@ -9,7 +9,7 @@ export function refused(error: StoreError): Outcome {
   return { ok: false, error }
 }
 
-/** Runs one write of a group. A refusal is its outcome; any other error fails the group, because half of the write may be in it. */
+/** Runs one write. A `StoreError` fails only that write; other errors may leave it half done and fail the batch. */
 export function runWrite<T>({ run }: { run(transaction: T): unknown }, transaction: T): Outcome {
   try {
     return { ok: true, value: run(transaction) }

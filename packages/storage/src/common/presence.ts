@@ -1,17 +1,17 @@
 /**
- * Notices that the files of an open store were deleted, moved or replaced. The system lets a process go on writing to
- * them, but the next process that opens the path would not find those writes.
+ * Detects that an open store's files were deleted, moved or replaced. The operating system lets writes to such files
+ * continue, but the next process to open the path would not see them.
  */
 import { statSync } from 'node:fs'
 import { StoreError } from '@joinery/sync'
 
-/** Returns the path of a file that is no longer in its place, if there is one. */
+/** Returns the path of a file that was deleted, moved or replaced, if any. */
 export type FindGone = () => string | undefined
 
 export interface Presence {
-  /** The refusal of all calls, once a check has found a file gone. */
+  /** The error with which all calls fail once a file is found to be missing. */
   readonly gone: StoreError | undefined
-  /** Looks at the files and returns `gone`. Call it after a flush, before its writes are acknowledged. */
+  /** Checks the files and returns `gone`. Call this after a flush, before acknowledging its writes. */
   check(): StoreError | undefined
   close(): void
 }
@@ -39,8 +39,8 @@ export function watchPresence(findGone: FindGone, lose: (reason: StoreError) => 
 }
 
 /**
- * Remembers which file a path names. It must be a regular file that this process keeps open for writing: only then is
- * its inode number neither reused nor changed, also on overlay and network file systems.
+ * Returns a check that a path still refers to the same inode. The path must be a regular file that this process keeps
+ * open for writing. Only then is the inode number stable and not reused, even on overlay and network file systems.
  */
 export function watchFile(path: string): FindGone {
   const inode = () => statSync(path, { bigint: true }).ino
@@ -48,7 +48,7 @@ export function watchFile(path: string): FindGone {
   return () => (isGone(() => inode() !== opened) ? path : undefined)
 }
 
-/** Runs a test of the file system. A path that leads nowhere counts as gone. */
+/** Returns the result of `test`, or true if it throws because the path does not exist. */
 export function isGone(test: () => boolean): boolean {
   try {
     return test()

@@ -1,4 +1,4 @@
-/** Source of unpredictable bytes. Store ids and fencing tokens come from it, so two stores must never share its output. */
+/** Returns unpredictable bytes for store ids and fencing tokens. No two stores may receive the same output. */
 export type RandomBytes = (count: number) => Uint8Array
 
 /** The platform's cryptographic source, the same in Node and in browsers. */

@@ -1,18 +1,15 @@
 import type { Commit, DocumentHead, ImportOptions, StoredSnapshot } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 
-/**
- * The decisions of the storage port as functions of a document's head: who wins a race, and what may be compacted. Adapters
- * differ in how they read the head and write the result, never in these answers.
- */
+/** The conflict and compaction rules that all adapters share, as pure functions of a document's head. */
 
-/** The part of a head that decides. */
+/** The fields of a head that the rules depend on. */
 export type HeadState = Pick<
   DocumentHead,
   'version' | 'incarnation' | 'deleted' | 'snapshotVersion' | 'compactedVersion'
 >
 
-/** Throws `STORE_CONFLICT` unless the commit was made on exactly this head. */
+/** Throws `STORE_CONFLICT` unless the commit is based on exactly this head. */
 export function checkCommit(head: HeadState | undefined, commit: Commit): void {
   const version = head?.version ?? 0
   if (commit.expectedVersion !== version) {
@@ -21,7 +18,7 @@ export function checkCommit(head: HeadState | undefined, commit: Commit): void {
   const alive = head !== undefined && !head.deleted
   if (commit.kind === 'begin') {
     if (alive) throw conflict('the document exists')
-    // An incarnation that began again would bring back what its tombstone has deleted.
+    // Reusing an ended incarnation would resurrect the deleted content.
     if (head?.incarnation === commit.incarnation) throw conflict('this incarnation has ended')
     return
   }
@@ -29,7 +26,7 @@ export function checkCommit(head: HeadState | undefined, commit: Commit): void {
   if (head.incarnation !== commit.incarnation) throw conflict('the document is in another incarnation')
 }
 
-/** Throws `STORE_CONFLICT` unless the snapshot belongs to this head and covers what its log no longer has. */
+/** Throws `STORE_CONFLICT` unless the snapshot belongs to this head and covers the truncated part of the log. */
 export function checkCompaction(head: HeadState | undefined, snapshot: StoredSnapshot): void {
   if (!head || head.deleted) throw conflict('there is no document to compact')
   if (head.incarnation !== snapshot.incarnation) throw conflict('the document is in another incarnation')
@@ -38,17 +35,17 @@ export function checkCompaction(head: HeadState | undefined, snapshot: StoredSna
   if (snapshot.version < head.compactedVersion) throw conflict('the snapshot lies before the log')
 }
 
-/** Throws `STORE_CONFLICT` when there is, or was, such a document and the import does not take its place. */
+/** Throws `STORE_CONFLICT` if the document exists or was deleted, unless `replaces` is set. */
 export function checkImport(head: HeadState | undefined, { replaces = false }: ImportOptions): void {
   if (head && !replaces) throw conflict(head.deleted ? 'the document was deleted' : 'the document exists')
 }
 
-/** An import claims a position that an entry of another document has. */
+/** Returns the error for importing an entry at a log position that another document uses. */
 export function positionTaken(position: number): StoreError {
   return conflict(`another document has position ${position}`)
 }
 
-/** The head after a commit that was not refused. */
+/** Returns the head that results from a valid commit. */
 export function headAfterCommit(head: DocumentHead | undefined, commit: Commit): DocumentHead {
   const { key, kind, incarnation, attributes, expectedVersion } = commit
   const version = expectedVersion + commit.entries.length
@@ -64,7 +61,7 @@ export function headAfterCommit(head: DocumentHead | undefined, commit: Commit):
   }
 }
 
-/** The head after a compaction that was not refused. */
+/** Returns the head that results from a valid compaction. */
 export function headAfterCompaction(head: DocumentHead, { version }: StoredSnapshot, keepAfter: number): DocumentHead {
   return { ...head, snapshotVersion: version, compactedVersion: Math.max(head.compactedVersion, keepAfter) }
 }

@@ -1,10 +1,10 @@
-/** The reads of SQL stores. SQLite and PostgreSQL have the same tables and differ in how they are asked. */
+/** Read operations shared by SQLite and PostgreSQL, which have the same tables but different query interfaces. */
 import type { DocumentHead, DocumentKey, LogEntry, Receipt } from '@joinery/sync'
 import type { Answer, HostValue, Reads, ReceiptKey } from './adapter.ts'
 import type { Unchecked } from './checksums.ts'
 import { prefixRange, successor, toBytes, toText } from './text.ts'
 
-/** PostgreSQL answers with its 64-bit numbers as text. */
+/** The PostgreSQL driver returns 64-bit integers as strings. */
 type Integer = number | string
 
 interface Row {
@@ -43,12 +43,12 @@ interface AnswerRow extends Row {
   readonly expires_at_ms: Integer | null
 }
 
-/** What each query answers with. The reads below show the parameters, in their order. */
+/** The row type of each query. See `sqlReads` for the parameters and their order. */
 interface Rows {
   readonly head: HeadRow
   /** `is_suspect`: an entry or snapshot of the document has a later version. */
   readonly suspectedHead: HeadRow & { readonly is_suspect: number | boolean }
-  /** Only the first row needs to name the incarnation, which is that of all. */
+  /** All rows share one incarnation, so only the first row needs to include it. */
   readonly log: EntryRow
   readonly tenantLog: EntryRow & { readonly id: Uint8Array }
   readonly snapshot: SnapshotRow
@@ -65,7 +65,7 @@ interface Rows {
 
 export type QueryName = keyof Rows
 
-/** Runs a query. SQLite answers at once. */
+/** Runs a named query. SQLite returns synchronously. */
 export type Select = <Name extends QueryName>(
   name: Name,
   ...parameters: (Uint8Array | number)[]
@@ -181,7 +181,7 @@ function receiptOf({ tenant, scope, key }: ReceiptKey, row: AnswerRow): Unchecke
   return row.expires_at_ms === null ? receipt : { ...receipt, expiresAtMs: Number(row.expires_at_ms) }
 }
 
-/** A plain array with memory of its own: `pg` hands out buffers that are parts of larger ones. */
+/** Copies a `Buffer` to a plain `Uint8Array`, because `pg` returns slices of larger buffers. */
 function ownBytes(bytes: Uint8Array): Uint8Array {
   return Buffer.isBuffer(bytes) ? new Uint8Array(bytes) : bytes
 }

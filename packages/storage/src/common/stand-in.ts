@@ -2,7 +2,7 @@ import type { Store } from '@joinery/sync'
 import { memoryStore } from '../memory.ts'
 import type { Presence } from './presence.ts'
 
-/** Adds `standIn` to a store with files. */
+/** Adds `standIn()`, which returns an in-memory replacement once the store's files have disappeared. */
 export function withStandIn(store: Store, presence: Presence): Store {
   let made: Store | undefined
   const make = (): Store => {

@@ -1,4 +1,4 @@
-/** The way of all calls from a store to its adapter: writes go through the queue, failures become refusals, and closing waits for calls under way. */
+/** Dispatches store calls to the adapter: queues writes, wraps errors, and makes `close` wait for pending calls. */
 import type { DocumentKey, Page, PageOptions, StoredSnapshot } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 import type { Answer, BasicAdapter, BasicReads, Range, Transaction, Write } from './adapter.ts'
@@ -11,7 +11,7 @@ import { type WriteQueue, writeQueue } from './write-queue.ts'
 
 export interface AdapterStoreOptions {
   readonly limits: QueueLimits
-  /** Puts off a flush until the input of this turn was handled. */
+  /** Defers a flush until the input of the current event loop turn has been handled. */
   readonly schedule: (run: () => void) => void
 }
 
@@ -26,9 +26,9 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
   readonly submit: WriteQueue<Write<Writing>>['submit']
   readonly #queue: WriteQueue<Write<Writing>>
   readonly #adapter: BasicAdapter<Source, Writing, Queries>
-  /** Calls that the queue does not know of. */
+  /** Pending calls that the write queue does not track. */
   readonly #underWay = new Set<unknown>()
-  /** One snapshot is compressed at a time: flushes need the same threads. */
+  /** Snapshots are compressed one at a time, because flushes use the same thread pool. */
   #compressing: Promise<unknown> = Promise.resolve()
   #compressingBytes = 0
   readonly #limits: QueueLimits
@@ -66,7 +66,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
     })
   }
 
-  /** Calls `submit` with a snapshot as it is to be stored. Other writes do not wait for its compression. */
+  /** Compresses a snapshot if appropriate, then passes it to `submit`. Compression does not block other writes. */
   storeSnapshot(snapshot: StoredSnapshot, submit: (stored: StoredSnapshot) => Promise<void>): Promise<void> {
     const { compression } = this.#adapter
     if (!compression || !isToCompress(compression, snapshot)) return submit(snapshot)
@@ -79,7 +79,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
     const leave = (): void => {
       this.#compressingBytes -= length
     }
-    // The caller gets an error from `stored`.
+    // Errors reach the caller through `stored`, so they are ignored here.
     this.#compressing = stored.then(leave, leave)
     return this.run(() => stored.then(submit))
   }
@@ -91,7 +91,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
     this.requireOpen()
     checkLimit(limit)
     const after = cursor === undefined ? undefined : placeOf(cursor)
-    // One more than asked for tells whether there is a next page.
+    // Fetch one extra item to find out whether there is a next page.
     const found = await this.list(read, check, { after, limit: limit + 1, onDamaged })
     const items = found.slice(0, limit)
     return found.length > limit ? { items, cursor: cursorOf(items.at(-1)!) } : { items }
@@ -112,7 +112,7 @@ export class StoreCalls<Source, Writing extends Transaction, Queries extends Bas
     )
   }
 
-  /** Runs a call that closing waits for. It may ask the adapter several times. */
+  /** Runs a call, which may read from the adapter several times. `close` waits for it to finish. */
   async run<R>(call: (ask: Ask<Source, Queries>) => Answer<R>): Promise<R> {
     this.requireOpen()
     const answer = call(this.#ask)

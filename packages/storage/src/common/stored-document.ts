@@ -2,15 +2,15 @@ import type { DocumentHead, LogEntry, StoredDocument } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 
 /**
- * What an import is checked for: that some store can have come to this document by commits and compactions alone. What is
- * written elsewhere and read back must not bring in a state that the rest of the code takes for impossible.
+ * Validates imported documents. A document must be reachable through commits and compactions alone, so that an import
+ * cannot introduce a state that the rest of the code assumes to be impossible.
  */
 export function checkStoredDocument(document: StoredDocument): void {
   const rule = misfit(document)
   if (rule !== undefined) throw new StoreError('STORE_ARGUMENT', `this is no document that a store can have: ${rule}`)
 }
 
-/** The rule that the parts of a document break; undefined when they fit each other. */
+/** Returns the first invariant that a document violates, or undefined if it is consistent. */
 export function misfit(document: StoredDocument): string | undefined {
   for (const rules of [headRules, tombstoneRules, document.head.deleted ? deletedRules : livingRules, positionRules]) {
     for (const [holds, rule] of rules(document)) if (!holds) return rule
@@ -18,7 +18,7 @@ export function misfit(document: StoredDocument): string | undefined {
   return undefined
 }
 
-/** Whether it holds, and in words. */
+/** Whether an invariant holds, and its description. */
 type Rule = readonly [boolean, string]
 
 /** Tombstone and log, in the order of their versions. */
@@ -26,7 +26,7 @@ export function entriesOf({ tombstone, log }: StoredDocument): readonly LogEntry
   return tombstone ? [tombstone, ...log] : log
 }
 
-/** Memory that a waiting import holds, near enough: characters count as bytes. */
+/** Estimates the memory used by a queued import, counting one byte per character. */
 export function documentBytes(document: StoredDocument): number {
   const { head, snapshot } = document
   let bytes = head.attributes.length + (snapshot ? snapshot.bytes.byteLength + snapshot.attributes.length : 0)
@@ -82,7 +82,7 @@ function isOf(head: DocumentHead, { key }: LogEntry): Rule {
   return [key.tenant === head.key.tenant && key.id === head.key.id, 'all entries are of this document']
 }
 
-/** What is written next needs larger ones. */
+/** The highest position that can be imported. Leaves room for the positions of later writes. */
 const POSITION_MAX = 2 ** 52
 
 function* positionRules(document: StoredDocument): Iterable<Rule> {

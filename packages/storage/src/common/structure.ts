@@ -1,8 +1,8 @@
-/** Checks of a whole store that no read by name can make. They are not part of the port, and not published. */
+/** Whole-store integrity checks for damage that key lookups cannot detect. Not part of the public `Store` API. */
 import { type DocumentKey, ownValuePrefix, type Store, type StoreError } from '@joinery/sync'
 
 export interface Structure {
-  /** Compares the store's own files with their checksums, or throws `DamagedStoreError`. Only where an open store can. */
+  /** Verifies file checksums or throws `DamagedStoreError`. Absent if this is not possible while the store is open. */
   checkFiles?(onProgress: () => void): Promise<void>
   /** Documents that have records and no head. Heads are never removed, so these are damaged. */
   headless(): Promise<readonly DocumentKey[]>
@@ -38,10 +38,10 @@ export function structureOf(store: Store): Structure | undefined {
   return Reflect.get(store, STRUCTURE) as Structure | undefined
 }
 
-/** An embedded store saves its counters with every write. This one changes nothing else. */
+/** Persists an embedded store's counters with a no-op write, since every write saves them. */
 export function saveCounters(store: Store): Promise<void> {
   return store.setValue(`${ownValuePrefix}absent`, undefined)
 }
 
-/** Stands for the name of a document or tenant of which only the number in a SQL table is left. */
+/** Returns a placeholder name for a document or tenant whose SQL row number is all that remains. */
 export const lostName = (number: number | string): string => `(name lost, number ${number})`

@@ -1,4 +1,4 @@
-/** Text as SQLite stores it here: UTF-8 in a BLOB, whose order is the order of the bytes and which may hold any character. */
+/** Strings are stored as UTF-8 BLOBs, which sort in byte order and can contain any character. */
 export function toBytes(text: string): Uint8Array {
   return Buffer.from(text, 'utf8')
 }
@@ -11,14 +11,14 @@ export function toText(bytes: Uint8Array): string {
 /** The range `[from, to)` of byte strings that begin with the text. */
 export function prefixRange(prefix: string): { readonly from: Uint8Array; readonly to: Uint8Array } {
   const from = toBytes(prefix)
-  // No UTF-8 byte is 0xff: it lies above every text, and a last byte can always be raised by one.
+  // UTF-8 never contains 0xff, so that byte sorts after every string, and incrementing a byte cannot overflow.
   if (from.length === 0) return { from, to: Uint8Array.of(0xff) }
   const to = Uint8Array.from(from)
   to[to.length - 1]! += 1
   return { from, to }
 }
 
-/** The smallest byte string above the text. */
+/** Returns the smallest byte string that sorts after `text`. */
 export function successor(text: string): Uint8Array {
   return toBytes(`${text}\0`)
 }

@@ -3,26 +3,26 @@ import type { QueueLimits } from './limits.ts'
 import type { Outcome } from './outcome.ts'
 
 export interface WriteQueueOptions<W> {
-  /** Runs writes in one transaction, in order, and answers when it is durable. Must neither throw nor reject. */
+  /** Runs writes in order in one transaction, and returns once it is durable. Must not throw or reject. */
   readonly flush: (writes: readonly W[]) => readonly Outcome[] | Promise<readonly Outcome[]>
-  /** Calls back in a later turn, after the input of this one was handled. */
+  /** Calls `run` in a later event loop turn, after the current turn's input has been handled. */
   readonly schedule: (run: () => void) => void
-  /** Calls back after so many milliseconds. */
+  /** Calls `run` after `ms` milliseconds. */
   readonly after: (ms: number, run: () => void) => void
   readonly limits: Omit<QueueLimits, 'purgeReceiptsMax'>
 }
 
 /**
- * Group commit: writes wait for the end of the turn, or of the flush under way, then share a transaction and its flush to the
- * disk. There is one flush at a time.
+ * Group commit. Writes wait for the end of the event loop turn or of the current flush, then share one transaction and
+ * one disk flush. Only one flush runs at a time.
  *
- * A flush costs the same for one write as for many, so while concurrent writes arrive, flushes keep a distance. A single writer that waits
- * for each of its writes is not delayed: no other write would share its flush.
+ * A flush costs the same for one write as for many, so flushes are spaced out while concurrent writes arrive. A single
+ * writer that awaits each write is not delayed, because no other write would share its flush.
  */
 export interface WriteQueue<W> {
-  /** Resolves with what the flush answered, once the write is durable. Rejects with `STORE_BUSY` when the queue is full. */
+  /** Queues a write and resolves with its result once durable. Rejects with `STORE_BUSY` if the queue is full. */
   submit<T>(bytes: number, write: W): Promise<T>
-  /** Resolves when all that was submitted is settled. */
+  /** Resolves when all submitted writes have settled. */
   drained(): Promise<void>
 }
 
@@ -32,20 +32,20 @@ interface Waiting<W> {
   readonly settle: (outcome: Outcome) => void
 }
 
-/** So many flushes keep their distance after one that several writes shared, or during which others arrived. */
+/** The number of flushes that are spaced out after concurrent writes were last observed. */
 const FLUSHES_APART = 4
 
 export function writeQueue<W>({ flush, schedule, after, limits }: WriteQueueOptions<W>): WriteQueue<W> {
   let waiting: Waiting<W>[] = []
   let waitingBytes = 0
-  /** A flush is under way, or comes in a later turn. */
+  /** Whether a flush is running or scheduled. */
   let busy = false
-  /** The last flush has begun too short a while ago. */
+  /** Whether the `gatherMsMax` interval since the start of a flush is still running. */
   let resting = false
   let apart = 0
   let onDrained: (() => void)[] = []
 
-  /** As many of the first as one transaction takes, at least one. */
+  /** Dequeues as many writes as fit in one transaction, and at least one. */
   function takeBatch(): Waiting<W>[] {
     let bytes = 0
     let count = 0
@@ -64,7 +64,7 @@ export function writeQueue<W>({ flush, schedule, after, limits }: WriteQueueOpti
     const batch = takeBatch()
     if (apart > 0 && limits.gatherMsMax > 0 && !resting) rest()
     const outcomes = flush(batch.map(({ write }) => write))
-    // A flush that answers at once is settled at once: waiting for a promise would cost each write a turn.
+    // Settle a synchronous flush immediately. Awaiting a promise would delay each write by a tick.
     if (outcomes instanceof Promise) void outcomes.then((answers) => finish(batch, answers))
     else finish(batch, outcomes)
   }
@@ -90,7 +90,7 @@ export function writeQueue<W>({ flush, schedule, after, limits }: WriteQueueOpti
     else tellDrained()
   }
 
-  /** What fills a flush need not wait for more. */
+  /** Schedules a flush if the gathering interval is over or a full batch is queued. */
   function beginIfDue(): void {
     if (!resting || waiting.length >= limits.flushWritesMax || waitingBytes >= limits.flushBytesMax) begin()
   }

@@ -1,4 +1,4 @@
-/** The writes of the port, decided on the head of their document. Adapters differ in how they store them, never in what they refuse. */
+/** The write operations shared by all adapters. Document writes are validated against the document's head. */
 import type {
   Commit,
   DocumentHead,
@@ -15,7 +15,7 @@ import { headChecksum, type Unchecked } from './checksums.ts'
 import { checkCommit, checkCompaction, checkImport, headAfterCommit, headAfterCompaction } from './rules.ts'
 import { entriesOf } from './stored-document.ts'
 
-/** A damaged head refuses the write, which would give it a valid checksum again. */
+/** Reads a head and throws if it is damaged, because writing it back would give it a valid checksum. */
 function intactHead(transaction: Transaction, key: DocumentKey): DocumentHead | undefined {
   const head = transaction.head(key)
   return head && checkedHead(head, key)
@@ -24,7 +24,7 @@ function intactHead(transaction: Transaction, key: DocumentKey): DocumentHead | 
 const isIntact = (head: Unchecked<DocumentHead>): boolean =>
   (head.checksum ?? headChecksum(head)) === headChecksum(head)
 
-/** Answers with the stored entries. */
+/** Creates the write for a commit. Its result is the stored log entries. */
 export function commitWrite(commit: Commit): Write {
   const { kind, incarnation, expectedVersion, receipt, attributes: replaced } = commit
   const { tenant, id } = commit.key
@@ -51,7 +51,7 @@ export function commitWrite(commit: Commit): Write {
   }
 }
 
-/** Stores the snapshot and cuts the log. */
+/** Creates a write that stores the snapshot and truncates the log. */
 export function compactionWrite(key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number): Write {
   return {
     document: key,
@@ -74,7 +74,7 @@ export function importWrite(document: StoredDocument, options: ImportOptions): W
   return {
     document: key,
     run(transaction) {
-      // An import may replace a damaged head. The versions in that head do not say what there is to drop.
+      // An import may replace a damaged head, whose versions cannot be trusted when deleting the old content.
       const before = transaction.head(key)
       checkImport(before, options)
       const store = () => {

@@ -1,6 +1,6 @@
 /**
- * The content of files in a folder, which is made with the first piece. A piece is written to a temporary file, flushed and renamed, so a reader never
- * sees half of it.
+ * Stores file content in a folder, which is created on the first write. Each piece is written to a temporary file,
+ * flushed and renamed, so readers never see a partial piece.
  */
 import { randomUUID } from 'node:crypto'
 import { lstat, open, readdir, readFile, rename, rm, rmdir, stat } from 'node:fs/promises'
@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { type FileStore, type StoredPiece, StoreError } from '@joinery/sync'
 import { createDirectory, syncDirectory } from '../common/directory.ts'
 
-/** Names of pieces do not begin with a dot. */
+/** The prefix of temporary files. Piece names never start with a dot, so they cannot collide. */
 const TEMPORARY = '.new-'
 const PIECE_FOLDER = /^[a-z0-9./-]+$/
 
@@ -50,7 +50,7 @@ async function write(place: string, bytes: Uint8Array): Promise<void> {
   syncDirectory(folder)
 }
 
-/** Another write may have removed the empty folder since it was made. */
+/** Creates a file and its folder. Retries because a concurrent removal may delete the empty folder in between. */
 async function openNew(path: string, attempts = 3): ReturnType<typeof open> {
   createDirectory(dirname(path))
   try {
@@ -61,7 +61,7 @@ async function openNew(path: string, attempts = 3): ReturnType<typeof open> {
   }
 }
 
-/** Removes a folder and those above it, as long as there is nothing in them. */
+/** Removes a folder and its ancestors, stopping at the first one that is not empty. */
 async function removeEmpty(root: string, folder: string): Promise<void> {
   for (let each = folder; each !== '.'; each = dirname(each)) {
     try {

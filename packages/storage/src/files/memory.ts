@@ -1,4 +1,4 @@
-/** The content of files in memory: for tests, and for servers whose documents are there as well. */
+/** Stores file content in memory, for tests and for servers with an in-memory document store. */
 import type { FileStore, StoredPiece } from '@joinery/sync'
 
 export function memoryFiles(nowMs: () => number = Date.now): FileStore {
@@ -14,7 +14,7 @@ export function memoryFiles(nowMs: () => number = Date.now): FileStore {
     },
     async *list(folder) {
       const found = [...pieces].filter(([name]) => name.startsWith(folder))
-      // Names are ASCII, whose characters are in the order of their bytes.
+      // Names are ASCII, so string order equals byte order.
       found.sort(([a], [b]) => (a < b ? -1 : 1))
       for (const [name, { bytes, writtenMs }] of found)
         yield { name, bytes: bytes.length, writtenMs } satisfies StoredPiece

@@ -1,4 +1,4 @@
-/** The content of files in a table of a PostgreSQL store, which all its servers share. The table is made with the first piece. */
+/** Stores file content in a PostgreSQL table shared by all servers. The table is created on the first write. */
 import { type FileStore, type StoredPiece, StoreError } from '@joinery/sync'
 import type { QueryResultRow } from 'pg'
 import { loadDriver } from '../common/driver.ts'
@@ -9,7 +9,7 @@ import { isRefusedStatement, stateOf, storeFailure } from '../postgres/failure.t
 import { defaultPostgresLimits } from '../postgres/limits.ts'
 
 export interface PostgresFilesOptions {
-  /** As for `postgresStore`. */
+  /** The connection URL, as for `postgresStore`. */
   readonly url: string
   /** The schema, which is created for writing but not for reading. Default `joinery`. */
   readonly schema?: string
@@ -41,7 +41,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
   const driver = await loadDriver('pg', () => import('pg'))
   const limits = defaultPostgresLimits
   const address = addressOf(url, { driver, schema, limits })
-  // Finds out which encryption works.
+  // Connect once to determine which TLS mode works.
   const first = await reach(address, false).catch((error: unknown) => {
     throw storeFailure(error, 'cannot open the files in PostgreSQL')
   })
@@ -51,7 +51,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
   const run: Query = async <Row extends QueryResultRow>(text: string, values: unknown[]) => {
     const ask = async (): Promise<readonly Row[]> => (await pool.query<Row>(text, values)).rows
     try {
-      // A connection may have broken long ago and unnoticed. All statements here can be repeated.
+      // Retry once, because an idle connection may have broken unnoticed. All statements here are safe to repeat.
       return await ask().catch((error: unknown) => {
         if (isRefusedStatement(error)) throw error
         return ask()
@@ -60,7 +60,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
       throw storeFailure(error, 'the files in PostgreSQL')
     }
   }
-  /** For reading and removing: a schema without the table has no files. */
+  /** Like `run`, but treats a missing table as empty. Used for reads and deletes. */
   const query: Query = async (text, values) => {
     try {
       return await run(text, values)
@@ -98,7 +98,7 @@ export async function postgresFiles({ url, schema = 'joinery' }: PostgresFilesOp
       }
     },
     async *list(folder) {
-      // `0` follows the slash at the end of a folder.
+      // `0` is the character after `/` in ASCII, so this is the upper bound for names in the folder.
       const end = folder === '' ? '~' : `${folder.slice(0, -1)}0`
       for (let after = folder; ; ) {
         const rows = await query<{ name: string; bytes: number; written: number }>(

@@ -50,9 +50,9 @@ export class BucketError extends StoreError {
   }
 }
 
-/** @param closed ends the requests in progress, and the pauses between their attempts. */
+/** @param closed aborts active requests and pending retries. */
 export function bucketRequests({ endpoint, bucket, ...access }: BucketAccess, closed: AbortSignal): BucketRequest {
-  // Each request in progress listens.
+  // Every active request adds a listener to this signal.
   setMaxListeners(0, closed)
   const client = new AwsClient({ ...access, service: 's3', retries: 0 })
   const root = `${endpoint.replace(/\/+$/, '')}/${bucket}`
@@ -78,7 +78,7 @@ export function bucketRequests({ endpoint, bucket, ...access }: BucketAccess, cl
 
 type Attempt = (signal: AbortSignal) => Promise<Reply>
 
-/** Not with `AbortSignal.any`, which in Node 20 leaks with a long-lived signal and can lose a timeout. */
+/** Runs an attempt with a timeout. Avoids `AbortSignal.any`, which in Node 20 leaks and can lose a timeout. */
 async function limited(attempt: Attempt, closed: AbortSignal): Promise<Reply> {
   closed.throwIfAborted()
   const request = new AbortController()

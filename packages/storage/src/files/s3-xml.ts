@@ -12,7 +12,7 @@ export function elementOf(xml: string, name: string): string | undefined {
 }
 
 export interface Listing {
-  /** Named by their whole key. */
+  /** The listed objects. Each `name` is the full S3 key. */
   readonly objects: readonly StoredPiece[]
   /** The continuation token; undefined on the last page. */
   readonly next: string | undefined

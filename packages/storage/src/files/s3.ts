@@ -4,11 +4,11 @@ import { type BucketAccess, BucketError, bucketRequests } from './s3-requests.ts
 import { type Listing, parseListing } from './s3-xml.ts'
 
 export interface S3FilesOptions extends BucketAccess {
-  /** Keys of objects begin with it. Empty, or ending with a slash. */
+  /** The prefix of all object keys. Must be empty or end with a slash. */
   readonly prefix: string
 }
 
-/** Objects that are removed at the same time. Not every service can remove several with one request. */
+/** The number of concurrent DELETE requests. Not every service supports batch deletion. */
 const REMOVALS = 16
 const PROBE = 'joinery-stores/probe'
 
@@ -31,7 +31,7 @@ export function s3Files({ prefix, ...access }: S3FilesOptions): FileStore {
         await page(PROBE, undefined)
       } catch (error) {
         if (!(error instanceof BucketError) || error.s3Code !== 'NoSuchBucket') throw error
-        // Some services, such as SeaweedFS, create a bucket with its first object. The others refuse this too.
+        // Some services, such as SeaweedFS, create the bucket on the first write. On others, this write fails too.
         await send('PUT', at(PROBE), new Uint8Array())
         await send('DELETE', at(PROBE))
       }

@@ -5,7 +5,7 @@ import * as keys from './keys.ts'
 import * as records from './records.ts'
 import { answered } from './request.ts'
 
-/** As many as IndexedDB can be asked for. */
+/** The largest count that IndexedDB's `getAll` accepts. */
 const itemsMax = 2 ** 32 - 1
 
 export function getAll<T>(source: IDBObjectStore | IDBIndex, range: IDBKeyRange, limit: number): Promise<T[]> {
@@ -26,7 +26,7 @@ export const basicReads: BasicReads<Pick<Connection, 'read'>> = {
     const transaction = connection.read('heads', 'log')
     const head = await headIn(transaction, key)
     if (!head) return []
-    // Before the cut stands at most the tombstone, which is no part of the log.
+    // Start after `compactedVersion` to skip the tombstone, which is not part of the log.
     const after = Math.max(options.after, head.compactedVersion)
     const log = transaction.objectStore('log')
     const found = await getAll<records.EntryRecord>(log, keys.versionsAfter(key, after), options.limit)

@@ -1,4 +1,4 @@
-/** What `browserStorage` loads: the same database as `openIndexedDbStore` opens, with only the methods that clients call. */
+/** The store that `browserStorage` loads: like `openIndexedDbStore`, but with only the methods that clients use. */
 import { BasicStore } from '../common/basic-store.ts'
 import { StoreCalls } from '../common/store-calls.ts'
 import { versionFor } from './database.ts'

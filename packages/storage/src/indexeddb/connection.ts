@@ -1,8 +1,8 @@
 /**
- * The one connection to the database, and whether its owner still is the owner.
+ * Manages the database connection and tracks whether this page still owns the store.
  *
- * The data names its owner. Each transaction that writes checks that name first, so when a second owner gets in, by a stolen lock or a lease
- * that ran out, the first one cannot write beside it.
+ * The owner's id is stored in the database, and every write transaction checks it first. If another page takes over
+ * through a stolen lock or an expired lease, the previous owner can no longer write.
  */
 import type { StoreIdentity } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
@@ -18,15 +18,15 @@ import { completed } from './transaction-end.ts'
 export interface ConnectionOptions {
   readonly database: IDBDatabase
   readonly random: RandomBytes
-  /** Lets the next owner in; may be called again. */
+  /** Releases the lock for the next owner. Idempotent. */
   readonly release: () => void
 }
 
 export class Connection {
   readonly database: IDBDatabase
-  /** Resolves when the data is no longer this owner's. */
+  /** Resolves when this connection loses ownership of the database. */
   readonly whenLost: Promise<StoreError>
-  /** Why everything is refused from now on. */
+  /** Once ownership is lost, the error with which all calls fail. */
   lost: StoreError | undefined
   readonly #owner: string
   readonly #random: RandomBytes
@@ -49,7 +49,7 @@ export class Connection {
     database.onclose = () => this.lose('STORE_GONE', 'the browser took the database away')
   }
 
-  /** Everything is refused from now on. What is under way is stored or fails by itself. */
+  /** Closes the connection and fails all later calls. Running transactions complete or fail on their own. */
   lose(code: 'STORE_GONE' | 'STORE_LOCKED', why: string): void {
     if (this.lost) return
     this.lost = new StoreError(code, `${why}; open the store again`)
@@ -68,7 +68,7 @@ export class Connection {
     return this.#begun(this.database.transaction(stores, 'readonly'))
   }
 
-  /** A transaction that is stored only when it is flushed. */
+  /** Starts a write transaction that completes only after it is flushed to disk. */
   write(...stores: StoreName[]): IDBTransaction {
     const names = stores.length > 0 ? stores : storeNames
     return this.#begun(this.database.transaction(names, 'readwrite', { durability: 'strict' }))
@@ -82,7 +82,7 @@ export class Connection {
     return transaction
   }
 
-  /** The mark, if it is still this owner's. Otherwise throws, and the store is lost. */
+  /** Returns the ownership record. If this connection no longer owns the store, marks it as lost and throws. */
   async ownMark(transaction: IDBTransaction): Promise<MarkRecord> {
     const mark = await readMark(transaction)
     if (mark?.owner === this.#owner) return mark
@@ -92,8 +92,8 @@ export class Connection {
   }
 
   /**
-   * Becomes the owner and finds out whose data this is. Refused with `STORE_LOCKED` while another owner's lease lasts, with
-   * `STORE_FORMAT` when the mark of the store is missing or spoilt.
+   * Takes ownership and returns the store's identity. Rejects with `STORE_LOCKED` during another owner's lease, and
+   * with `STORE_FORMAT` if the ownership record is missing or corrupt.
    */
   async take({
     nowMs = 0,
@@ -108,11 +108,11 @@ export class Connection {
     if (typeof mark?.storeId !== 'string' || !(mark.lastPosition >= 0)) {
       throw new StoreError('STORE_FORMAT', 'the mark of the store is missing or spoilt')
     }
-    // A lease that ends later than any could is of a clock that was put back.
+    // Ignore a lease that expires more than `leaseMs` from now: the clock must have been set back.
     if (nowMs < mark.leaseUntilMs && mark.leaseUntilMs <= nowMs + leaseMs) {
       throw new StoreError('STORE_LOCKED', 'another page has the store open')
     }
-    // A browser that does not say that it flushes may have lost what it acknowledged.
+    // Without strict durability, the browser may have lost acknowledged writes.
     const continuous = mark.storeId !== '' && transaction.durability === 'strict'
     const storeId = continuous ? mark.storeId : newStoreId(this.#random)
     putMark(transaction, { ...mark, storeId, owner: this.#owner, leaseUntilMs: leaseMs && nowMs + leaseMs })
@@ -120,7 +120,7 @@ export class Connection {
     return { storeId, continuous }
   }
 
-  /** Stays the owner until then; 0 lets the next one in at once. */
+  /** Extends the lease until `leaseUntilMs`. Pass 0 to release it immediately. */
   async renew(leaseUntilMs: number): Promise<void> {
     const transaction = this.write('mark')
     const done = completed(transaction)

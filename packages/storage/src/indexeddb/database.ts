@@ -1,10 +1,10 @@
 /**
- * The database. Its version is the number of the format; a change is a new number, with its reason here.
+ * Opens and upgrades the database. Its version is the format number. Each format change needs an entry here.
  *
- * 1. The first. Names in keys were bytes.
- * 2. Names in keys are text: WebKit misorders bytes inside array keys on disk, so ranges of keys missed what was in them.
- * 3. Records have a checksum. The database keeps version 2, so that tabs of format 2 go on using it (`records.ts`).
- * 4. Snapshots may be compressed (`common/compression.ts`). Only on request, because it locks out earlier releases.
+ * 1. Initial format. Names in keys were bytes.
+ * 2. Names in keys are strings, because WebKit misorders bytes in array keys on disk, so range queries missed records.
+ * 3. Records have a checksum. The database stays at version 2, so that format 2 tabs can still use it (`records.ts`).
+ * 4. Snapshots may be compressed (`common/compression.ts`). Opt-in, because it locks out earlier releases.
  */
 import { StoreError } from '@joinery/sync/internal/store'
 import { storeFailure } from './failure.ts'
@@ -16,7 +16,7 @@ import { abort } from './transaction-end.ts'
 
 export const compressedFormat = 4
 
-/** The version to which opening raises a database. */
+/** Returns the version to which the database is upgraded when opened. */
 export function versionFor({ compress }: { readonly compress?: boolean }): number {
   return compress && 'CompressionStream' in globalThis ? compressedFormat : format
 }
@@ -24,12 +24,12 @@ export function versionFor({ compress }: { readonly compress?: boolean }): numbe
 export interface DatabaseOptions {
   readonly indexedDB: IDBFactory
   readonly name: string
-  /** How long the browser may say nothing, or another page keep an older format open. */
+  /** How long to wait for the browser to respond, or for another page to stop blocking an upgrade. */
   readonly answerMsMax: number
   readonly version: number
 }
 
-/** Opens the database. A new one is laid out, one of an older format is brought to this one: wholly, or not at all. */
+/** Opens the database, atomically creating its object stores or upgrading its format if needed. */
 export function openDatabase(options: DatabaseOptions): Promise<IDBDatabase> {
   return openVersion(options).catch((error: Error | null) => {
     if (error?.name !== 'VersionError') throw error
@@ -49,14 +49,14 @@ function openVersion({ indexedDB, name, answerMsMax, version }: DatabaseOptions)
     const stop = afterRunning(answerMsMax, () => refuse(late))
     const request = indexedDB.open(name, version)
     request.onupgradeneeded = ({ oldVersion }) => {
-      // How long a migration takes depends on what is there.
+      // Cancel the timeout, because the duration of a migration depends on the amount of data.
       stop()
       const transaction = request.transaction!
       if (refused) transaction.abort()
       else if (oldVersion === 0) layOut(request.result, storeNames)
       else if (oldVersion === 1 && isOurs(request.result)) {
         migrateFrom1(transaction).catch((error: unknown) => {
-          // An abort says less than what led to it.
+          // Report the underlying error, which is more informative than the resulting `AbortError`.
           refuse(storeFailure(transaction.error ?? error, 'the database could not be brought to the present format'))
           abort(transaction)
         })

@@ -1,7 +1,7 @@
 import type { StoreError, StoreErrorCode } from '@joinery/sync'
 import { toStoreError } from '../common/failure.ts'
 
-/** Names of the browser's exceptions that mean something else than a failing medium. */
+/** Maps `DOMException` names to store error codes. All other exceptions become `STORE_IO`. */
 const codes: Readonly<Record<string, StoreErrorCode>> = {
   QuotaExceededError: 'STORE_FULL',
   // The database has a higher version than this format.

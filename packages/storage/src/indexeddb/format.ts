@@ -1,7 +1,7 @@
-/** The constants of the present format that readers need. `layout.ts` creates its object stores. */
+/** Constants of the current format that readers need. `layout.ts` creates the object stores. */
 
 /** The version of the database. `database.ts` lists the formats. */
 export const format = 2
 
-/** The one key in `mark`. */
+/** The only key in the `mark` object store. */
 export const markKey = 'store'

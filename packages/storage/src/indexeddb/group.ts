@@ -8,7 +8,7 @@ import { abort, completed } from './transaction-end.ts'
 
 type Writes = readonly Write<IndexedDbTransaction>[]
 
-/** Stores the writes of a turn, and of the time that a transaction takes, in one transaction. */
+/** Returns a flush function that stores a batch of writes in one transaction. */
 export function groupOver(connection: Connection, answerMsMax: number): (writes: Writes) => Promise<Outcome[]> {
   const together = async (writes: Writes) => {
     const transaction = connection.write()
@@ -26,14 +26,14 @@ export function groupOver(connection: Connection, answerMsMax: number): (writes:
       const isFinal = writes.length === 1 || connection.lost || refusal.code === 'STORE_UNKNOWN'
       if (isFinal) return writes.map(() => refused(refusal))
     }
-    // Nothing of it was stored. Each gets a transaction of its own, so that only the one at fault fails.
+    // The batch was rolled back. Retry each write in its own transaction, so that only the faulty one fails.
     const outcomes: Outcome[] = []
     for (const write of writes) outcomes.push(...(await flush([write])))
     return outcomes
   }
 }
 
-/** Answers when the transaction is durable. Throws when nothing of it is stored. */
+/** Runs the writes and resolves once the transaction is durable. If it rejects, nothing was stored. */
 async function storeTogether(connection: Connection, transaction: IDBTransaction, writes: Writes): Promise<Outcome[]> {
   const done = completed(transaction)
   try {
@@ -51,12 +51,12 @@ async function storeTogether(connection: Connection, transaction: IDBTransaction
     return outcomes
   } catch (error) {
     abort(transaction)
-    // Why the transaction ended says more than that a request in it did.
+    // The transaction's error is more informative than that of an aborted request.
     throw transaction.error ?? error
   }
 }
 
-/** A refusal is an outcome; anything else ends the transaction, because half of the write may be in it. */
+/** Runs one write. A `StoreError` fails only that write; other errors may leave it half done and abort the batch. */
 async function runOne(group: IndexedDbTransaction, write: Write<IndexedDbTransaction>): Promise<Outcome> {
   try {
     return { ok: true, value: await write.run(group) }

@@ -1,18 +1,18 @@
 /**
- * Keys. IndexedDB orders text by its UTF-16 units, the port by the bytes of its UTF-8. So a name in a key is text with one character for
- * each byte of its UTF-8. It is not bytes, because WebKit misorders bytes inside array keys on disk.
+ * Key encoding. IndexedDB sorts strings by UTF-16 unit, but `Store` requires UTF-8 byte order, so names are encoded
+ * with one character per UTF-8 byte. Binary keys are avoided because WebKit misorders them inside array keys on disk.
  *
- * IndexedDB orders a number before text and text before an array: an empty array stands behind whatever a part of a key can be.
+ * IndexedDB sorts numbers before strings and strings before arrays, so `[]` is an upper bound for any key component.
  */
 import type { DocumentKey } from '@joinery/sync'
 
-/** A name as it stands in keys: characters up to U+00FF, one for each byte of the name's UTF-8. */
+/** A name encoded for use in keys: one character (up to U+00FF) per UTF-8 byte. */
 export type KeyText = string
 
 const behindAll: readonly never[] = []
 
 export function toKey(text: string): KeyText {
-  // Nearly all names are ASCII, where both are the same.
+  // Nearly all names are ASCII, which needs no conversion.
   return isAscii(text) ? text : keyOfBytes(new TextEncoder().encode(text))
 }
 
@@ -22,7 +22,7 @@ export function keyOfBytes(bytes: Uint8Array): KeyText {
 
 export function toText(key: KeyText): string {
   if (isAscii(key)) return key
-  // Not a decoder that drops a leading U+FEFF.
+  // `ignoreBOM` preserves a leading U+FEFF.
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
   return decoder.decode(Uint8Array.from(key, (unit) => unit.charCodeAt(0)))
 }
@@ -31,13 +31,13 @@ function isAscii(text: string): boolean {
   return !/\P{ASCII}/u.test(text)
 }
 
-/** The smallest key above all that begin with this one; no UTF-8 has a byte 0xff. */
+/** Returns the exclusive upper bound of all keys with this prefix. UTF-8 never contains the byte 0xff. */
 function above(prefix: KeyText): KeyText {
   if (prefix === '') return '\u00ff'
   return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)
 }
 
-/** All names that begin with the text. */
+/** Returns the key range of all names that start with `prefix`. */
 export function withPrefix(prefix: string): IDBKeyRange {
   const from = toKey(prefix)
   return IDBKeyRange.bound(from, above(from), false, true)
@@ -47,20 +47,21 @@ export function documentKey({ tenant, id }: DocumentKey): KeyText[] {
   return [toKey(tenant), toKey(id)]
 }
 
-/** Versions after one and up to another; without that, all that follow. */
+/** Returns the key range of a document's versions in (`after`, `until`]. Unbounded if `until` is omitted. */
 export function versionsAfter(key: DocumentKey, after: number, until?: number): IDBKeyRange {
   const document = documentKey(key)
   return IDBKeyRange.bound([...document, after], [...document, until ?? behindAll], true)
 }
 
-/** Arrivals at a tenant after a position. */
+/** Returns the key range of a tenant's log entries after a position. */
 export function positionsAfter(tenant: string, after: number): IDBKeyRange {
   const name = toKey(tenant)
   return IDBKeyRange.bound([name, after], [name, behindAll], true)
 }
 
 /**
- * Ids of a tenant with a prefix and behind another id, under what the index has in front of them. Absent when there can be none.
+ * Returns the key range of ids that start with `prefix` and sort after `after`, or undefined if it is empty. `front`
+ * holds the key components that precede the id.
  */
 export function idsAfter(
   front: readonly IDBValidKey[],
@@ -74,14 +75,14 @@ export function idsAfter(
   return next < above(from) ? IDBKeyRange.bound([...front, next], last, true, true) : undefined
 }
 
-/** Receipts of a tenant behind one of them, or all. */
+/** Returns the key range of a tenant's receipts, starting after `place` if given. */
 export function receiptsAfter(tenant: string, place?: { readonly scope: string; readonly key: string }): IDBKeyRange {
   const name = toKey(tenant)
   const from = place ? [name, toKey(place.scope), toKey(place.key)] : [name]
   return IDBKeyRange.bound(from, [name, behindAll], true)
 }
 
-/** The first key of whatever tenant comes next. */
+/** Returns a key that sorts after all of this tenant's keys and before the next tenant's. */
 export function behindTenant(tenant: KeyText): IDBValidKey[] {
   return [tenant, behindAll as never[]]
 }

@@ -1,12 +1,12 @@
-/** The object stores of the present format. */
+/** The object stores of the current format. */
 import { markKey } from './format.ts'
 import type { MarkRecord } from './records.ts'
 
-/** Object stores, their keys and their indexes. `mark` and `values` have keys that are not in the values. */
+/** Key paths and indexes of the object stores. `mark` and `values` use out-of-line keys. */
 const layout: Readonly<Record<StoreName, Layout>> = {
   mark: {},
   heads: { key: ['tenant', 'id'], indexes: { living: ['living', 'tenant', 'id'] } },
-  // An index with a unique key notices an order of arrival that went wrong.
+  // The unique index detects log positions that are assigned twice.
   log: { key: ['tenant', 'id', 'version'], indexes: { arrival: ['tenant', 'position'] }, unique: true },
   snapshots: { key: ['tenant', 'id'] },
   receipts: { key: ['tenant', 'scope', 'key'], indexes: { expiry: 'expiresAtMs' } },

@@ -3,7 +3,7 @@ import { StoreError } from '@joinery/sync/internal/store'
 import type { Connection } from './connection.ts'
 import type { IndexedDbPlatform } from './platform.ts'
 
-/** A lease is renewed this often while it lasts, and a waiting owner tries as often to take it. */
+/** Renewals per lease period. A page that is waiting for the lease retries at the same rate. */
 const renewals = 5
 
 export interface LeaseOptions {
@@ -16,13 +16,13 @@ export interface LeaseOptions {
 
 export interface Lease {
   readonly identity: StoreIdentity
-  /** Gives the lease back, so that the next owner need not wait for its end. Never rejects. */
+  /** Releases the lease, so that the next owner need not wait for it to expire. Never rejects. */
   end(): Promise<void>
 }
 
 /**
- * Owns the data for a while and renews that, where there are no Web Locks. An owner that cannot renew its lease in time may be
- * followed by another, and finds that out at its next write.
+ * Acquires an ownership lease and keeps renewing it, as a fallback for Web Locks. An owner that fails to renew in time
+ * may be replaced, and detects this on its next write.
  */
 export async function takeLease(options: LeaseOptions): Promise<Lease> {
   const { connection, platform, leaseMs } = options
@@ -30,7 +30,7 @@ export async function takeLease(options: LeaseOptions): Promise<Lease> {
   let stop = () => {}
   const renew = () => {
     const renewed = connection.renew(platform.nowMs() + leaseMs).catch(() => {
-      // The lease may still be held, for example on a full disk. It is renewed again, and each write checks it.
+      // The lease may still be valid (if the disk is full, say). Renewal is retried, and every write checks it.
     })
     void renewed.then(schedule)
   }

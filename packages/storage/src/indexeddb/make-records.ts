@@ -1,4 +1,4 @@
-/** Makes the records of `records.ts`, with their checksums. A page that only reads does not load this. */
+/** Builds the records of `records.ts`, with checksums. Pages that only read do not load this module. */
 import type { DocumentHead, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import { entryChecksum, headChecksum, receiptChecksum, snapshotChecksum } from '../common/checksums.ts'
 import { toKey } from './keys.ts'
@@ -61,7 +61,7 @@ function namesOf({ tenant, id }: LogEntry['key']): DocumentNames {
   return { tenant: toKey(tenant), id: toKey(id) }
 }
 
-/** IndexedDB stores the whole buffer behind a view, however little of it the view shows. */
+/** Copies a view of a larger buffer, because IndexedDB would store the entire underlying buffer. */
 function compact(bytes: Uint8Array): Uint8Array {
   return bytes.byteLength === bytes.buffer.byteLength ? bytes : new Uint8Array(bytes)
 }

@@ -1,15 +1,15 @@
 /**
- * Brings a database of format 1 to format 2, within the transaction of the upgrade.
+ * Migrates a database from format 1 to format 2 within the upgrade transaction.
  *
- * Ranges of the old keys cannot be trusted, so every record is read by its exact key, which follows from the heads. That also drops entries
- * that a compaction should have deleted and did not find.
+ * Range queries on the old keys are unreliable, so each record is read by its exact key, derived from its head. This
+ * also drops entries that an earlier compaction failed to find and delete.
  */
 import { type KeyText, keyOfBytes } from './keys.ts'
 import { layOut } from './layout.ts'
 import type { HeadRecord } from './records.ts'
 import { answered } from './request.ts'
 
-/** Entries under way at a time: what is in memory of a long log. */
+/** Log entries migrated at a time, to limit memory use. */
 const ENTRIES = 500
 
 const moved = ['heads', 'log', 'snapshots', 'receipts', 'values'] as const
@@ -47,7 +47,7 @@ async function moveDocument(head: Omit<HeadRecord, keyof Names> & Names, old: St
   }
 }
 
-/** Names that are part of a key were bytes. */
+/** Converts a record's key fields from bytes (format 1) to strings. */
 function renamed(record: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const names: Record<string, KeyText> = {}
   for (const name of ['tenant', 'id', 'scope', 'key']) {

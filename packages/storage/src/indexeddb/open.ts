@@ -18,41 +18,41 @@ import type { IndexedDbTransaction } from './transaction.ts'
 import { type Hold, holdLock } from './web-lock.ts'
 
 export interface IndexedDbStoreOptions {
-  /** Name of the database within the origin; it is created when missing, and must be a store if it is there. */
+  /** The database name within the origin. It is created if missing; an existing database must be a Joinery store. */
   readonly name: string
   readonly limits?: Partial<IndexedDbLimits>
   /**
-   * What to do while another page has the store open: `refuse` with `STORE_LOCKED`, the default, or `wait` until that page lets
-   * go of it or is closed.
+   * What to do if another page has the store open: `refuse` (the default) rejects with `STORE_LOCKED`, and `wait` waits
+   * until that page releases the store or is closed.
    */
   readonly whenLocked?: 'refuse' | 'wait'
-  /** Gives up waiting, which is then refused with `STORE_LOCKED`. */
+  /** Aborts the wait for the lock. Opening then rejects with `STORE_LOCKED`. */
   readonly signal?: AbortSignal
   /**
-   * Asks the browser not to delete the data when it runs out of room. Default `true`. Firefox asks the user: a page that wants to
-   * choose the moment says `false` here and calls `navigator.storage.persist()` itself.
+   * Asks the browser not to evict the data when space is low. Default `true`. Firefox prompts the user; to control
+   * when, pass `false` and call `navigator.storage.persist()` yourself.
    */
   readonly persist?: boolean
   /**
-   * Converts the database for good to the format with compressed snapshots, which 0.2.0 and earlier cannot open. Ignored in
+   * Permanently upgrades the database to use compressed snapshots, which 0.2.0 and earlier cannot open. Ignored in
    * browsers without `CompressionStream`. Default `false`.
    */
   readonly compress?: boolean
-  /** Where store id and fencing token come from. Default: the platform. */
+  /** The source of randomness for the store id and fencing token. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes
-  /** Default: what the browser has. */
+  /** Overrides for the browser APIs that the store uses. */
   readonly platform?: Partial<IndexedDbPlatform>
 }
 
 export interface IndexedDbStore extends Store {
   /**
-   * Whether the browser keeps the data when it runs out of room; otherwise it may delete all of it, and a new store is there the
-   * next time. Never rejects.
+   * Whether the browser granted persistent storage. If not, it may evict all data when space is low, and the next open
+   * creates a new store. Never rejects.
    */
   readonly persisted: Promise<boolean>
   /**
-   * Resolves when the store is of no more use, with what every call is refused with from then on: `STORE_GONE` when the data was
-   * deleted, `STORE_LOCKED` when another page has taken the store. Pending as long as all is well, and after `close`.
+   * Resolves when the store becomes unusable, with the error that all later calls get: `STORE_GONE` if the data was
+   * deleted, or `STORE_LOCKED` if another page took over. Otherwise stays pending, even after `close`.
    */
   readonly lost: Promise<StoreError>
 }
@@ -109,12 +109,12 @@ async function heldBy(hold: Hold, connection: Connection) {
   return { identity: await connection.take({}), end: async () => {} }
 }
 
-/** Workers cannot ask; they can look. */
+/** Requests persistent storage and returns whether it is granted. Workers can only query the current state. */
 async function askToPersist(storage: StorageManager | undefined, ask: boolean): Promise<boolean> {
   try {
     return (await (ask && storage?.persist ? storage.persist() : storage?.persisted())) ?? false
   } catch {
-    // The store works without this promise of the browser, and reports that it does not have it.
+    // Persistence is optional, so report it as not granted.
     return false
   }
 }

@@ -1,14 +1,14 @@
 import { abort } from './transaction-end.ts'
 
 /**
- * Aborts the running transactions when the user leaves the page. WebKit would leave them open, and all other pages would wait for them. The
- * returned function stops that.
+ * Aborts running transactions when the user leaves the page, because WebKit would leave them open and block all other
+ * pages. Returns a function that removes the listener.
  */
 export function abortOnPageExit(running: () => Iterable<IDBTransaction>): () => void {
   const leave = () => {
     for (const transaction of running()) abort(transaction)
   }
-  // Workers get no such event.
+  // This event never fires in workers.
   addEventListener('pagehide', leave)
   return () => removeEventListener('pagehide', leave)
 }

@@ -1,17 +1,17 @@
-/** What the store takes from the browser. Tests and unusual hosts put others in their place. */
+/** The browser APIs that the store uses. Tests and unusual environments can replace them. */
 export interface IndexedDbPlatform {
   readonly indexedDB: IDBFactory | undefined
-  /** Web Locks; absent in pages that are not served securely. Then a lease in the database does their work. */
+  /** Web Locks. Unavailable in insecure contexts, where a lease in the database is used instead. */
   readonly locks: LockManager | undefined
-  /** Where it can be asked to keep the data; absent in pages that are not served securely. */
+  /** Used to request persistent storage. Unavailable in insecure contexts. */
   readonly storage: StorageManager | undefined
   /** Wall clock, milliseconds since 1970. Read only where a lease is needed. */
   readonly nowMs: () => number
-  /** Runs something later, once; the answer stops it. Used only where a lease is needed. */
+  /** Schedules a one-time callback and returns a function that cancels it. Used only for leases. */
   readonly later: (run: () => void, delayMs: number) => () => void
 }
 
-/** The browser's own. */
+/** Returns the browser's native APIs. */
 export function browserPlatform(): IndexedDbPlatform {
   return {
     indexedDB: globalThis.indexedDB,

@@ -28,17 +28,17 @@ export async function readIndexedDb<R>(
     const database = await withTimeout(answerMsMax, opening)
     return database?.version === format ? await read(await readerOf(database, answerMsMax)) : undefined
   } finally {
-    // Also if it opens after the timeout: it would block upgrades.
+    // Close the database even if it opens after the timeout, or it would block upgrades.
     opening.then(
       (database) => database?.close(),
       () => {
-        // The caller has got this error, or the timeout.
+        // The caller has already received this error or the timeout.
       },
     )
   }
 }
 
-/** Opens a database in the format that it has. Resolves to undefined if it does not exist. */
+/** Opens a database without upgrading it. Resolves to undefined if it does not exist. */
 export function openExisting(indexedDB: IDBFactory, name: string): Promise<IDBDatabase | undefined> {
   return new Promise((resolve, reject) => {
     const request = indexedDB.open(name)

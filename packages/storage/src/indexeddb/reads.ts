@@ -25,7 +25,7 @@ export const indexedDbReads: Reads<Connection> = {
     return records.entryOf(record)
   },
 
-  /** There is no list of tenants: this takes a few steps for each of them, however much it has. */
+  /** Tenants are not stored separately, so this skips through the keys, with a few cursor steps per tenant. */
   async tenants(connection, { after, limit }) {
     const transaction = connection.read('heads', 'receipts')
     const behind = after === undefined ? undefined : keys.toKey(after)

@@ -1,21 +1,21 @@
 /**
- * What lies in the object stores. A name that is part of a key is written as keys have it; everything else is as the port has it.
+ * The record types in the object stores. Names in keys are encoded as `KeyText`; other fields match the `Store` API.
  *
- * Records have a `checksum` since format 3. Releases of format 2 ignore it, and write whole records without it.
+ * Records have a `checksum` since format 3. Format 2 releases ignore it, and omit it when they rewrite a record.
  */
 import type { DocumentHead, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import { StoreError } from '@joinery/sync/internal/store'
 import type { Unchecked } from '../common/checksums.ts'
 import { type KeyText, toText } from './keys.ts'
 
-/** The mark of the store: whose it is, and how far its order of arrival has come. */
+/** The ownership record: the store's id, its current owner and its last log position. */
 export interface MarkRecord {
-  /** Empty until the first owner has named it. */
+  /** Empty until the first owner assigns an id. */
   readonly storeId: string
-  /** Random; each owner writes its own, and one that finds another's there is an owner no more. */
+  /** The current owner's random token. A connection that finds a different token has lost ownership. */
   readonly owner: string
   readonly lastPosition: number
-  /** Where there are no Web Locks: until when the owner is taken to be alive. */
+  /** When the owner's lease expires. Used only if Web Locks are unavailable. */
   readonly leaseUntilMs: number
 }
 
@@ -25,13 +25,13 @@ export interface DocumentNames {
 }
 
 export interface HeadRecord extends DocumentNames, Omit<Unchecked<DocumentHead>, 'key' | 'deleted'> {
-  /** The version of the tombstone that is kept beside it; 0 when there is none. */
+  /** The version of the document's tombstone, or 0 if it has none. */
   readonly tombstoneVersion: number
-  /** Absent when deleted, so that the index of the living has no others. */
+  /** Omitted for deleted documents, which excludes them from the `living` index. */
   readonly living?: 1
 }
 
-/** A change of the log, or the tombstone. */
+/** A log entry or tombstone. */
 export interface EntryRecord extends DocumentNames, Omit<Unchecked<LogEntry>, 'key'> {}
 
 export interface SnapshotRecord extends DocumentNames, Unchecked<StoredSnapshot> {}
@@ -43,7 +43,7 @@ export interface ReceiptRecord extends Omit<Unchecked<Receipt>, 'tenant' | 'scop
 }
 
 export function headOf({ tenant, id, living, tombstoneVersion: _, ...rest }: HeadRecord): Unchecked<DocumentHead> {
-  // Any script of the origin may write here. A head without a version would let a commit pass that must be refused.
+  // Any same-origin script can modify the database. A head without a version would let a conflicting commit pass.
   if (!(rest.version > 0)) throw new StoreError('STORE_IO', 'a document in the database is spoilt')
   return { key: { tenant: toText(tenant), id: toText(id) }, deleted: living === undefined, ...rest }
 }

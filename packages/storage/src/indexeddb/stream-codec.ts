@@ -1,7 +1,7 @@
 /** Compression in browsers. */
 import type { Codec } from '../common/compression.ts'
 
-/** Browsers transform each piece whole before any output can be read, and a byte can inflate to a thousand. */
+/** Input chunk size. Browsers process a whole chunk before yielding output, and it can inflate a thousandfold. */
 const PIECE_BYTES = 16_384
 
 function piped(bytes: Uint8Array, through: GenericTransformStream): ReadableStream<Uint8Array> {
@@ -22,7 +22,7 @@ export const streamCodec: Codec = {
     const plain = new Uint8Array(bytesMax)
     let length = 0
     const write = (piece: Uint8Array): void => {
-      // Throws beyond the end, which cancels the stream.
+      // Throws if the output exceeds `bytesMax`, which cancels the stream.
       plain.set(piece, length)
       length += piece.length
     }

@@ -1,10 +1,10 @@
-/** A browser may never answer: Safari has done so, and so do profiles that are damaged. */
+/** Timeouts for IndexedDB requests, which can hang forever in Safari and in damaged browser profiles. */
 import { StoreError } from '@joinery/sync/internal/store'
 
-/** Several short timers, so that a page that was suspended gets its answers before the last one runs. */
+/** A timeout is a chain of short timers, so that a resumed page receives pending results before it expires. */
 const TIMERS = 5
 
-/** Runs something after so much time in which the page was not suspended. The returned function cancels it. */
+/** Calls `run` after about `ms` milliseconds, not counting page suspension. Returns a function that cancels it. */
 export function afterRunning(ms: number, run: () => void): () => void {
   let timer: ReturnType<typeof setTimeout>
   const wait = (left: number) => {
@@ -14,7 +14,7 @@ export function afterRunning(ms: number, run: () => void): () => void {
   return () => clearTimeout(timer)
 }
 
-/** The answer, or a refusal when it does not come in time. */
+/** Returns the result of `asked`, or rejects with `refusal()` if it does not settle in time. */
 export function withTimeout<T>(
   ms: number,
   asked: Promise<T>,

@@ -1,14 +1,14 @@
-/** How a transaction that writes ends. */
+/** Helpers for completing and aborting write transactions. */
 
-/** Resolves when all of the transaction is stored; rejects when nothing of it is. */
+/** Resolves when the transaction commits, and rejects if it aborts. */
 export function completed(transaction: IDBTransaction): Promise<void> {
   const done = new Promise<void>((resolve, reject) => {
     transaction.oncomplete = () => resolve()
-    // Without an error of its own it was ended from outside, together with its connection.
+    // An abort without an error came from outside, such as when the connection was closed.
     transaction.onabort = () => reject(transaction.error ?? new DOMException('ended by the browser', 'AbortError'))
   })
   done.catch(() => {
-    // A caller that learns of the failure from a request never waits for this.
+    // Avoid an unhandled rejection: a caller whose request fails never awaits this promise.
   })
   return done
 }
@@ -17,6 +17,6 @@ export function abort(transaction: IDBTransaction): void {
   try {
     transaction.abort()
   } catch {
-    // It has ended already.
+    // The transaction has already ended.
   }
 }

@@ -13,7 +13,7 @@ interface Document {
   isChanged?: boolean
 }
 
-/** What writes do in one transaction of the browser. All heads were read before the first write. */
+/** Implements `Transaction` on IndexedDB. All heads must be loaded with `readHead` before the first write. */
 export class IndexedDbTransaction implements Transaction {
   readonly store: (name: StoreName) => IDBObjectStore
   lastPosition = 0
@@ -94,7 +94,7 @@ export class IndexedDbTransaction implements Transaction {
   }
 }
 
-/** Forgets at most `limit` receipts that are due; answers how many. */
+/** Deletes up to `limit` expired receipts and returns the count. */
 export async function purgeReceipts(transaction: IndexedDbTransaction, nowMs: number, limit: number): Promise<number> {
   const receipts = transaction.store('receipts')
   const due = await answered(receipts.index('expiry').getAllKeys(IDBKeyRange.upperBound(nowMs), limit))

@@ -1,9 +1,9 @@
 import { StoreError } from '@joinery/sync/internal/store'
 
-/** The right to be the only owner, as long as it is held. */
+/** An exclusive lock on the store. */
 export interface Hold {
   release(): void
-  /** Called when it was taken away, which only a script that steals locks does. */
+  /** Called if another script steals the lock. */
   onStolen?: () => void
   isStolen: boolean
 }
@@ -11,13 +11,13 @@ export interface Hold {
 export interface LockOptions {
   readonly locks: LockManager
   readonly name: string
-  /** Wait for the present owner to go; without it, refused with `STORE_LOCKED`. */
+  /** Whether to wait for the current owner instead of rejecting with `STORE_LOCKED`. */
   readonly wait: boolean
-  /** Gives up waiting, with `STORE_LOCKED` too. */
+  /** Aborts the wait, rejecting with `STORE_LOCKED`. */
   readonly signal: AbortSignal | undefined
 }
 
-/** Takes the lock of the database. The browser frees it with the page, however that ends. */
+/** Acquires the database's Web Lock. The browser releases it when the page closes or crashes. */
 export function holdLock({ locks, name, wait, signal }: LockOptions): Promise<Hold> {
   return new Promise((resolve, reject) => {
     let hold: Hold | undefined

@@ -1,4 +1,4 @@
-/** What writes change, as plain data: it is written to the journal first, then applied to the data in memory. */
+/** The effects of writes as plain data. They are written to the journal first, then applied in memory. */
 import { fromBase64, toBase64 } from '@joinery/core/base64'
 import type { DocumentHead, DocumentKey, LogEntry, Receipt, StoredSnapshot } from '@joinery/sync'
 import type { Medium } from '../memory/medium.ts'
@@ -47,7 +47,7 @@ export function applyChange(medium: Medium, change: Change): void {
   }
 }
 
-/** The changes that lead from an empty medium to this one. */
+/** Yields the changes that rebuild the in-memory data from scratch. */
 export function* changesTo(medium: Medium): Iterable<Change> {
   for (const { documents } of medium.tenants.values()) {
     for (const { head, tombstone, log, snapshot } of documents.values()) {
@@ -59,18 +59,18 @@ export function* changesTo(medium: Medium): Iterable<Change> {
   }
   for (const receipt of medium.receipts.values()) yield { type: 'receipt', receipt }
   for (const [name, value] of medium.values) yield { type: 'value', name, value }
-  // Last, since entries move the position, too.
+  // This must come last, because applying entries also updates the position.
   yield { type: 'store', storeId: medium.storeId ?? '', lastPosition: medium.nextPosition() - 1 }
 }
 
-/** In ASCII, which every store keeps, and which can be cut anywhere. */
+/** Encodes changes as ASCII-only JSON, which every backend preserves and which can be split anywhere. */
 export function encodeChanges(changes: Iterable<Change>): string {
   const encode = (_: string, value: unknown): unknown => (value instanceof Uint8Array ? toBase64(value) : value)
   const asAscii = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
   return JSON.stringify([...changes], encode).replace(/[^ -~]/g, asAscii)
 }
 
-/** Members of this name have bytes. */
+/** Fields that hold base64-encoded bytes. */
 const BYTES = new Set(['change', 'bytes'])
 
 export function decodeChanges(text: string): readonly Change[] {

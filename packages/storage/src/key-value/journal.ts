@@ -1,24 +1,24 @@
 /**
- * The changes of a store as numbered records, each in one or more values of the application's key-value store:
+ * A journal of changes as numbered records. Each record spans one or more values in the key-value backend:
  *
  *     NAME.7.0   1:part:2:9f3c01aa:[{"type":"head", …        format, kind, number of values, checksum, then the text
  *     NAME.7.1   …}]                                         the rest of the text
  *
- * A record is written before the next one begins. So only the last can be incomplete, and it was never acknowledged: the next one replaces it. From
- * time to time a record of the kind `whole` has all data, and those before it are removed.
+ * Records are written one at a time, so only the last can be incomplete. In that case it was never acknowledged, and
+ * the next record overwrites it. Periodically, a `whole` record stores all data and earlier records are removed.
  */
 import { DamagedStoreError, StoreError } from '@joinery/sync'
 import type { KeyValues } from '../key-value.ts'
 import { type Change, decodeChanges, encodeChanges } from './change.ts'
 import type { KeyValueLimits } from './limits.ts'
 
-/** A change of the layout is a new number, with its reason here. 1: the first. */
+/** The journal format version. Every layout change needs a new number and an entry here. 1: initial format. */
 const FORMAT = '1'
 
-/** How the text of each record ends. */
+/** The last characters of every complete record. */
 const END = '}]'
 
-/** A record that was written to its end, and has changed since. */
+/** Marks a record that was fully written but later corrupted. */
 const DAMAGED = 'damaged'
 
 interface Stored {
@@ -38,7 +38,7 @@ export class Journal {
   /** The newest record was damaged. It may have been acknowledged, unlike an incomplete one. */
   hasLostLast = false
   #next = 1
-  /** Since the last record with all data, whose length follows. */
+  /** The count and total length of the records since the last `whole` record, and that record's length. */
   #records = 0
   #length = 0
   #wholeLength = 0
@@ -47,7 +47,7 @@ export class Journal {
     this.#options = options
   }
 
-  /** All changes, the oldest first; none for a new store. Throws `STORE_FORMAT`. */
+  /** Returns all changes, oldest first, or none for a new store. Throws `STORE_FORMAT`. */
   async read(): Promise<readonly Change[]> {
     const found = await this.#keys()
     const keys = new Set(found.map(({ key }) => key))
@@ -56,7 +56,7 @@ export class Journal {
     this.hasLostLast = read[0] === DAMAGED
     const records = read.map((record) => (record === DAMAGED ? undefined : record))
     if (records[0] === undefined) records.shift()
-    // Only the first record of a new store has none before it.
+    // The store is new: it is empty, or has only an unreadable first record.
     if (records.length === 0 && (newestFirst[0] ?? 1) === 1) return []
     const end = records.findIndex((record) => record?.isWhole)
     const needed = records.slice(0, end + 1).filter((record) => record !== undefined)
@@ -77,15 +77,15 @@ export class Journal {
     this.#records += 1
   }
 
-  /** Whether the changes take more room, or reading them more time, than all data. */
+  /** Whether the journal has grown enough that a rewrite would save space or loading time. */
   get isLong(): boolean {
     const { journalRecordsMax, journalLengthMin } = this.#options.limits
     return this.#records >= journalRecordsMax || this.#length > Math.max(journalLengthMin, this.#wholeLength)
   }
 
-  /** Writes all data anew, and removes what was before. */
+  /** Writes all data as one `whole` record and removes the earlier records. */
   async rewrite(changes: Iterable<Change>): Promise<void> {
-    // Also if this fails, as on a full disk: it is tried again after as many changes.
+    // Reset first, so that a failed rewrite (on a full disk, say) is not retried until the journal grows again.
     this.#length = 0
     this.#records = 0
     const sequence = this.#next
@@ -112,7 +112,7 @@ export class Journal {
     return `${this.#options.name}.${sequence}.${part}`
   }
 
-  /** Other keys are the application's. */
+  /** Returns the journal's keys, ignoring any others that the application has stored. */
   async #keys(): Promise<{ readonly key: string; readonly sequence: number }[]> {
     const { values, name } = this.#options
     return [...(await values.list())].flatMap((key) => {
@@ -121,7 +121,7 @@ export class Journal {
     })
   }
 
-  /** Undefined where it is incomplete. */
+  /** Reads a record. Returns undefined if it is incomplete. */
   async #record(sequence: number, keys: ReadonlySet<string>): Promise<Stored | typeof DAMAGED | undefined> {
     const read = async (part: number): Promise<string> => {
       const key = this.#key(sequence, part)
@@ -138,12 +138,12 @@ export class Journal {
     )
     const text = start.slice(head.length) + rest.join('')
     if (checksum(text) === sum) return { sequence, isWhole: kind === 'whole', text }
-    // An incomplete text lacks its end, and more than that.
+    // If the record has its ending, or only the ending is corrupt, it was fully written and is damaged.
     return text.endsWith(END) || checksum(text.slice(0, -END.length) + END) === sum ? DAMAGED : undefined
   }
 }
 
-/** FNV-1a, 32 bits: it finds accidents, such as values of two attempts. */
+/** 32-bit FNV-1a. Detects accidental corruption, such as a mix of values from two write attempts. */
 function checksum(text: string): string {
   let hash = 0x811c9dc5
   for (let i = 0; i < text.length; i += 1) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193)

@@ -1,15 +1,15 @@
 import { defaultQueueLimits, type QueueLimits } from '../common/limits.ts'
 
-/** Bounds of a key-value store: those of its queue, and of what it writes. */
+/** Limits specific to the key-value store. */
 const ownKeyValueLimits = {
   /**
-   * Characters of one value, besides some thirty at its beginning; longer records take several values. Default 500 000: AsyncStorage on
-   * Android cannot read values of 2 MB.
+   * Characters per value, excluding a header of about 30. Longer records span several values. Default 500 000, because
+   * AsyncStorage on Android cannot read values of 2 MB.
    */
   valueLengthMax: 500_000,
-  /** Records of the journal before all data is written anew: opening has to read each of them. Default 1 000. */
+  /** Journal records that trigger a rewrite, since opening must read every record. Default 1 000. */
   journalRecordsMax: 1_000,
-  /** Shortest journal, in characters, for which all data is written anew. Default 65 536: small stores would be written anew all the time. */
+  /** Journal characters below which size never triggers a rewrite, to spare small stores. Default 65 536. */
   journalLengthMin: 65_536,
 } as const
 

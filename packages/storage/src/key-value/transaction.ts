@@ -4,13 +4,13 @@ import { positionTaken } from '../common/rules.ts'
 import { copyEntry, copySnapshot, type Medium, receiptName } from '../memory/medium.ts'
 import type { Change } from './change.ts'
 
-/** Collects what the writes of a group change. The medium stays as it is until that is stored. */
+/** Collects the changes of a batch of writes. The in-memory data is not modified until they are stored. */
 export class KeyValueTransaction implements Transaction {
   readonly changes: Change[] = []
   readonly #medium: Medium
   readonly #heads = new Map<string, DocumentHead>()
   readonly #receipts = new Map<string, Receipt | undefined>()
-  /** Documents by the positions that this group has given them. */
+  /** The document id for each log position assigned in this batch. */
   readonly #taken = new Map<string, string>()
   #lastPosition: number
 
@@ -64,7 +64,7 @@ export class KeyValueTransaction implements Transaction {
     this.changes.push({ type: 'receipt', receipt: { ...receipt } })
   }
 
-  /** Answers how many. */
+  /** Deletes up to `limit` expired receipts and returns the count. */
   purgeReceipts(nowMs: number, limit: number): number {
     const all = [...new Map([...this.#medium.receipts, ...this.#receipts])]
     const due = all.filter(([, receipt]) => receipt?.expiresAtMs !== undefined && receipt.expiresAtMs <= nowMs)

@@ -5,10 +5,7 @@ type Operation =
   | { readonly type: 'put'; readonly key: string; readonly value: Uint8Array }
   | { readonly type: 'del'; readonly key: string }
 
-/**
- * Writes that are stored together. Each sees the writes before it, as if they were stored already; one that fails leaves
- * nothing behind.
- */
+/** An atomic batch of writes. Each write sees the effects of earlier ones, and a failed write has no effect. */
 export class Batch {
   readonly #database: Database
   readonly #check: Check
@@ -37,13 +34,13 @@ export class Batch {
     this.#current.set(key, { type: 'del', key })
   }
 
-  /** Ends one write, which becomes part of the batch. */
+  /** Adds the current write's operations to the batch. */
   accept(): void {
     for (const [key, operation] of this.#current) this.#accepted.set(key, operation)
     this.#current = new Map()
   }
 
-  /** Ends one write and forgets what it has laid out. */
+  /** Discards the current write's operations. */
   discard(): void {
     this.#current = new Map()
   }
@@ -55,13 +52,13 @@ export class Batch {
   /** Stores the batch; resolves when it is durable. */
   async store(): Promise<void> {
     const batch = this.#database.batch()
-    // One by one: of a list, each operation would be copied first, which takes ten times as long.
+    // Use a chained batch. The array form copies each operation first, which is ten times slower.
     for (const operation of this.#accepted.values()) {
       if (operation.type === 'put') batch.put(operation.key, operation.value)
       else batch.del(operation.key)
     }
     await batch.write({ sync: true })
-    // These are the keys that the next writes will read, such as heads.
+    // Keys that were both read and written, such as heads, are likely to be read again by the next writes.
     for (const key of this.#read) if (this.#accepted.has(key)) this.#check.stored(key)
   }
 }

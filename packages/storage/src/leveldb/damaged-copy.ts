@@ -1,6 +1,6 @@
 /**
- * Builds a new database from every intact block and batch of a damaged one. It needs neither `CURRENT` nor the manifest,
- * because each write has its number. LevelDB's own repair would take damaged blocks for data.
+ * Builds a new database from every intact block and batch of a damaged one. Sequence numbers order the writes, so
+ * neither `CURRENT` nor the manifest is needed. LevelDB's own repair would treat damaged blocks as valid data.
  */
 import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
@@ -52,7 +52,7 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
   })
 }
 
-/** Returns whether all tables and logs of the manifest were there and intact. */
+/** Copies all readable writes. Returns whether every table and log in the manifest was present and intact. */
 async function copyReadable(path: string, copy: Database): Promise<boolean> {
   if (!existsSync(path)) throw nothingReadable()
   await requireUnlocked(path)
@@ -70,7 +70,7 @@ async function copyReadable(path: string, copy: Database): Promise<boolean> {
   return whole !== undefined
 }
 
-/** The files of the newest manifest, if they pass their check. Others are leftovers, and may have values that were deleted. */
+/** Returns the newest manifest's files if all are intact. Other files are leftovers that may hold deleted values. */
 async function wholeFiles(path: string, names: readonly string[]): Promise<string[] | undefined> {
   const manifests = names.filter((name) => /^MANIFEST-\d+$/.test(name))
   const newest = manifests.toSorted((a, b) => a.length - b.length || a.localeCompare(b)).at(-1)
@@ -87,7 +87,7 @@ async function wholeFiles(path: string, names: readonly string[]): Promise<strin
   )
 }
 
-/** The number of each key's newest write is kept in the copy too: there may be more keys than fit into memory. */
+/** Keeps the newest write of each key. Sequence numbers are tracked on disk, as they may not fit in memory. */
 async function keepNewest(copy: Database, writes: readonly LevelWrite[]): Promise<void> {
   const batch = copy.batch()
   for (const { key: bytes, sequence, value } of writes.toSorted((a, b) => a.sequence - b.sequence)) {

@@ -15,9 +15,9 @@ export interface DatabaseOptions {
   }
 }
 
-/** Throws what opening throws where another process, or this one, has the directory open. Changes nothing in it. */
+/** Throws LevelDB's lock error if any process has the directory open. Does not modify the data. */
 export async function requireUnlocked(path: string): Promise<void> {
-  // LevelDB takes its lock before it finds out that it may open neither what is there nor what is not.
+  // These options make opening always fail, but only after LevelDB has tried to acquire its lock.
   const { ClassicLevel } = await driver()
   const probe = new ClassicLevel(path, { createIfMissing: false, errorIfExists: true })
   await probe.open().catch((error: Error) => {
@@ -29,7 +29,7 @@ function isLocked(error: unknown): boolean {
   return (error as { readonly code?: unknown } | undefined)?.code === 'LEVEL_LOCKED'
 }
 
-/** Opens the directory as its only owner and recovers what its log holds. */
+/** Opens the database exclusively and replays its log. */
 export async function openDatabase({ path, limits }: DatabaseOptions): Promise<Database> {
   const { ClassicLevel } = await driver()
   const database: Database = new ClassicLevel(path, {

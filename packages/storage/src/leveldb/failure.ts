@@ -1,14 +1,14 @@
 import { DamagedStoreError, StoreError, type StoreErrorCode } from '@joinery/sync'
 import { toStoreError } from '../common/failure.ts'
 
-/** Codes of `classic-level` that mean something else than a failing medium. */
+/** Maps `classic-level` error codes to store error codes. The default is `STORE_IO`. */
 const codes: ReadonlyMap<unknown, StoreErrorCode> = new Map([['LEVEL_LOCKED', 'STORE_LOCKED']])
 
-/** LevelDB passes on what the system says. */
+/** Matches the operating system's disk-full messages, which LevelDB passes through. */
 const noRoom = /No space left on device|Disk quota exceeded/
 
 export function storeFailure(error: unknown, doing: string): StoreError {
-  // What failed to open says why in its cause.
+  // When opening fails, the actual reason is in `cause`.
   const inner =
     !(error instanceof StoreError) && error instanceof Error && error.cause instanceof Error ? error.cause : error
   if (codeOf(inner) === 'LEVEL_CORRUPTION') return toStoreError(inner, doing, 'STORE_IO', DamagedStoreError)

@@ -18,13 +18,13 @@ export interface GroupOptions {
   readonly established: Established
   readonly counters: { lastPosition: number }
   readonly presence: Presence
-  /** There where LevelDB's own flush leaves something to do. */
+  /** Set on macOS, where LevelDB's own flush does not empty the drive's cache. */
   readonly driveCache?: DriveCache | undefined
-  /** Nothing is written any more until the store was opened again. */
+  /** Reports that the store accepts no more writes until it is reopened. */
   readonly lose: (reason: StoreError) => void
 }
 
-/** Stores the writes of a turn as one batch with one flush. */
+/** Stores a group of writes as one batch with a single flush. */
 export type Group = (writes: readonly Write<LevelTransaction>[]) => Promise<readonly Outcome[]>
 
 export function groupOver({
@@ -41,7 +41,7 @@ export function groupOver({
   let broken: StoreError | undefined
 
   return async (writes) => {
-    // Also beforehand: a write can make LevelDB create and delete files by name, in what may be another store by now.
+    // Check before writing too: LevelDB creates and deletes files by path, which may now belong to another store.
     broken ??= presence.check()
     if (broken) return writes.map(() => refused(broken!))
     const batch = new Batch(database, tables.begin())
@@ -57,14 +57,14 @@ export function groupOver({
       await batch.store()
       await driveCache?.empty()
     } catch (error) {
-      // Whether the failed batch is in LevelDB's log is unknown, and what is written behind it may be lost when that log is
-      // read again. So nothing more is written until the store was opened anew.
+      // The failed batch may or may not be in LevelDB's log, and anything written after it could be lost on recovery.
+      // Reject all writes until the store is reopened.
       const { message } = storeFailure(error, 'the batch failed; open the store again')
       broken = presence.check() ?? new StoreError('STORE_IO', message, { cause: error })
       lose(broken)
       return writes.map(() => refused(broken!))
     }
-    // Before the fence advances: its file may belong to another store by now.
+    // Check before advancing the fence, whose file may now belong to another store.
     broken = presence.check()
     if (broken) return writes.map(() => refused(broken!))
     fence.advance(transactions)
@@ -72,7 +72,7 @@ export function groupOver({
   }
 }
 
-/** A write that fails, refused or because something could not be read, leaves nothing in the batch. */
+/** Runs one write. If it fails for any reason, its operations are discarded from the batch. */
 function runOne(write: Write<LevelTransaction>, transaction: LevelTransaction): Outcome {
   try {
     const value = write.run(transaction)

@@ -1,6 +1,6 @@
 /**
- * Looks through the files of LevelDB before it opens them. LevelDB makes a new database where its file `CURRENT` is missing, passes over what
- * it cannot read of a log, compares no checksum of a table, and removes afterwards what it takes for remains.
+ * Verifies LevelDB's files before it opens them. LevelDB would create a new database if `CURRENT` is missing, skip
+ * unreadable log records, ignore table checksums, and then delete the files that it considers obsolete.
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -11,9 +11,9 @@ import { isWholeTable } from './files/table.ts'
 
 export interface InspectOptions {
   readonly path: string
-  /** What the directory has. */
+  /** The file names in the directory. */
   readonly names: readonly string[]
-  /** A store was here: nothing is begun anew. */
+  /** Whether a store existed here before, in which case a new database must not be created. */
   readonly wasStore: boolean
   readonly limits: { readonly checkedBytesMax: number }
 }
@@ -25,7 +25,7 @@ export const TABLE: RegExp = /^(\d+)\.(?:ldb|sst)$/
 export async function inspect(options: InspectOptions): Promise<void> {
   const { path, names, wasStore } = options
   if (!names.includes('CURRENT')) {
-    // All that there is when a process was killed while it made the database.
+    // No data files and no earlier store: the database is new, or its creation was interrupted.
     const isBegun = !wasStore && !names.some((name) => LOG.test(name) || TABLE.test(name))
     if (isBegun) return
     throw damaged('CURRENT', 'is missing')
@@ -58,7 +58,7 @@ async function inspectLogs({ log, lastSequence }: Manifest, { path, names }: Fil
   if (found !== undefined) throw damaged(found, 'lacks writes that were acknowledged')
 }
 
-/** The youngest first: the limit is for stores so large that to read all of one would take long. */
+/** Verifies tables, newest first, up to `checkedBytesMax` so that large stores still open quickly. */
 async function inspectTables({ tables }: Manifest, { path, names, limits }: Files): Promise<void> {
   const present = new Map(names.map((name) => [Number(TABLE.exec(name)?.[1] ?? -1), name]))
   let left = limits.checkedBytesMax

@@ -1,16 +1,16 @@
 /**
- * The layout: one ordered space of keys, so that each thing the port asks for is one range.
+ * The key layout: a single ordered key space in which each store query is a contiguous range.
  *
- *     m                             the mark of the store and its counters
- *     d tenant | id                 head of a living document       e tenant | id   head of a deleted one
- *     l tenant | id | version       entry of the current incarnation       t tenant | id   the last tombstone
- *     p tenant | position           which document and version arrived there
- *     s tenant | id                 snapshot
- *     r tenant | scope | key        receipt                         x moment receipt-key   receipts by expiry
- *     v name                        value of the host
+ *     m                         store identity and counters
+ *     d tenant | id             head of a live document              e tenant | id         head of a deleted one
+ *     l tenant | id | version   entry of the current incarnation     t tenant | id         the last tombstone
+ *     p tenant | position       document and version at a position
+ *     s tenant | id             snapshot
+ *     r tenant | scope | key    receipt                              x time receipt-key    receipts by expiry
+ *     v name                    host value
  *
- * A name inside a key ends with two NULs and has its own NULs doubled up with a U+0001, which keeps the order of the bytes; a
- * name at the end stands as it is, so that a prefix of it is a prefix of the key.
+ * A name in the middle of a key ends with two NULs, and its own NULs are escaped as NUL U+0001, which preserves byte
+ * order. A name at the end of a key is not escaped, so that prefix searches work.
  */
 import type { DocumentKey } from '@joinery/sync'
 import type { ReceiptKey } from '../common/adapter.ts'
@@ -20,7 +20,7 @@ export const markKey = 'm'
 /** Enough hexadecimal digits for every safe integer. */
 const numberDigits = 14
 
-/** A number of which the order of the text is the order of the values. */
+/** Encodes a number as fixed-width hexadecimal, so that string order equals numeric order. */
 function ordered(value: number): string {
   return value.toString(16).padStart(numberDigits, '0')
 }
@@ -29,23 +29,23 @@ function inner(name: string): string {
   return `${name.includes('\0') ? name.replaceAll('\0', '\0\u0001') : name}\0\0`
 }
 
-/** What `inner` made of a name, and what stands behind it. */
+/** Decodes a name encoded by `inner`, and returns it with the rest of the key. */
 function outer(text: string): { readonly name: string; readonly rest: string } {
   let end = text.indexOf('\0')
   while (end >= 0 && text[end + 1] !== '\0') end = text.indexOf('\0', end + 1)
-  // Only a damaged key has no end.
+  // The terminator is missing only in a damaged key.
   if (end < 0) return { name: text, rest: '' }
   const name = text.slice(0, end)
   return { name: name.includes('\0') ? name.replaceAll('\0\u0001', '\0') : name, rest: text.slice(end + 2) }
 }
 
-/** Where tenants show: heads of the living, of the deleted, receipts. */
+/** The key prefixes that are scanned to list tenants: live heads, deleted heads and receipts. */
 export const tenantSpaces = ['d', 'e', 'r'] as const
 
-/** The spaces whose records have checksums. */
+/** The key prefixes whose records have checksums. */
 export const checkedSpaces = ['d', 'e', 'l', 'r', 's', 't', 'v'] as const
 
-/** Keys of a space that belong to tenants after this one. */
+/** Returns the key range, within one key space, of all tenants that sort after `tenant`. */
 export function tenantsAfter(space: (typeof tenantSpaces)[number], tenant: string | undefined): KeyRange {
   return { gte: tenant === undefined ? space : above(space + inner(tenant)), lt: above(space) }
 }
@@ -54,13 +54,13 @@ export function tenantOf(key: string): string {
   return outer(key.slice(1)).name
 }
 
-/** The document of an entry, snapshot or tombstone. */
+/** Extracts the document key from the key of an entry, snapshot or tombstone. */
 export function documentOf(key: string): DocumentKey {
   const { name: tenant, rest } = outer(key.slice(1))
   return { tenant, id: key.startsWith('l') ? outer(rest).name : rest }
 }
 
-/** Heads of the living, or of the deleted, of one tenant; the id follows. */
+/** Returns the key prefix for a tenant's live or deleted heads. The document id follows it. */
 export function headSpace(tenant: string, deleted: boolean): string {
   return `${deleted ? 'e' : 'd'}${inner(tenant)}`
 }
@@ -105,19 +105,19 @@ export function receiptKey({ tenant, scope, key }: ReceiptKey): string {
   return `${receiptSpace(tenant)}${inner(scope)}${key}`
 }
 
-/** Receipts of a tenant behind one of them, or all. */
+/** Returns the key range of a tenant's receipts, starting after `place` if given. */
 export function receiptsAfter(tenant: string, place: Omit<ReceiptKey, 'tenant'> | undefined): KeyRange {
   const { gte, lt } = withPrefix(receiptSpace(tenant))
   return { gte: place === undefined ? gte : `${receiptKey({ tenant, ...place })}\0`, lt }
 }
 
-/** The names that `receiptKey` was made of. */
+/** The inverse of `receiptKey`. */
 export function namesOfReceipt(tenant: string, key: string): ReceiptKey {
   const { name, rest } = outer(key.slice(receiptSpace(tenant).length))
   return { tenant, scope: name, key: rest }
 }
 
-/** Moments before the epoch are moments too, so all are moved up to where their text is in order. */
+/** Encodes a timestamp as a key prefix, with an offset so that negative timestamps also sort correctly. */
 function momentPrefix(ms: number): string {
   return `x${(BigInt(ms) + BigInt(Number.MAX_SAFE_INTEGER)).toString(16).padStart(numberDigits, '0')}`
 }
@@ -134,47 +134,47 @@ export function valueKey(name: string): string {
   return `v${name}`
 }
 
-/** Only in the copy of a damaged store: the number of the newest write of a key. */
+/** Returns the key that stores the latest sequence number of `key`. Used only when salvaging a damaged store. */
 export function sequenceKey(key: string): string {
   return `q${key}`
 }
 
-/** Keys from `gte` on and below `lt`, in the order of their bytes. */
+/** The half-open key range [`gte`, `lt`), in byte order. */
 export interface KeyRange {
   readonly gte: string
   readonly lt: string
 }
 
-/** All keys that begin with the text. */
+/** Returns the range of all keys that start with `prefix`. */
 export function withPrefix(prefix: string): KeyRange {
   return { gte: prefix, lt: above(prefix) }
 }
 
-/** Entries after a version. */
+/** Returns the key range of a document's log entries after a version. */
 export function logAfter(key: DocumentKey, version: number): KeyRange {
   const space = logSpace(key)
   return { gte: space + ordered(version + 1), lt: above(space) }
 }
 
-/** Arrivals after a position; the position is where a version is in a key of the log. */
+/** Returns the key range of a tenant's position index after `position`. */
 export function arrivalsAfter(tenant: string, position: number): KeyRange {
   const space = arrivalSpace(tenant)
   return { gte: space + ordered(position + 1), lt: above(space) }
 }
 
-/** Expiries up to and including a moment, which may be no whole number and beyond all that a receipt can name. */
+/** Returns the range of expiry keys up to and including `ms`, which may be fractional or out of range. */
 export function expiriesUntil(ms: number): KeyRange {
   const last = Math.max(-Number.MAX_SAFE_INTEGER - 1, Math.min(Math.floor(ms), Number.MAX_SAFE_INTEGER))
   return last < -Number.MAX_SAFE_INTEGER ? { gte: 'x', lt: 'x' } : { gte: 'x', lt: above(momentPrefix(last)) }
 }
 
-/** The smallest text above all that begin with this one: its last character raised by one. */
+/** Returns the exclusive upper bound of all keys with this prefix, by incrementing its last character. */
 function above(prefix: string): string {
   const characters = [...prefix]
-  // Nothing is above U+10FFFF; the space's letter in front can always be raised.
+  // U+10FFFF cannot be incremented, so drop it. The key's leading letter always can be.
   while (characters.at(-1) === '\u{10ffff}') characters.pop()
   const last = characters.pop()!.codePointAt(0)!
-  // Surrogates are no characters.
+  // Skip the surrogate range, which UTF-8 cannot encode.
   const next = last === 0xd7ff ? 0xe000 : last + 1
   return characters.join('') + String.fromCodePoint(next)
 }

@@ -1,21 +1,21 @@
 import { defaultQueueLimits, type FileLimits, ownFileLimits } from '../common/limits.ts'
 
-/** Bounds of a LevelDB store: those of its queue, and what LevelDB itself may use. */
+/** Limits specific to the LevelDB store. */
 const ownLevelLimits = {
-  /** Milliseconds between the beginnings of two flushes, as for SQLite. Default 2. */
+  /** Interval between the starts of flushes under concurrent load. Default 2 ms, as for SQLite. */
   gatherMsMax: 2,
   /**
-   * Size of LevelDB's log at which it becomes a sorted table. Two may be in memory at a time, and one is read again after a
-   * crash, so larger makes writing cheaper and recovery longer. Default 16 MiB, under a second of recovery.
+   * The size at which LevelDB's write buffer becomes a sorted table. Two can be in memory at once, and one is replayed
+   * after a crash, so a larger size speeds up writes but slows recovery. Default 16 MiB, under a second of recovery.
    */
   writeBufferBytesMax: 16_777_216,
-  /** Memory of LevelDB's cache of blocks. Default 32 MiB: heads and the ends of logs of some ten thousand busy documents. */
+  /** LevelDB's block cache. Default 32 MiB, enough for the heads and log tails of about 10 000 busy documents. */
   cacheBytesMax: 33_554_432,
-  /** Tables that LevelDB keeps open, within what the system grants a process. Default 500, about 1 GB of data. */
+  /** Tables that LevelDB keeps open. Must fit the file descriptor limit. Default 500, about 1 GB of data. */
   openFilesMax: 500,
-  /** Keys and values that a scan fetches at a time, so that others get their turn in between. Default 1 000. */
+  /** Entries that a scan fetches before yielding to other work. Default 1 000. */
   scanItemsMax: 1_000,
-  /** Bytes that a scan fetches at a time, for the same reason. Default 1 MiB. */
+  /** Bytes that a scan fetches before yielding to other work. Default 1 MiB. */
   scanBytesMax: 1_048_576,
 } as const
 

@@ -10,10 +10,10 @@ export type Run = readonly TableFile[]
 
 export class LiveTables {
   readonly #directory: string
-  /** LevelDB begins a manifest only when it opens a database. */
+  /** The manifest's path. It is fixed, because LevelDB starts a new manifest only when opening a database. */
   readonly #manifest: string
   readonly #listed = new Map<number, TableFile>()
-  /** The end of the last edit that was applied. */
+  /** The manifest offset just after the last edit applied. */
   #end = 0
   #runs: readonly Run[] = []
 
@@ -32,7 +32,7 @@ export class LiveTables {
     return this.#listed.has(number)
   }
 
-  /** Call it when the file of a merged table is gone. */
+  /** Stops tracking a merged table whose file has been deleted. */
   forget(table: TableFile): void {
     this.#runs = this.#runs.filter(([first]) => first !== table)
   }
@@ -48,19 +48,19 @@ export class LiveTables {
     const offset = this.#end - (this.#end % BLOCK_BYTES)
     const bytes = readPart(this.#manifest, { offset, size: Math.max(0, size - offset) })
     for (const record of logRecords(bytes, this.#end - offset)) {
-      // LevelDB is still writing it.
+      // LevelDB is still writing this record.
       if (!record.isWhole) break
       applyEdit(record.bytes, this.#listed, new Map())
       this.#end = offset + record.end
     }
-    // Reads that began before a merge go on with the tables that it has replaced.
+    // Reads that started before a compaction keep using the tables that it replaced.
     const isStillRead = (table: TableFile) => !this.#listed.has(table.number) && existsSync(this.pathOf(table))
     const replaced = this.#runs.flat().filter(isStillRead)
     this.#runs = [...runsOf(this.#listed.values()), ...replaced.map((table) => [table])]
   }
 }
 
-/** Each level is a run, except level 0, whose tables overlap. */
+/** Groups tables into sorted runs: one per level, but one per table on level 0, where tables overlap. */
 function runsOf(tables: Iterable<TableFile>): Run[] {
   const runs = new Map<number, TableFile[]>()
   for (const table of tables) {

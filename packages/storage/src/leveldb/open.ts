@@ -40,14 +40,14 @@ export interface OpenOptions {
   readonly limits: LevelLimits
 }
 
-/** Each format leaves a name in the directory, which tells what it is before LevelDB touches it. */
+/** The directory entry that marks a format version, so that it can be checked before LevelDB opens anything. */
 const formatName = (version: number) => `joinery-leveldb-${version}`
 const formatNames = /^joinery-leveldb-(\d+)$/
 
-/** The directory that LevelDB has to itself. The names of later formats are empty files beside it. */
+/** The subdirectory for LevelDB's own files. Later formats are marked by empty files next to it. */
 export const DATABASE: string = formatName(1)
 
-/** Opens the directory as its only owner, makes it a store when it is empty, and finds out whether it is what it was. */
+/** Opens the directory exclusively, initializes it if empty, and detects whether it was restored or copied. */
 export async function openStore({ path, random, limits }: OpenOptions): Promise<OpenedStore> {
   const isEmptied = wasEmptied(path)
   const directory = claimDirectory(path)
@@ -88,7 +88,7 @@ export async function openStore({ path, random, limits }: OpenOptions): Promise<
   }
 }
 
-/** Databases that this process has open. LevelDB would find that out by itself, and lose its lock against others over it. */
+/** Databases open in this process. LevelDB detects a second open too, but loses its inter-process lock doing so. */
 const openHere = new Set<string>()
 
 async function openAlone(path: string, open: () => Promise<Database>): Promise<Database> {
@@ -104,18 +104,18 @@ async function openAlone(path: string, open: () => Promise<Database>): Promise<D
   }
 }
 
-/** Another owner changes the files while they are inspected. Then the refusal names that owner, not the damage that it looks like. */
+/** Verifies the files. Writes by another process can look like damage, so a lock error takes precedence. */
 async function inspectUnlocked({ path, ...options }: Omit<InspectOptions, 'names'>): Promise<void> {
   await requireUnlocked(path)
   const look = () => inspect({ ...options, path, names: readdirSync(path) })
   await look().catch(async () => {
-    // If no other owner is the cause, the second look throws the error again.
+    // Recheck the lock. If it is free and the damage is real, the second inspection throws again.
     await requireUnlocked(path)
     await look()
   })
 }
 
-/** Makes sure that the directory is a store of this format, or becomes one, and answers its real path. */
+/** Checks that the directory is a supported store, or initializes it if empty. Returns its real path. */
 function claimDirectory(path: string): string {
   const absolute = resolve(path)
   createDirectory(absolute)
@@ -123,7 +123,7 @@ function claimDirectory(path: string): string {
   const names = readdirSync(directory)
   const formats = names.flatMap((name) => formatNames.exec(name)?.[1] ?? [])
   if (names.length === 0) {
-    // Made at once and as a whole: a second opener finds it, and the lock decides between the two.
+    // Creation is atomic and idempotent. If two processes race here, LevelDB's lock picks the winner.
     mkdirSync(join(directory, DATABASE), { recursive: true, mode: 0o700 })
     syncDirectory(directory)
   } else if (!names.includes(DATABASE) && names.includes('fence') && formats.every(isKnown)) {
@@ -150,7 +150,7 @@ function markFormat(directory: string): void {
   syncDirectory(directory)
 }
 
-/** A new mark, in the data first. */
+/** Assigns a new store identity, writing it to the database before creating the fence. */
 async function establish(database: Database, options: IdentityOptions, record: StoreRecord): Promise<Established> {
   const mark: StoreMark = newMark(options)
   const batch = database.batch().put(markKey, encodeStore({ ...record, ...mark }))

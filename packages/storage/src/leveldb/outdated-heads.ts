@@ -1,4 +1,4 @@
-/** Where the newest write of a head is lost, an older one shows through, with grants that may have ended. */
+/** If the newest write of a head is lost, an older one becomes visible, and may contain revoked grants. */
 import type { DocumentHead } from '@joinery/sync'
 import type { Database } from './database.ts'
 import { headKey, withPrefix } from './keys.ts'
@@ -6,7 +6,7 @@ import { levelReads, type ReadContext } from './reads.ts'
 import { decodeHead } from './records.ts'
 import { documentsWithRecords } from './structure.ts'
 
-/** In the copy of a damaged store, makes each head unreadable that is missing or older than a record of its document. */
+/** In a salvaged copy, marks as damaged each head that is missing or older than its document's other records. */
 export async function markOutdatedHeads(context: ReadContext): Promise<void> {
   await dropSecondHeads(context.database)
   for await (const key of documentsWithRecords(context.database)) {
@@ -22,7 +22,7 @@ async function isBehind(context: ReadContext, { key, version }: DocumentHead): P
   return later.length > 0 || others.some((record) => record !== undefined && record.version > version)
 }
 
-/** If the write that deleted or recreated a document is lost, it may have a head among both the living and the deleted. */
+/** Drops the older head of a document that has both a live and a deleted one, which a lost write can cause. */
 async function dropSecondHeads(database: Database): Promise<void> {
   const versionOf = (head: Uint8Array) => decodeHead({ tenant: '', id: '' }, false, head).version
   for await (const [deletedKey, deleted] of database.iterator(withPrefix('e'))) {

@@ -1,6 +1,6 @@
 /**
- * A second fence, beside the directory of a store. The first is inside, so it goes back with an older copy of the
- * directory. This one only ever shows that writes are missing: a store works without it, as in a read-only parent.
+ * A second fence file outside the store's directory, because restoring the directory also restores the inner fence. It
+ * serves only to detect missing writes. The store works without it, for example if the parent is read-only.
  */
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -9,14 +9,14 @@ import type { Established } from '../common/identity.ts'
 
 export const outerFencePath = (directory: string): string => `${directory}.joinery-fence`
 
-/** Whether a store has left its directory empty, as a volume does that is not mounted. To begin anew, people remove it. */
+/** Detects a former store directory that is now empty, like an unmounted volume. Users delete it to start over. */
 export function wasEmptied(path: string): boolean {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory() || readdirSync(path).length > 0) return false
   const fence = outerFencePath(realpathSync(path))
   return existsSync(fence) && isFenceOrAbsent(fence)
 }
 
-/** Writes the outer fence anew, and advances it with the inner one. */
+/** Recreates the outer fence, and advances it together with the inner one. */
 export function withOuterFence(established: Established, directory: string): Established {
   const { fence: inner } = established
   const outer = dirname(directory) === directory ? undefined : tryCreate(outerFencePath(directory), established)
@@ -38,7 +38,7 @@ function tryCreate(path: string, { mark }: Established): Fence | undefined {
   try {
     return isFenceOrAbsent(path) ? createFence(path, mark) : undefined
   } catch {
-    // Only the directory belongs to the store, and its parent may be read-only. The guide says what is then unnoticed.
+    // The outer fence is optional, and the parent may be read-only. The guide lists what then goes undetected.
     return undefined
   }
 }

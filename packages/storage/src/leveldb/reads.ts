@@ -21,7 +21,7 @@ interface Scan extends keys.KeyRange {
   readonly snapshot?: Snapshot
 }
 
-/** Where a scan ends is known only afterwards. So many blocks are checked before it, because damage may abort LevelDB. */
+/** Blocks verified before a scan, since damage can crash LevelDB. The rest is verified once the end is known. */
 const BLOCKS_AHEAD_MAX = 64
 
 function get({ database, tables }: ReadContext, key: string, check: Check = tables.begin()): Uint8Array | undefined {
@@ -29,7 +29,7 @@ function get({ database, tables }: ReadContext, key: string, check: Check = tabl
   return database.getSync(key)
 }
 
-/** Keys and values of a range, at most `limit`, as they are at one moment. */
+/** Returns a consistent view of up to `limit` keys and values in a range. */
 async function scan(context: ReadContext, range: Scan): Promise<[string, Uint8Array][]> {
   const { gte, lt, limit = Number.POSITIVE_INFINITY } = range
   const check = context.tables.begin()
@@ -50,7 +50,7 @@ async function iterate(
     for (;;) {
       const some = await iterator.nextv(limits.scanItemsMax)
       for (const item of some) found.push(item)
-      // Fewer than asked for only means that they were large.
+      // Only an empty batch marks the end. A short one may just have reached the byte limit.
       if (some.length === 0) return found
     }
   } finally {
@@ -65,7 +65,7 @@ export const levelReads: Reads<ReadContext> = {
     const living = get(context, keys.headKey(key, false), check)
     if (living) return records.decodeHead(key, false, living)
     check.key(keys.headKey(key, true))
-    // Both places at one moment: between two looks a head may change sides, and would be seen on neither.
+    // Read both keys from one snapshot, or a head that moves between live and deleted could be missed.
     const snapshot = database.snapshot()
     try {
       for (const deleted of [true, false]) {
@@ -78,7 +78,7 @@ export const levelReads: Reads<ReadContext> = {
     }
   },
 
-  /** Later writes have left the next entry, or have cut the last one that the head knows. */
+  /** A head may be stale if the next log entry exists, or if its own last entry is unexpectedly missing. */
   async headAndSuspicion(context, key) {
     const head = await levelReads.head(context, key)
     if (head === undefined) return undefined
@@ -99,7 +99,7 @@ export const levelReads: Reads<ReadContext> = {
 
   async tenantLog(context, tenant, { after, limit }) {
     const { database } = context
-    // Order and entries are read as they were at one moment, or an entry could be cut between the two.
+    // Read the position index and the entries from one snapshot, or a compaction could delete an entry in between.
     const snapshot = database.snapshot()
     try {
       const found = await scan(context, { ...keys.arrivalsAfter(tenant, after), limit, snapshot })
@@ -141,10 +141,7 @@ export const levelReads: Reads<ReadContext> = {
     }
   },
 
-  /**
-   * There is no list of tenants: each space is asked for the first one behind the last that was found, so this costs a few seeks per
-   * tenant however much each of them has.
-   */
+  /** Tenants are not stored separately, so this skips through each key space, with a few seeks per tenant. */
   async tenants(context, { after, limit }) {
     const snapshot = context.database.snapshot()
     const next = async (space: (typeof keys.tenantSpaces)[number], last: string | undefined) => {
@@ -189,12 +186,12 @@ export const levelReads: Reads<ReadContext> = {
   },
 }
 
-/** An entry that was found under another key than its own is damaged, whatever its checksum. */
+/** Marks an entry as damaged if it is stored under the wrong key, even if its checksum is valid. */
 function storedAt(isOwnKey: boolean, entry: Unchecked<LogEntry>): Unchecked<LogEntry> {
   return isOwnKey ? entry : { ...entry, checksum: UNREADABLE }
 }
 
-/** The living, or the deleted. */
+/** Lists either the live or the deleted heads of a tenant. */
 async function heads(
   context: ReadContext,
   tenant: string,
@@ -202,15 +199,15 @@ async function heads(
 ): Promise<Unchecked<DocumentHead>[]> {
   const space = keys.headSpace(tenant, deleted)
   const range = keys.withPrefix(space + prefix)
-  // The smallest text above an id is that id with a NUL.
+  // Appending NUL gives the smallest string that sorts after an id.
   const gte = after !== undefined && compareUtf8(after, prefix) >= 0 ? `${space}${after}\0` : range.gte
-  // A cursor from beyond the prefix is the end of it.
+  // The cursor is already past all ids with the prefix.
   if (compareUtf8(gte, range.lt) >= 0) return []
   const found = await scan(context, { gte, lt: range.lt, limit, snapshot })
   return found.map(([key, bytes]) => records.decodeHead({ tenant, id: key.slice(space.length) }, deleted, bytes))
 }
 
-/** Expiries of receipts that are due, at most `limit`. */
+/** Returns up to `limit` expiry keys of expired receipts. */
 export async function readDueExpiries(context: ReadContext, nowMs: number, limit: number): Promise<string[]> {
   const found = await scan(context, { ...keys.expiriesUntil(nowMs), limit })
   return found.map(([expiry]) => expiry)

@@ -7,7 +7,7 @@ import type { Unchecked } from '../common/checksums.ts'
 
 const CHECKSUM_MARK = [0x80, 0x00] as const
 
-/** The checksum of a record that cannot be decoded. It is equal to none. */
+/** The checksum assigned to an undecodable record. NaN never matches a real checksum. */
 export const UNREADABLE: number = Number.NaN
 
 interface Parts {
@@ -50,7 +50,7 @@ export function hasChecksum(bytes: Uint8Array | undefined): boolean {
   return CHECKSUM_MARK.every((byte, i) => bytes?.[i] === byte)
 }
 
-/** A record that is missing or cannot be decoded has empty fields and the checksum `UNREADABLE`, so it fails alone. */
+/** Decodes a record. A missing or corrupt one gets empty fields and `UNREADABLE`, so that only that record fails. */
 export function decode<T>(bytes: Uint8Array | undefined, read: (fields: Fields) => T): Unchecked<T> {
   try {
     const reader = new Reader(bytes ?? new Uint8Array(0))
@@ -68,10 +68,10 @@ export function decode<T>(bytes: Uint8Array | undefined, read: (fields: Fields) 
 function fieldsOf(reader: Reader): Fields {
   return {
     number: () => reader.varint(),
-    // Texts were bounded by the host when they were written.
+    // No length limit is needed: the host enforced one when writing.
     text: () => reader.string(Number.MAX_SAFE_INTEGER),
     rest() {
-      // A plain view, also of a Node `Buffer`: the caller may keep it, and the `slice` of a `Buffer` shares memory.
+      // Return a plain `Uint8Array`, because the caller may keep it and `Buffer.slice` does not copy.
       const { buffer, byteOffset, byteLength } = reader.view(reader.remaining)
       return new Uint8Array(buffer, byteOffset, byteLength)
     },

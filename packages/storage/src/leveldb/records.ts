@@ -1,4 +1,4 @@
-/** The records as they are stored (`record-codec.ts`). What a key says is not repeated. */
+/** Encodes and decodes stored records (`record-codec.ts`). Names that are part of the key are not repeated. */
 import {
   DamagedStoreError,
   type DocumentHead,
@@ -20,15 +20,15 @@ import type { StoreMark } from '../common/identity.ts'
 import { decode, record } from './record-codec.ts'
 
 /**
- * Version of the layout and of these records, in the name of a file in the directory. A change is a new number, with its reason here.
+ * The format version, recorded as a file name in the directory. Each change needs a new number and an entry here.
  *
- * 1. The first.
- * 2. Records begin with a checksum. Those of format 1 stay as they are.
+ * 1. Initial format.
+ * 2. Records begin with a checksum. Existing format 1 records are not rewritten.
  * 3. Snapshots may be compressed (`common/compression.ts`).
  */
 export const format = 3
 
-/** The identity of the store, and the last position. It is not derived from the log, whose last entry may be compacted away. */
+/** The store's identity and last position. The position is stored because compaction may delete its log entry. */
 export interface StoreRecord extends StoreMark {
   readonly lastPosition: number
 }
@@ -88,11 +88,11 @@ export function decodeEntry({ tenant, id }: DocumentKey, bytes: Uint8Array | und
   }))
 }
 
-/** Where an entry is found that arrived somewhere. It needs no checksum: the entry has the position as well. */
+/** A position index record that points to a log entry. It needs no checksum, as the entry repeats the position. */
 export interface Arrival {
   readonly id: string
   readonly version: number
-  /** It is the tombstone, not part of the log. */
+  /** Whether the entry is a tombstone instead of a log entry. */
   readonly isEnd: boolean
 }
 

@@ -23,11 +23,11 @@ export interface LevelStoreOptions {
   /** The directory; it is created when missing, and must be empty or a store. */
   readonly path: string
   readonly limits?: Partial<LevelLimits>
-  /** Where store id and fencing token come from. Default: the platform. */
+  /** The source of randomness for the store id and fencing token. Default: `crypto.getRandomValues`. */
   readonly random?: RandomBytes
-  /** Room on the disk of a directory. Default: asks the file system. */
+  /** Returns the disk space for a directory. Default: queries the file system. */
   readonly space?: (directory: string) => DiskSpace
-  /** Puts off a flush until the input of this turn was handled. Default: `setImmediate`. */
+  /** Defers a flush until the current event loop turn's input has been handled. Default: `setImmediate`. */
   readonly schedule?: (run: () => void) => void
 }
 
@@ -60,7 +60,7 @@ export async function storeOver(
         const expiries = await readDueExpiries(source, nowMs, limit)
         return submit({ isSmall: true, run: (transaction) => transaction.purgeReceipts(expiries) })
       },
-      // It merges all tables, which would hide their damage.
+      // Verify first: scrubbing compacts all tables, which would hide any damage.
       scrub: () => guard(() => opened.tables.checkAll()).then(() => scrub(opened.database)),
       failure: storeFailure,
       release: () => release(opened, presence),

@@ -17,7 +17,7 @@ export function levelStructure(context: ReadContext, raiseTo: (position: number)
       return found
     },
     async hasLowCounters() {
-      // In this order, because both rise.
+      // Read the counter last, so that a concurrent write cannot make it appear too low.
       const used = await lastUsedPosition(database)
       const mark = await database.get(keys.markKey)
       return mark !== undefined && decodeStore(mark).lastPosition < used
@@ -33,7 +33,7 @@ export function levelStructure(context: ReadContext, raiseTo: (position: number)
   }
 }
 
-/** Each document that has a log, and again if it has a snapshot or a tombstone. */
+/** Yields the key of each document that has a log, snapshot or tombstone. Keys may repeat. */
 export async function* documentsWithRecords(database: Database): AsyncGenerator<DocumentKey> {
   const log = database.keys(keys.withPrefix('l'))
   for await (const at of log) {

@@ -1,6 +1,6 @@
 /**
- * Checks the parts of its tables that LevelDB is about to read. LevelDB compares no checksum, and its binding cannot make it: with a
- * damaged filter, index or block it misses a key and returns an older value, or aborts the process.
+ * Verifies the table blocks that LevelDB is about to read, because its Node binding cannot enable checksum checks. A
+ * damaged filter, index or block can make LevelDB miss a key, return an older value, or crash the process.
  */
 import { readFile } from 'node:fs/promises'
 import { basename } from 'node:path'
@@ -14,16 +14,16 @@ import { isWholeBlock, isWholeTable, type Layout, type Place, readLayout } from 
 import type { KeyRange } from './keys.ts'
 import { LiveTables, type Run } from './live-tables.ts'
 
-/** The checks of one call or one batch, which reads no part of a file twice. They throw `DamagedStoreError`. */
+/** Verifies blocks for one call or batch, each block at most once. Throws `DamagedStoreError`. */
 export interface Check {
   key(key: string): void
-  /** At most `blocksMax` blocks of each run. Includes the block behind the range, where an iterator stops. */
+  /** Verifies up to `blocksMax` blocks per run, including the block after the range, where an iterator stops. */
   range(range: KeyRange, blocksMax?: number): void
-  /** Call it when a key has been stored. LevelDB then reads it from memory, until it makes its next table. */
+  /** Records that a key was written. LevelDB reads it from memory until it creates its next table. */
   stored(key: string): void
 }
 
-/** The CRC-32 of a part that was found intact. It is much faster to compute here than LevelDB's own checksum. */
+/** A byte range and, once verified, its CRC-32, which is much faster to recheck than LevelDB's checksum. */
 interface Part extends Place {
   sum?: number
 }
@@ -45,14 +45,14 @@ const SCRATCH_BYTES = 1_048_576
 export class TableGuard {
   readonly #tables: LiveTables
   readonly #layoutsMax: number
-  /** By the number of the table, the most recently used last. */
+  /** An LRU cache of layouts by table number, with the most recently used last. */
   readonly #layouts = new Map<number, KnownLayout>()
   #state: State | undefined
   readonly #scratch = new Uint8Array(SCRATCH_BYTES)
   readonly #loss = possibleLoss()
-  /** Once damage is found, nothing is read or written: either could make LevelDB merge the table, and hide the damage. */
+  /** Once set, all reads and writes fail, because either could trigger a compaction that hides the damage. */
   #damage: DamagedStoreError | undefined
-  /** Resolves with the first damage. */
+  /** Resolves with the error when damage is first detected. */
   readonly damaged: Promise<StoreError> = this.#loss.lost
 
   constructor(directory: string, limits: { readonly openFilesMax: number }) {
@@ -116,7 +116,7 @@ export class TableGuard {
     }
   }
 
-  /** Checks one block after the other, from the first that may have a key, and yields their upper bounds. */
+  /** Verifies blocks in order, starting at the first that may contain `from`, and yields their upper bounds. */
   *#checkBlocks(run: Run, from: string, checked: Set<Part>): Iterable<string> {
     for (let index = firstIndex(run, ({ last }) => last < from); index < run.length; index += 1) {
       const table = run[index]!
@@ -157,7 +157,7 @@ export class TableGuard {
     return { blocks, tail: { ...tail, sum: crc32(readPart(path, tail)) } }
   }
 
-  /** The only harmless failure of a read is that LevelDB has removed a table after merging it. */
+  /** Ignores a read error only if LevelDB deleted the table after compacting it. Otherwise throws. */
   #requireMerged(table: TableFile, error: unknown): void {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
     if (this.#tables.isListed(table)) this.#fail(table, 'is missing')

@@ -6,7 +6,7 @@ import type { Batch } from './batch.ts'
 import * as keys from './keys.ts'
 import * as records from './records.ts'
 
-/** What writes lay out in a batch. */
+/** Implements `Transaction` by adding operations to a LevelDB batch. */
 export class LevelTransaction implements Transaction {
   readonly batch: Batch
   lastPosition: number
@@ -24,7 +24,7 @@ export class LevelTransaction implements Transaction {
     return undefined
   }
 
-  /** Living and deleted heads are apart; a head that changes sides leaves nothing on the other. */
+  /** Live and deleted heads have different keys, so the old key is removed when `deleted` changes. */
   setHead(head: DocumentHead, before: DocumentHead | undefined): void {
     if (before && before.deleted !== head.deleted) this.batch.del(keys.headKey(head.key, before.deleted))
     this.batch.put(keys.headKey(head.key, head.deleted), records.encodeHead(head))
@@ -46,7 +46,7 @@ export class LevelTransaction implements Transaction {
     this.batch.put(keys.snapshotKey(key), records.encodeSnapshot(key, snapshot))
   }
 
-  /** A log has every version between the cut and the head, so its keys are known without a scan. */
+  /** Log versions after `compactedVersion` are contiguous, so their keys are known without a scan. */
   cutLog({ key, compactedVersion }: DocumentHead, upTo: number): void {
     for (let version = compactedVersion + 1; version <= upTo; version += 1)
       this.#dropEntry(key, keys.logKey(key, version))
@@ -61,7 +61,7 @@ export class LevelTransaction implements Transaction {
     this.#dropEntry(head.key, keys.tombstoneKey(head.key))
   }
 
-  /** The entry and its place in the order of arrival. */
+  /** Deletes a log entry and its position index record. */
   #dropEntry({ tenant, id }: DocumentKey, at: string): void {
     const bytes = this.batch.get(at)
     if (!bytes) return
@@ -88,7 +88,7 @@ export class LevelTransaction implements Transaction {
     if (receipt.expiresAtMs !== undefined) this.batch.put(keys.expiryKey(receipt.expiresAtMs, key), new Uint8Array(0))
   }
 
-  /** Forgets the receipts of these expiries; answers how many. One that was replaced meanwhile has another expiry. */
+  /** Deletes the receipts for these expiry keys and returns the count. Skips any whose expiry has since changed. */
   purgeReceipts(expiries: readonly string[]): number {
     const due = expiries.filter((expiry) => this.batch.get(expiry) !== undefined)
     for (const expiry of due) {

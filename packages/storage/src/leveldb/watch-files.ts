@@ -1,4 +1,4 @@
-/** The files that show whether a database is still in its place: its lock, and the log that takes its writes. */
+/** Detects that a database was moved or deleted, by watching its lock file and its current log. */
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { type FindGone, isGone, watchFile } from '../common/presence.ts'

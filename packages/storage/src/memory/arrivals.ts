@@ -1,10 +1,10 @@
 import type { LogEntry } from '@joinery/sync'
 import { firstIndex } from '../common/first-index.ts'
 
-/** An entry as a document's log and its tenant's order of arrival share it. */
+/** A log entry, shared between its document's log and its tenant's position index. */
 export interface Arrival {
   readonly entry: LogEntry
-  /** Set when compaction or the end of an incarnation took the entry away. */
+  /** Set when compaction or document deletion has removed the entry. */
   gone: boolean
 }
 
@@ -13,7 +13,7 @@ export class Arrivals {
   #entries: Arrival[] = []
   #gone = 0
 
-  /** Mostly the new entry is the last one, but an import keeps its positions. */
+  /** Inserts an entry by position. This is usually an append, but imported entries can keep earlier positions. */
   insert(arrival: Arrival): void {
     const last = this.#entries.at(-1)
     if (!last || last.entry.position < arrival.entry.position) this.#entries.push(arrival)
@@ -23,7 +23,7 @@ export class Arrivals {
   drop(arrivals: readonly Arrival[]): void {
     for (const arrival of arrivals) arrival.gone = true
     this.#gone += arrivals.length
-    // Swept only when half is gone: dropping then costs a constant per entry, and a page never walks far over the gone.
+    // Sweep once over half the entries are removed. This keeps removal amortized O(1) and limits what reads skip.
     if (this.#gone * 2 <= this.#entries.length) return
     this.#entries = this.#entries.filter((arrival) => !arrival.gone)
     this.#gone = 0

@@ -13,14 +13,14 @@ interface MemoryDocument {
   snapshot?: StoredSnapshot | undefined
 }
 
-/** What a tenant has. `ids` is ascending by UTF-8 bytes, for listings. */
+/** A tenant's data. `ids` is sorted in UTF-8 byte order for listings. */
 interface MemoryTenant {
   readonly documents: Map<string, MemoryDocument>
   readonly ids: string[]
   readonly arrivals: Arrivals
 }
 
-/** Everything that outlives a closed store. Writes change it in place: whatever refuses one comes before its first change. */
+/** The data of an in-memory store. Writes modify it in place, which is safe because they validate first. */
 export class Medium implements Transaction {
   storeId: string | undefined
   open = false
@@ -51,7 +51,7 @@ export class Medium implements Transaction {
     tenant.ids.splice(index, 0, id)
   }
 
-  /** The next position is behind this one. */
+  /** Sets the last used log position. */
   skipTo(position: number): void {
     this.#lastPosition = position
   }
@@ -98,7 +98,7 @@ export class Medium implements Transaction {
     this.receipts.set(receiptName(receipt), { ...receipt })
   }
 
-  /** Answers how many. */
+  /** Deletes expired receipts and returns the count. */
   purgeReceipts(nowMs: number): number {
     const before = this.receipts.size
     for (const [name, { expiresAtMs }] of this.receipts) {
@@ -122,12 +122,12 @@ export function copySnapshot(snapshot: StoredSnapshot): StoredSnapshot {
   return { ...snapshot, bytes: copyBytes(snapshot.bytes) }
 }
 
-/** A plain copy also of a Node `Buffer`, whose own `slice` would share memory. */
+/** Copies bytes into a plain `Uint8Array`. `slice` would not copy a Node `Buffer`. */
 function copyBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes)
 }
 
-/** Names of any content joined without ambiguity. */
+/** Returns an unambiguous map key for a receipt. */
 export function receiptName({ tenant, scope, key }: ReceiptKey): string {
   return JSON.stringify([tenant, scope, key])
 }

@@ -12,7 +12,7 @@ export const memoryReads: Reads<Medium> = {
 
   log(medium, key, { after, limit }) {
     const log = medium.document(key)?.log ?? []
-    // Versions in a log have no gaps, so the first one tells where any other is.
+    // Log versions are contiguous, so an entry's index follows from the first version.
     const first = log[0]?.entry.version ?? 0
     const from = Math.max(0, after + 1 - first)
     return log.slice(from, from + limit).map(({ entry }) => copyEntry(entry))

@@ -1,8 +1,8 @@
 /**
- * Formats that servers of earlier releases can still use, beside newer ones. They are counted in a table of their own,
- * because an earlier release refuses a number in `migrations` that it does not know. A released step is never changed.
+ * Backward-compatible migrations, after which older and newer servers can still share a store. They are recorded in a
+ * separate table, because older releases reject unknown versions in `migrations`. Never change a released step.
  *
- * Such a step must not add a column to `documents`: running servers have prepared `SELECT documents.*`, and PostgreSQL
+ * These steps must not add a column to `documents`: running servers have prepared `SELECT documents.*`, and PostgreSQL
  * fails a prepared statement whose columns change.
  */
 import type { Client } from 'pg'
@@ -46,8 +46,8 @@ export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
       FOR EACH ROW WHEN (${IS_EARLIER_RELEASE}) EXECUTE FUNCTION clear_checksum();
     `,
   ],
-  // Witnesses of values (`value-witnesses.ts`). A trigger maintains them, also for earlier releases.
-  // The added tables inherit the privileges on older ones, or servers that do not own the tables would fail.
+  // A second copy of each value's checksum (`value-witnesses.ts`), kept by a trigger that also covers older releases.
+  // New tables copy the privileges of existing ones, or servers that do not own the tables would fail.
   [
     3,
     `
@@ -79,8 +79,8 @@ export const compatibleMigrations: ReadonlyMap<number, string> = new Map([
 ])
 
 /**
- * Waits for the commits of running servers and holds up their next ones, which all begin with `seats`. Otherwise
- * a commit and the migration would lock the other tables in different orders, and deadlock.
+ * Waits for running commits and blocks new ones, since every commit first updates `seats`. Otherwise a commit and the
+ * migration could lock the other tables in different orders and deadlock.
  */
 const LOCK_TABLES = 'LOCK TABLE seats IN EXCLUSIVE MODE'
 

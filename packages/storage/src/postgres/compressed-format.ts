@@ -13,13 +13,13 @@ export async function isCompressed(client: Client): Promise<boolean> {
   return rows.length > 0
 }
 
-/** Runs in the transaction that opens the store, under its lock. Throws `STORE_LOCKED`. */
+/** Upgrades to format 4. Call this in the opening transaction, under its lock. Throws `STORE_LOCKED`. */
 export async function enableCompression(client: Client, schema: string): Promise<void> {
   if (await isCompressed(client)) return
   const { rows } = await client.query<{ seat: number }>('SELECT seat FROM seats ORDER BY seat')
   for (const { seat } of rows) {
     if (await isFree(client, seatLock(schema, seat))) {
-      // Its last owner may only have lost its connection, and must not come back.
+      // Fence off the slot's last owner, which may only be disconnected and must not resume writing.
       await client.query('UPDATE seats SET fence = fence + 1 WHERE seat = $1', [seat])
     } else if (await isFree(client, compressionLock(schema, seat))) {
       const message = 'cannot enable compression while a server of an earlier release has the store open'

@@ -7,23 +7,23 @@ import type { Encryption } from './tls.ts'
 /** The package `pg`. */
 export type Driver = Pick<typeof import('pg'), 'Client' | 'Pool'>
 
-/** Where the store is, and how to get there. */
+/** The connection settings of a store. */
 export interface Address {
   readonly driver: Driver
-  /** As `postgres://` has it; whatever it leaves out comes from the variables of libpq (`PGHOST`, `PGPASSWORD`, …). */
+  /** A `postgres://` URL. Omitted parts come from the libpq environment variables (`PGHOST`, `PGPASSWORD`, …). */
   readonly url: string
   readonly schema: string
   readonly limits: PostgresLimits
-  /** What is tried in this order. The one that worked last is moved to the front. */
+  /** TLS settings to try, in order. The last one that worked is moved to the front. */
   readonly encryptions: Encryption[]
 }
 
-/** The oldest that is tested against and that its makers supported when this was written. */
+/** PostgreSQL 13: the oldest version that is tested, and that was supported upstream at the time of writing. */
 const serverVersionMin = 130_000
 
 /**
- * What every connection of the store has in common. Settings are made on the connection itself (`prepare`): a pool in between refuses those of
- * its start, or drops them silently.
+ * Returns the configuration shared by all connections. Session settings are applied after connecting (`prepare`),
+ * because connection poolers reject or silently drop startup parameters.
  */
 export function clientConfig({ url, limits, encryptions }: Address): ClientConfig {
   return {
@@ -40,11 +40,11 @@ export function clientConfig({ url, limits, encryptions }: Address): ClientConfi
 interface ConnectOptions {
   readonly pipeline: boolean
   readonly onEnd: () => void
-  /** Looks at a connection on which nothing was set yet. */
+  /** Called with the new connection before any settings are applied. */
   readonly inspect?: (client: Client) => Promise<void>
 }
 
-/** A connection of its own, ready to be used. `onEnd` is told when it ends. */
+/** Opens and prepares a dedicated connection. Calls `onEnd` when it closes or fails. */
 export async function connect(address: Address, { pipeline, onEnd, inspect }: ConnectOptions): Promise<Client> {
   const client = await reach(address, pipeline)
   client.on('error', onEnd)
@@ -59,7 +59,7 @@ export async function connect(address: Address, { pipeline, onEnd, inspect }: Co
   }
 }
 
-/** Connects with the first encryption that works. Nothing is set on the connection yet. */
+/** Connects with the first TLS setting that works, without applying session settings. */
 export async function reach(address: Address, pipeline: boolean): Promise<Client> {
   const failures: unknown[] = []
   for (const encryption of [...address.encryptions]) {
@@ -76,29 +76,26 @@ export async function reach(address: Address, pipeline: boolean): Promise<Client
       if (!mayBeEncryption(error)) break
     }
   }
-  // That the other way is not open either says less than why the wanted one failed.
+  // Prefer an error that says more than that the server rejects one of the TLS modes.
   throw failures.find((error) => !/does not support SSL|no encryption|SSL off/.test(String(error))) ?? failures[0]
 }
 
-/** Whether another encryption might work: a server has answered. */
+/** Returns whether the server was reached, in which case another TLS setting might work. */
 function mayBeEncryption(error: unknown): boolean {
   const { syscall, message } = error as { syscall?: string; message?: string }
   return syscall !== 'connect' && syscall !== 'getaddrinfo' && !/timeout/i.test(message ?? '')
 }
 
-/**
- * Makes the settings of a connection, whatever the database or the user has as defaults, and looks at those on which a commit's durability
- * rests.
- */
+/** Applies session settings, overriding database and role defaults, and checks that commits will be durable. */
 export async function prepare(client: Client, { schema, limits }: Address): Promise<void> {
   const settings = {
     search_path: schema,
     [CHECKSUMS_SETTING]: 'on',
-    // What waits for a lock has to see what its holder stored.
+    // After waiting for a lock, a transaction must see what the previous holder committed.
     default_transaction_isolation: 'read committed',
     lock_timeout: `${limits.lockWaitMsMax}`,
     idle_in_transaction_session_timeout: `${limits.lockWaitMsMax}`,
-    // Seconds until a server gives up a connection whose other end is silent: a lost owner must not hold its slot for hours.
+    // Have the server drop dead connections within seconds, so that a lost owner does not hold its slot for hours.
     tcp_keepalives_idle: '10',
     tcp_keepalives_interval: '5',
     tcp_keepalives_count: '3',
@@ -118,8 +115,8 @@ export async function prepare(client: Client, { schema, limits }: Address): Prom
 }
 
 /**
- * Which data this is, as far as PostgreSQL can tell: the cluster, its timeline, the database and the very table. A dump that is
- * read back, a copied database, recovery to a point in time and a promoted replica each change one of them.
+ * Returns a fingerprint of the data's location: cluster, timeline, database and table. Restoring a dump, copying the
+ * database, point-in-time recovery and promoting a replica each change it.
  */
 export async function placeOf(client: Client): Promise<string> {
   const { rows } = await client.query<{ place: string }>(
@@ -135,6 +132,6 @@ export async function closeQuietly(client: Client): Promise<void> {
   try {
     await client.end()
   } catch {
-    // It is gone, which is what was wanted.
+    // The connection is already closed.
   }
 }

@@ -1,12 +1,12 @@
 /**
- * Connections that are made when needed, each ready to be used. Where PostgreSQL or a pool before it has no more to give, the present
- * ones have to do. One is enough, and a caller that waited for another one would wait as long as the others are used.
+ * A pool of prepared connections, opened on demand. If PostgreSQL or a pooler has no more to offer, the pool shrinks to
+ * its current size. One connection is enough, and waiting for another could block for as long as the rest are in use.
  */
 import type { Client, Pool } from 'pg'
 import { type Address, clientConfig, prepare } from './connect.ts'
 import { stateOf } from './failure.ts'
 
-/** Another connection beside those that are there is waited for no longer. */
+/** How long to wait for an additional connection when the pool already has one. */
 const MORE_MS_MAX = 1_000
 
 export function connectionPool(address: Address, max: number): Pool {
@@ -36,7 +36,7 @@ export function connectionPool(address: Address, max: number): Pool {
   return pool
 }
 
-/** A pool before PostgreSQL does not answer until it has a connection to give. */
+/** Abandons a connection and shrinks the pool. An exhausted pooler stalls queries instead of returning an error. */
 function giveUp(pool: Pool, client: Client): void {
   pool.options.max = Math.max(1, pool.totalCount - 1)
   void client.end().catch(() => {
@@ -44,7 +44,7 @@ function giveUp(pool: Pool, client: Client): void {
   })
 }
 
-/** Whether a connection was refused because there are too many. No more are made then, as long as there are any. */
+/** Returns whether the error is `too_many_connections` on a non-empty pool, and if so caps it at its size. */
 export function isFull(pool: Pool, error: unknown): boolean {
   if (stateOf(error) !== '53300' || pool.totalCount === 0) return false
   pool.options.max = pool.totalCount

@@ -1,9 +1,9 @@
 /**
- * An advisory lock per document, for fairness. Owners that write to the same document at the same time would overtake each other, and the slower
- * one would hardly ever store anything. PostgreSQL grants the lock in the order of asking.
+ * Per-document advisory locks, for fairness. Without them, owners that write to the same document would race, and the
+ * slower one would starve. PostgreSQL grants the locks in request order.
  *
- * It does not protect the data; the versions of commits do. So an owner goes on without the lock when that takes too long, because its holder
- * hangs, or when there is no connection for it.
+ * Correctness relies on commit versions, not on these locks. An owner therefore proceeds without the lock if the wait
+ * times out because the holder hangs, or if no connection is available.
  */
 import { createHash } from 'node:crypto'
 import type { DocumentKey } from '@joinery/sync'
@@ -15,7 +15,7 @@ import { nameOf } from './transaction.ts'
 import type { Wait } from './wait.ts'
 
 export interface DocumentLocks {
-  /** Waits for the lock, and answers with what releases it. Never rejects. */
+  /** Waits for the lock and returns a function that releases it. Never rejects. */
   acquire(key: DocumentKey, isUnheard?: boolean): Promise<() => void>
   close(): Promise<void>
 }
@@ -26,7 +26,7 @@ export interface DocumentLocksOptions {
   readonly wait: Wait
 }
 
-/** How long a connection for a lock is waited for. */
+/** How long to wait for a connection on which to acquire a lock. */
 const CONNECT_MS_MAX = 1_000
 
 export function openDocumentLocks({ address, sender, wait }: DocumentLocksOptions): DocumentLocks {
@@ -41,7 +41,7 @@ export function openDocumentLocks({ address, sender, wait }: DocumentLocksOption
   const closing = new AbortController()
   let isPaused = false
 
-  /** Owners that are notified of a document use its lock, too. */
+  /** Notifies the other owners about a document, so that they start using its lock too. */
   async function notify(client: PoolClient, key: DocumentKey): Promise<void> {
     const payloads = encodeNotifications(sender, [{ key, version: 0 }], newsBytesMax)
     await client.query('SELECT pg_notify($1, payload) FROM unnest($2::text[]) AS payload', [
@@ -50,7 +50,7 @@ export function openDocumentLocks({ address, sender, wait }: DocumentLocksOption
     ])
   }
 
-  /** Where locks cannot be had, writers do not wait for each of them anew. */
+  /** Skips locking for a while after a failure, so that each write does not wait for another timeout. */
   function pause(): void {
     isPaused = true
     void wait(limits.turnRestMs, closing.signal).then(() => {
@@ -68,7 +68,7 @@ export function openDocumentLocks({ address, sender, wait }: DocumentLocksOption
       await client.query({ name: 'lock_document', text: 'SELECT pg_advisory_lock($1)', values: [lock] })
       return () => unlock(client!, lock)
     } catch {
-      // Where others have all connections, one is free again soon.
+      // Do not pause if the pool is merely busy, since a connection will be free soon.
       const isBusy = client === undefined && pool.totalCount === turnConnectionsMax
       client?.release(true)
       if (!isBusy) pause()
@@ -85,7 +85,7 @@ export function openDocumentLocks({ address, sender, wait }: DocumentLocksOption
   }
 }
 
-/** The lock ends with its connection, too. */
+/** Releases a lock and returns its connection to the pool. */
 function unlock(client: PoolClient, lock: string): void {
   client.query({ name: 'unlock_document', text: 'SELECT pg_advisory_unlock($1)', values: [lock] }).then(
     () => client.release(),
@@ -96,7 +96,7 @@ function unlock(client: PoolClient, lock: string): void {
   )
 }
 
-/** 64 bits of a name: advisory locks are numbers, shared by all that use the database. */
+/** Hashes a document key to a 64-bit advisory lock id. Includes the schema, since ids are database-wide. */
 function lockOf(schema: string, key: DocumentKey): string {
   return createHash('sha256')
     .update(`joinery/${schema}/turn/${nameOf(key)}`)

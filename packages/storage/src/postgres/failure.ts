@@ -1,11 +1,11 @@
 import type { StoreError, StoreErrorCode } from '@joinery/sync'
 import { toStoreError } from '../common/failure.ts'
 
-/** States of PostgreSQL that mean something else than a failing medium. */
+/** Maps SQLSTATE codes to store error codes. The default is `STORE_IO`. */
 const codes: ReadonlyMap<string, StoreErrorCode> = new Map([
   // lock_not_available: another owner's transaction took too long.
   ['55P03', 'STORE_BUSY'],
-  // unique_violation: an import has a position that another document has. Nothing else is written that could be there already.
+  // unique_violation: an import used another document's log position. No other write can cause this.
   ['23505', 'STORE_CONFLICT'],
 ])
 
@@ -13,20 +13,20 @@ export function storeFailure(error: unknown, doing: string): StoreError {
   return toStoreError(error, doing, codes.get(stateOf(error) ?? ''))
 }
 
-/** The five characters by which PostgreSQL names an error; absent when the error is the connection's. */
+/** Returns the five-character SQLSTATE code, or undefined if the error did not come from the server. */
 export function stateOf(error: unknown): string | undefined {
   if (!(error instanceof Error) || !('code' in error) || !('severity' in error)) return undefined
   return typeof error.code === 'string' ? error.code : undefined
 }
 
-/** The transaction failed before this statement, so it says nothing of its own. */
+/** Returns whether a statement failed only because its transaction was already aborted. */
 export function isAftermath(error: unknown): boolean {
   return stateOf(error) === '25P02'
 }
 
-/** PostgreSQL refused a statement and is there for the next one; in all other cases the connection is of no more use. */
+/** Returns whether PostgreSQL rejected a statement but the connection is still usable. */
 export function isRefusedStatement(error: unknown): boolean {
   const state = stateOf(error)
-  // Class 57: it shuts down or ends the session. Class 08: the connection.
+  // Class 57 covers shutdown and session termination, and class 08 connection errors.
   return state !== undefined && !state.startsWith('57') && !state.startsWith('08')
 }

@@ -4,7 +4,7 @@ import { closeQuietly, connect } from './connect.ts'
 import { storeFailure } from './failure.ts'
 import { defaultPostgresLimits } from './limits.ts'
 
-/** Makes the next opening take the data for a copy: it gives the store a new id, and all owners lose their slots. */
+/** Makes the next open treat the data as a copy: the store gets a new id, and all owners lose their slots. */
 export async function forgetPlace(url: string, schema = 'joinery'): Promise<void> {
   const driver = await loadDriver('pg', () => import('pg'))
   const address = addressOf(url, { driver, schema, limits: defaultPostgresLimits })

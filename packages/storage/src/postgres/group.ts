@@ -1,9 +1,9 @@
 /**
- * Group commit: the writes of a turn are one transaction of two round trips. The first one finds out whether the owner slot is
- * still ours, locks the tenants and reads the heads; then everything is decided here; the second one stores it.
+ * Group commit: a batch of writes runs as one transaction with two round trips. The first verifies the owner slot,
+ * locks the tenants and reads the heads. The writes are then validated locally, and the second stores the results.
  *
- * The lock of a tenant's row is held until the commit is visible, so positions become visible in their order, whichever
- * owner hands them out. Heads are read by a statement of its own after the lock: that one sees what the holder before has stored.
+ * A tenant's row stays locked until the commit is visible, so positions become visible in order across all owners.
+ * Heads are read in a separate statement after locking, so that it sees what the previous lock holder committed.
  */
 import { StoreError } from '@joinery/sync'
 import type { Client, QueryConfig, QueryResult, QueryResultRow } from 'pg'
@@ -26,7 +26,7 @@ export interface GroupContext {
   readonly limits: { readonly newsBytesMax: number }
 }
 
-/** The second round trip failed. Unless PostgreSQL refused a statement of it, the commit may be stored or not. */
+/** The second round trip failed. Unless PostgreSQL rejected a statement, the commit's outcome is unknown. */
 export class LostCommit extends Error {
   readonly commits: string
   readonly outcomes: readonly Outcome[]
@@ -38,7 +38,7 @@ export class LostCommit extends Error {
   }
 }
 
-/** Runs writes in one transaction and answers when it is durable. A refused write does not touch its neighbours. */
+/** Runs writes in one transaction and resolves once it is durable. A rejected write does not affect the others. */
 export async function runGroup(client: Client, context: GroupContext, writes: Writes): Promise<readonly Outcome[]> {
   const { commits, transaction, outcomes } = await decide(client, context.slot, writes)
   if (transaction.isUnchanged) {
@@ -49,7 +49,7 @@ export async function runGroup(client: Client, context: GroupContext, writes: Wr
   const payloads = encodeNotifications(sender, transaction.commits, limits.newsBytesMax)
   try {
     const results = await together(client, [...changes(transaction, payloads, channelOf(schema)), 'COMMIT'])
-    // COMMIT of a failed transaction is answered with ROLLBACK; `together` has thrown by then.
+    // Defensive: COMMIT of a failed transaction reports ROLLBACK, but `together` should already have thrown.
     if (results.at(-1)!.command !== 'COMMIT') throw new Error('the transaction was rolled back')
     return outcomes
   } catch (error) {
@@ -58,12 +58,12 @@ export async function runGroup(client: Client, context: GroupContext, writes: Wr
 }
 
 interface Started {
-  /** The number of commits of this owner slot, this one included. Its outcome can be found by it later. */
+  /** The owner slot's commit count, including this commit. Used to determine the outcome after a disconnect. */
   readonly commits: string
   readonly transaction: PostgresTransaction
 }
 
-/** Begins the transaction and runs the writes on what it finds. */
+/** Begins the transaction and runs the writes against the current heads, creating missing tenants first. */
 async function decide(
   client: Client,
   slot: OwnerSlot,
@@ -75,7 +75,7 @@ async function decide(
     const outcomes = writes.map((write) => runWrite(write, started.transaction))
     const { missingTenants } = started.transaction
     if (missingTenants.length === 0) return { ...started, outcomes }
-    // Added ahead, in a transaction of its own: one that waited for a new row while holding others could wait for ever.
+    // Insert tenants in a separate transaction. Waiting for a new row while holding other locks could deadlock.
     await client.query('ROLLBACK')
     const names = missingTenants.map(toBytes).sort(Buffer.compare)
     await client.query('INSERT INTO tenants (name) SELECT unnest($1::bytea[]) ON CONFLICT DO NOTHING', [names])
@@ -98,8 +98,8 @@ interface FoundRow extends HeadRow {
 async function start(client: Client, slot: OwnerSlot, writes: Writes, names: ReadonlySet<string>): Promise<Started> {
   const documents = [...new Map(writes.flatMap(({ document: key }) => (key ? [[nameOf(key), key]] : []))).values()]
   const [begun, tenants, heads] = await together(client, [
-    // Two statements as one message; both numbers are PostgreSQL's own. At a higher level of isolation the heads would be read
-    // as they were before the lock.
+    // Two statements in one message. Interpolation is safe because both numbers come from PostgreSQL. A higher
+    // isolation level would read the heads as they were before the lock.
     `BEGIN ISOLATION LEVEL READ COMMITTED; UPDATE seats SET commits = commits + 1
       WHERE seat = ${slot.number} AND fence = ${slot.fence} RETURNING commits`,
     {
@@ -115,7 +115,7 @@ async function start(client: Client, slot: OwnerSlot, writes: Writes, names: Rea
       values: [documents.map((key) => toBytes(key.tenant)), documents.map((key) => toBytes(key.id))],
     },
   ])
-  // Several statements are answered with several results, of which `pg` has no type.
+  // A multi-statement query returns an array of results, which the types of `pg` do not express.
   const [, owner] = begun as unknown as QueryResult<{ commits: string }>[]
   const [own] = owner!.rows
   if (!own) {
@@ -134,7 +134,7 @@ function tenantOf(row: TenantRow): [string, TenantState] {
   return [toText(row.name), { number: Number(row.tenant), lastPosition, lastDocument: Number(row.last_document) }]
 }
 
-/** Sends all at once, in one system call, and waits for all answers. Throws the failure that came first, not those that follow from it. */
+/** Pipelines queries in one system call and awaits all results. Throws the first error, not its consequences. */
 async function together(
   client: Client,
   queries: readonly (QueryConfig | string)[],

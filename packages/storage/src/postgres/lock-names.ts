@@ -1,7 +1,7 @@
-/** 64 bits of a name: advisory locks are numbers, shared by all that use the database. */
+/** SQL that hashes a name to a 64-bit advisory lock id, with a prefix because ids are database-wide. */
 export const lockNumber = "hashtextextended('joinery/' || $1, 0)"
 
 export const seatLock = (schema: string, slot: number): string => `${schema}/seat/${slot}`
 
-/** Held beside the lock of a slot by an owner that reads compressed snapshots. */
+/** A lock that an owner holds in addition to its slot lock, to show that it can read compressed snapshots. */
 export const compressionLock = (schema: string, slot: number): string => `${seatLock(schema, slot)}/compression`

@@ -4,14 +4,14 @@ import { migrateCompatibly } from './compatible-migrations.ts'
 import { COMPRESSED_FORMAT } from './compressed-format.ts'
 
 /**
- * The tables, as numbered steps. A change of the schema is a new step at the end, with its reason; the steps before it are
- * never changed. `DESIGN.md` says why each table is shaped as it is.
+ * Numbered schema migrations. To change the schema, append a step and give its reason; never edit earlier steps.
+ * `DESIGN.md` explains the design of each table.
  *
- * Names and attributes are `bytea` of UTF-8: their order is that of the bytes whatever the database's collation, and they may
- * hold NUL, which `text` may not.
+ * Names and attributes are stored as UTF-8 `bytea`, so they sort in byte order regardless of the database's collation
+ * and, unlike `text`, can contain NUL.
  */
 export const migrations: readonly string[] = [
-  // 1. The first.
+  // 1. Initial schema.
   `
   CREATE TABLE store (
     one boolean PRIMARY KEY CHECK (one),
@@ -80,7 +80,7 @@ export const migrations: readonly string[] = [
   `,
 ]
 
-/** What is there before anything is made. */
+/** The state of the schema before migration. */
 interface Found {
   readonly exists: boolean
   readonly migrated: boolean
@@ -93,7 +93,7 @@ interface MigrateOptions {
   readonly mayCreate: boolean
 }
 
-/** Brings the schema up to date, in the caller's transaction and under its lock. Refuses what is no store, or a newer one. */
+/** Migrates the schema in the caller's transaction and under its lock. Rejects foreign schemas and newer formats. */
 export async function migrate(client: Client, { schema, mayCreate }: MigrateOptions): Promise<void> {
   const { rows } = await client.query<Found>(
     `SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = $2) AS exists, to_regclass($1) IS NOT NULL AS migrated,
@@ -105,12 +105,12 @@ export async function migrate(client: Client, { schema, mayCreate }: MigrateOpti
   const { exists, migrated, others, elsewhere } = rows[0]!
   if (!migrated && others) throw new StoreError('STORE_FORMAT', `schema ${schema} has other tables and is no store`)
   if (!migrated && !mayCreate) throw new StoreError('STORE_ARGUMENT', `the database has no store in schema ${schema}`)
-  // A pool that dropped the search path had the tables made there, once, beside an empty schema.
+  // A pooler that dropped the search path may have caused the tables to be created in `public` instead.
   if (!migrated && exists && elsewhere) {
     const remedy = `open schema "public", where a store is, or drop schema ${schema} to begin a new one`
     throw new StoreError('STORE_FORMAT', `schema ${schema} is empty: ${remedy}`)
   }
-  // Not by `IF NOT EXISTS`, which wants the right to create one even where it is there.
+  // `IF NOT EXISTS` would require the CREATE privilege even if the schema exists.
   if (!exists) await client.query(`CREATE SCHEMA "${schema}"`)
   if (!migrated) {
     await client.query(

@@ -1,10 +1,10 @@
 /**
- * Notifications among the owners of one store: which documents have new versions. They are sent by NOTIFY inside the transaction of
- * the commits, so they arrive when those can be read, and only then.
+ * Notifies a store's other owners of new document versions. NOTIFY runs in the commit's transaction, so a notification
+ * arrives only once the commit is visible.
  */
 import type { DocumentKey, StoreEvent } from '@joinery/sync'
 
-/** Names the sender; its own notifications come back to it. */
+/** Identifies the sender, so that it can ignore its own notifications. */
 export type Sender = string
 
 interface Committed {
@@ -12,19 +12,19 @@ interface Committed {
   readonly version: number
 }
 
-/** PostgreSQL folds a channel into an identifier, so it is made of what the schema may be made of. */
+/** Returns the notification channel. It must be a lowercase SQL identifier, as valid schema names are. */
 export function channelOf(schema: string): string {
   return `joinery_${schema}`
 }
 
-/** Payloads for the commits of one group, each of at most so many bytes. */
+/** Encodes a batch of commits as notification payloads of at most `bytesMax` bytes each. */
 export function encodeNotifications(sender: Sender, commits: readonly Committed[], bytesMax: number): string[] {
   const head = `[${ascii(sender)}`
   const payloads: string[] = []
   let payload = head
   for (const { key, version } of commits) {
     const part = `,[${ascii(key.tenant)},${ascii(key.id)},${version}]`
-    // The names are too long for any notification. After a gap, watchers check all documents.
+    // The key is too long for any notification. Send a gap instead, which makes watchers check all documents.
     if (head.length + part.length + 1 > bytesMax) return [`${head}]`]
     if (payload.length + part.length + 1 > bytesMax) {
       payloads.push(`${payload}]`)
@@ -35,7 +35,7 @@ export function encodeNotifications(sender: Sender, commits: readonly Committed[
   return commits.length === 0 ? [] : [...payloads, `${payload}]`]
 }
 
-/** Notifications are text in the encoding of the database, which may not have every character. */
+/** Encodes a string as ASCII-only JSON, because the database's encoding may not support every character. */
 function ascii(text: string): string {
   return JSON.stringify(text).replace(
     /[\u007f-\uffff]/g,
@@ -48,9 +48,9 @@ export function slotOf(payload: string | undefined): string | undefined {
   return /^\["(\d+)\./.exec(payload ?? '')?.[1]
 }
 
-/** The events of a notification; none when it is our own. One that cannot be read means that anything may have changed. */
+/** Decodes a notification. Returns no events for this owner's own, and a `gap` event for a malformed one. */
 export function decodeNotification(sender: Sender, payload: string | undefined): readonly StoreEvent[] {
-  // Half of all, or more: they need not be parsed.
+  // Skip this owner's own notifications without parsing. They are often half or more of the total.
   if (payload?.startsWith(`["${sender}"`)) return []
   let parts: unknown
   try {

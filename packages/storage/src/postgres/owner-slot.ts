@@ -10,7 +10,7 @@ import { compressionLock, lockNumber, seatLock } from './lock-names.ts'
 import { migrate } from './migrations.ts'
 import { restoreWitnesses } from './value-witnesses.ts'
 
-/** One of the places for owners of a store. The fence is raised each time that an owner claims it. */
+/** A slot held by one of the processes that share a store. `fence` is incremented each time it is claimed. */
 export interface OwnerSlot {
   readonly number: number
   readonly fence: string
@@ -28,7 +28,7 @@ export interface OwnerSlotOptions {
   readonly random: RandomBytes
 }
 
-/** Takes the lock of a slot until the connection ends, unless another connection has it. */
+/** Tries to lock a slot for the lifetime of the connection. Returns false if another connection holds it. */
 export async function tryLock(client: Client, schema: string, slot: number): Promise<boolean> {
   const { rows } = await client.query<{ locked: boolean }>(`SELECT pg_try_advisory_lock(${lockNumber}) AS locked`, [
     seatLock(schema, slot),
@@ -38,7 +38,7 @@ export async function tryLock(client: Client, schema: string, slot: number): Pro
   return locked
 }
 
-/** The missing writes of the store that this one was migrated from, until their loss is accepted. */
+/** Returns the count of lost writes carried over from a migrated store, or 0 once the loss has been accepted. */
 async function inheritedLoss(client: Client): Promise<number> {
   const { rows } = await client.query<{ value: Buffer }>('SELECT value FROM host_values WHERE name = $1', [
     Buffer.from(missingStepsValue),
@@ -46,11 +46,11 @@ async function inheritedLoss(client: Client): Promise<number> {
   return notedSteps(rows[0]?.value.toString())
 }
 
-/** Makes the schema if it is missing, claims the first free slot, and finds out whether the data is what it was. */
+/** Creates the schema if needed, claims the first free slot, and detects whether the data was restored or copied. */
 export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions): Promise<OwnerSlot> {
   await client.query('BEGIN')
   try {
-    // One opener at a time: two must neither migrate nor rename the store together.
+    // Serialize opening, so that two processes never migrate the store or change its id concurrently.
     await client.query(`SELECT pg_advisory_xact_lock(${lockNumber})`, [`${options.schema}/open`])
     await migrate(client, options)
     if (options.compress) await enableCompression(client, options.schema)
@@ -66,17 +66,17 @@ export async function claimOwnerSlot(client: Client, options: OwnerSlotOptions):
     const missingSteps = await inheritedLoss(client)
     await client.query('COMMIT')
     await restoreWitnesses(client)
-    // A slot that was free while the store took another id continues nothing.
+    // The identity is not continuous if the store's id changed since this slot was last used.
     const continuous = !isNew && before.rows[0]?.store_id === storeId
     const identity = { storeId, continuous, seat: `${number}`, ...(missingSteps > 0 && { missingSteps }) }
     return { number, fence: taken.rows[0]!.fence, place, identity, isCompressed: await isCompressed(client) }
   } catch (error) {
-    // The connection is given up by the caller, and the transaction with it.
+    // No rollback is needed, because the caller closes the connection.
     throw refusalOf(error, options.schema)
   }
 }
 
-/** A table, column or constraint is missing, or a table is there whose migration is not recorded. */
+/** SQLSTATE codes for a missing table, column or constraint, or for a table whose migration is not recorded. */
 const INCOMPLETE = ['42P01', '42703', '42P10', '42P07']
 
 function refusalOf(cause: unknown, schema: string): unknown {
@@ -93,7 +93,7 @@ async function firstFreeSlot(client: Client, { schema, seatsMax }: OwnerSlotOpti
   throw new StoreError('STORE_LOCKED', `all ${seatsMax} owner slots of the store are taken`)
 }
 
-/** The id of the store. Data that is found in another place gets a new id, and all present owners lose their slots. */
+/** Returns the store id. If the data was restored or copied, assigns a new id and revokes all owner slots. */
 async function establishStore(
   client: Client,
   place: string,
@@ -112,7 +112,7 @@ async function establishStore(
   return { storeId, isNew: true }
 }
 
-/** Whether no other owner has claimed the slot since. */
+/** Returns whether this process still owns the slot. */
 export async function isOurs(client: Client, { number, fence }: OwnerSlot): Promise<boolean> {
   const { rows } = await client.query('SELECT FROM seats WHERE seat = $1 AND fence = $2', [number, fence])
   return rows.length > 0

@@ -1,27 +1,27 @@
-/** Pools between the store and PostgreSQL, such as PgBouncer: which of them a store can work through. */
+/** Detects connection poolers, such as PgBouncer, that run in a mode that the store cannot use. */
 import { StoreError } from '@joinery/sync'
 import type { Client } from 'pg'
 import { stateOf } from './failure.ts'
 
-/** A busy pool may hand out other connections than expected, once or twice. */
+/** The probe is repeated, because a busy pooler may hide connection sharing once or twice. */
 const ROUNDS = 3
 
 const REFUSAL =
   'the pool before PostgreSQL gives each transaction another connection, which loses locks and notifications: set pool_mode=session, or connect to PostgreSQL itself'
 
 /**
- * Refuses a pool that lends its connections for one transaction or statement. Changes no setting of the connection, which the pool may give to another
- * client next.
+ * Rejects a pooler in transaction or statement mode. Changes no session settings, because the pooler may pass the
+ * connection to another client.
  */
 export async function refuseTransactionPool(client: Client, another: () => Promise<Client>): Promise<void> {
-  // A pool makes up the number by which queries are cancelled; PostgreSQL itself tells that of the process.
+  // On a direct connection, the process id from the handshake is the backend's. A pooler invents its own.
   const { processID } = client as Client & { readonly processID?: number | null }
   if ((await processOf(client)) === processID) return
   const second = await another()
   try {
     for (let round = 0; round < ROUNDS; round += 1) if (await isShared(client, second)) throw refusal()
   } catch (error) {
-    // There may be no transaction where each statement has a connection of its own.
+    // In statement mode, the pooler rejects `BEGIN` with a SQL error.
     throw stateOf(error) === undefined ? error : refusal(error)
   } finally {
     await second.end().catch(() => {
@@ -30,7 +30,7 @@ export async function refuseTransactionPool(client: Client, another: () => Promi
   }
 }
 
-/** Whether the second gets what the first had a moment ago, or the first another one while the second has that. */
+/** Returns whether the second client gets the first one's backend, or the first one's backend changes. */
 async function isShared(first: Client, second: Client): Promise<boolean> {
   const before = await processOf(first)
   await second.query('BEGIN')

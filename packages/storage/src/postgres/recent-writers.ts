@@ -1,10 +1,10 @@
 /**
- * The owners of a store that write at present, by their notifications. Commits of one tenant wait for each other, and each costs the database and all
- * owners about the same whatever it holds. So the more owners write, the more they gather for each commit.
+ * Counts the owners that wrote recently, based on their notifications. A tenant's commits are serialized, and each
+ * costs about the same regardless of size, so owners batch for longer when more of them are writing.
  */
 
 const RECENT_MS = 1_000
-/** Beyond it, waiting would be noticed more than it saves. */
+/** Caps the count. Beyond this, the added latency would outweigh the savings. */
 const COUNTED_MAX = 4
 
 export class RecentWriters {
@@ -15,7 +15,7 @@ export class RecentWriters {
     this.#nowMs = nowMs
   }
 
-  /** @param owner who has written: this one or another. */
+  /** Records a write by an owner, which may be this process. */
   heard(owner: string | undefined): void {
     if (owner !== undefined) this.#heardMs.set(owner, this.#nowMs())
   }

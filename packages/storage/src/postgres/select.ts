@@ -11,14 +11,14 @@ const HEADS = 'documents LEFT JOIN head_checksums USING (tenant, document)'
 const hasLater = (table: string) => `EXISTS (SELECT FROM ${table} AS part
   WHERE part.tenant = documents.tenant AND part.document = documents.document AND part.version > documents.version)`
 
-/** A value that is missing, or is not the one that its witness names, gets a wrong checksum (`value-witnesses.ts`). */
+/** Selects values, returning checksum -1 for any that is missing or outdated (see `value-witnesses.ts`). */
 const valuesWhere = (condition: string) => `SELECT name, coalesce(value, '') AS value,
     CASE WHEN value IS NULL OR (witness.name IS NOT NULL AND witness.checksum IS DISTINCT FROM kept.checksum)
       THEN -1 ELSE kept.checksum END AS checksum
   FROM (SELECT * FROM host_values WHERE ${condition}) AS kept
   FULL JOIN (SELECT * FROM host_value_witnesses WHERE ${condition}) AS witness USING (name) ORDER BY name`
 
-/** Each prepared once per connection. All are one statement, so they see the data as it is at one moment. */
+/** Read queries, prepared once per connection. Each is a single statement, so it sees a consistent snapshot. */
 const queries: Readonly<Record<QueryName, string>> = {
   head: `SELECT * FROM ${HEADS} WHERE tenant = (SELECT tenant FROM tenants WHERE name = $1) AND id = $2`,
   suspectedHead: `SELECT *, ${hasLater('log')} OR ${hasLater('snapshots')} AS is_suspect
@@ -31,7 +31,7 @@ const queries: Readonly<Record<QueryName, string>> = {
     WHERE log.tenant = (SELECT tenant FROM tenants WHERE name = $1) AND position > $2 ORDER BY position LIMIT $3`,
   snapshot: `SELECT snapshots.version, documents.incarnation, bytes, snapshots.attributes, checksum
     FROM tenants JOIN documents USING (tenant) JOIN snapshots USING (tenant, document) WHERE name = $1 AND id = $2`,
-  // The tombstone lies before the log; the first entry says by itself whether it is one.
+  // A tombstone always has the lowest version, and is recognized by its `ends` column.
   firstEntry: `SELECT log.version, position, ends, change, log.attributes, checksum
     FROM tenants JOIN documents USING (tenant) JOIN log USING (tenant, document)
     WHERE name = $1 AND id = $2 ORDER BY log.version LIMIT $3`,
@@ -48,20 +48,20 @@ const queries: Readonly<Record<QueryName, string>> = {
   values: valuesWhere('name >= $1 AND name < $2'),
 }
 
-/** Asks by the connections of a pool. */
+/** Returns a `Select` that runs queries on a connection pool. */
 export function selectFrom(pool: Pool): Select {
   return async (name, ...values) => {
     const read = () => pool.query({ name, text: queries[name], values })
     const { rows } = await read().catch((error: unknown) => {
       if (isRefusedStatement(error) && !isFull(pool, error)) throw error
-      // The connection broke, perhaps long ago and unnoticed. To ask once more on another one does no harm.
+      // The connection was refused or had broken unnoticed. Reads are safe to retry on another one.
       return read()
     })
     return rows
   }
 }
 
-/** Reads only the header of a snapshot (`common/compression.ts`). */
+/** SQL for a snapshot's uncompressed length. Reads only the header (`common/compression.ts`). */
 const PLAIN_LENGTH = `CASE substring(bytes FOR 8) WHEN decode('${Buffer.from(MARKER).toString('hex')}', 'hex')
   THEN ('x' || encode(substring(bytes FROM 9 FOR 4), 'hex'))::bit(32)::bigint ELSE octet_length(bytes) END`
 
@@ -83,7 +83,7 @@ export async function readUsage(pool: Pool, tenant: string): Promise<StoredUse> 
 export async function purgeReceipts(pool: Pool, nowMs: number, limit: number): Promise<number> {
   // `bigint` has neither fractions nor infinity; every expiry is a safe integer.
   const last = Math.max(Number.MIN_SAFE_INTEGER - 1, Math.min(Math.floor(nowMs), Number.MAX_SAFE_INTEGER))
-  // What another owner purges just now is left to it: both would wait, and then count the same twice.
+  // Skip rows that another owner is purging, to avoid waiting for them and counting them twice.
   const text = `DELETE FROM receipts WHERE (tenant, scope, key) IN (SELECT tenant, scope, key FROM receipts
     WHERE expires_at_ms <= $1 LIMIT $2 FOR UPDATE SKIP LOCKED)`
   const { rowCount } = await pool.query({ name: 'purge', text, values: [last, limit] })

@@ -1,7 +1,7 @@
 /**
- * The connection that holds the owner slot and listens. Its lock shows that the owner is alive. The fence, which every transaction
- * checks, decides who may write. So an owner that loses this connection goes on writing and connects again. Only another owner in its slot
- * ends it.
+ * The connection that holds the owner slot's lock and listens for notifications. The lock only shows liveness; the
+ * slot's fence, checked in every transaction, decides who may write. An owner that loses this connection therefore
+ * keeps writing while it reconnects, and stops only if another owner claims its slot.
  */
 import type { Store, StoreEvent } from '@joinery/sync'
 import type { Client } from 'pg'
@@ -66,7 +66,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
     await joined.query(`LISTEN ${channelOf(schema)}`)
   }
 
-  /** Repeats until the connection listens and holds its lock again, the store was closed, or another owner has the slot. */
+  /** Reconnects until LISTEN and the slot lock are restored, the store is closed, or the slot is lost. */
   async function restore(): Promise<void> {
     while (!closing.signal.aborted && !(await attempt())) await wait(limits.reconnectWaitMs, closing.signal)
   }
@@ -78,7 +78,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
         joined = await join()
         await listen(joined)
         client = joined
-        // Only now: a watcher that reads after this misses nothing, because it is notified of all later commits.
+        // Report the gap only after LISTEN, so that a watcher that rereads now cannot miss a commit.
         tell({ type: 'gap' })
       }
       // The server may not have noticed yet that our connection is gone, and hold its lock for a while.
@@ -91,7 +91,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
     }
   }
 
-  /** A network that falls silent breaks no connection that only listens: it must be asked now and then. */
+  /** Pings periodically, because a connection that only listens would never notice a silent network failure. */
   async function check(): Promise<void> {
     while (!closing.signal.aborted) {
       await wait(limits.listenCheckMs, closing.signal)
@@ -122,7 +122,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
     sender,
     writers: () => writers.count,
     watch(listener) {
-      // A function of its own, so that the same listener may watch twice.
+      // Wrap the listener, so that the same function can be registered twice.
       const own: Listener = (event, from) => listener(event, from)
       listeners.add(own)
       return () => listeners.delete(own)
@@ -131,7 +131,7 @@ export async function openSession({ address, slot: slotOptions, wait }: SessionO
       closing.abort()
       listeners.clear()
       await restoring
-      // Unlocked explicitly: the server may notice the end of the connection later than the next owner opens the store.
+      // Unlock explicitly, because the next owner may open the store before the server notices the disconnect.
       await client?.query('SELECT pg_advisory_unlock_all()').catch(() => {
         // Closing the connection releases the locks, too.
       })

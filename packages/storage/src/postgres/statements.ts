@@ -1,6 +1,6 @@
 /**
- * The statements of a transaction. Rows travel as one array per column, so a statement stores any number of them, and each is
- * prepared once per connection.
+ * The SQL statements of a write transaction. Rows are sent as one array per column, so each statement handles any
+ * number of rows and is prepared only once per connection.
  */
 import type { QueryConfig } from 'pg'
 import { entryChecksum, headChecksum, receiptChecksum, snapshotChecksum, valueChecksum } from '../common/checksums.ts'
@@ -11,18 +11,18 @@ function statement(name: string, text: string, values: unknown[]): QueryConfig {
   return { name, text, values }
 }
 
-/** `pg` takes a Buffer for `bytea`. */
+/** Wraps bytes in a `Buffer` without copying, as `pg` expects for `bytea`. */
 function view({ buffer, byteOffset, byteLength }: Uint8Array): Buffer {
   return Buffer.from(buffer, byteOffset, byteLength)
 }
 
-/** One array per column. `width` is the number of columns, also without any rows. */
+/** Transposes rows into one array per column. `width` gives the column count, as there may be no rows. */
 function columns<T>(items: readonly T[], width: number, rowOf: (item: T) => readonly unknown[]): unknown[][] {
   const rows = items.map(rowOf)
   return Array.from({ length: width }, (_, column) => rows.map((row) => row[column]))
 }
 
-/** Stores all changes and notifies the other owners. Deletes come first: an end drops a log and adds its tombstone. */
+/** Returns the statements that store and announce all changes. Deletes run first, so that new tombstones survive. */
 export function changes(state: PostgresTransaction, payloads: readonly string[], channel: string): QueryConfig[] {
   const rare = [...dropStatements(state), snapshotStatement(state), ...receiptAndValueStatements(state)]
   const needed = rare.filter(({ values }) => (values as unknown[][])[0]!.length > 0)
@@ -56,8 +56,8 @@ function dropStatements({ changed }: PostgresTransaction): QueryConfig[] {
 }
 
 /**
- * What every commit changes, in one statement: heads, entries, the tenants' counters; and the notifications, which the other owners
- * get when and if the transaction commits. A statement each would cost a small commit half its time.
+ * Builds one statement that stores heads, entries and tenant counters, and queues notifications for delivery on commit.
+ * Separate statements would account for half the time of a small commit.
  */
 function storeStatement(state: PostgresTransaction, payloads: readonly string[], channel: string): QueryConfig {
   return statement(
@@ -119,7 +119,7 @@ function snapshotStatement({ changed }: PostgresTransaction): QueryConfig {
 }
 
 function receiptAndValueStatements(state: PostgresTransaction): QueryConfig[] {
-  // In one order everywhere: two transactions that want the same rows must not wait for each other.
+  // Sort so that all transactions lock rows in the same order, which prevents deadlocks.
   const values = [...state.values].sort(([a], [b]) => (a < b ? -1 : 1))
   const put = values.flatMap(([name, value]) => (value === undefined ? [] : [{ name, value }]))
   const dropped = values.filter(([, value]) => value === undefined).map(([name]) => toBytes(name))
@@ -143,7 +143,7 @@ function receiptAndValueStatements(state: PostgresTransaction): QueryConfig[] {
       columns(put, 3, ({ name, value }) => [toBytes(name), toBytes(value), valueChecksum(name, value)]),
     ),
     statement('drop_values', 'DELETE FROM host_values WHERE name = ANY($1::bytea[])', [dropped]),
-    // The trigger does not run for a value whose row is lost.
+    // Delete these explicitly, because the trigger does not fire if the value's row was lost.
     statement('drop_witnesses', 'DELETE FROM host_value_witnesses WHERE name = ANY($1::bytea[])', [dropped]),
   ]
 }

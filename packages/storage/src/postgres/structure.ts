@@ -1,10 +1,10 @@
-/** Checks one tenant at a time, so that no statement takes as long as the whole database needs. */
+/** Integrity checks for PostgreSQL. They run per tenant to keep each statement short. */
 import type { DocumentKey } from '@joinery/sync'
 import type { Pool, QueryResultRow } from 'pg'
 import { lostName, type Structure } from '../common/structure.ts'
 import { toText } from '../common/text.ts'
 
-/** Also those whose own row is gone. */
+/** Selects all tenants, including those whose row in `tenants` is missing. */
 const TENANTS = 'SELECT tenant FROM tenants UNION SELECT tenant FROM documents'
 
 const HEADLESS = `SELECT tenant, document, name, id

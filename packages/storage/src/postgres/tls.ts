@@ -1,6 +1,6 @@
 /**
- * Whether connections are encrypted, and what is verified: as `sslmode` and its neighbours mean it everywhere PostgreSQL is used
- * (https://www.postgresql.org/docs/current/libpq-ssl.html). The driver gives the same words another meaning.
+ * Interprets `sslmode` and related parameters as libpq does (https://www.postgresql.org/docs/current/libpq-ssl.html).
+ * The `pg` driver gives the same parameters different meanings.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -8,25 +8,25 @@ import { join } from 'node:path'
 import type { ConnectionOptions } from 'node:tls'
 import { StoreError } from '@joinery/sync'
 
-/** How a connection is encrypted; `false`: not at all. */
+/** The TLS options of a connection, or `false` for no TLS. */
 export type Encryption = false | ConnectionOptions
 
 const modes = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const
 type Mode = (typeof modes)[number]
 
-/** Parameters of an address that are read here, and not by the driver. */
+/** URL parameters that are handled here instead of by the driver. */
 const parameters = ['sslmode', 'sslrootcert', 'sslcert', 'sslkey', 'sslpassword', 'ssl', 'uselibpqcompat'] as const
 
 type Variables = Readonly<Record<string, string | undefined>>
 
 interface Split {
-  /** The address without them. */
+  /** The URL without its TLS parameters. */
   readonly url: string
-  /** What is tried, the first that works. */
+  /** TLS settings to try in order until one works. */
   readonly encryptions: readonly Encryption[]
 }
 
-/** Takes the parameters of encryption out of an address. What it leaves out comes from the variables and files of libpq. */
+/** Extracts the TLS parameters from a URL. Defaults come from libpq's environment variables and files. */
 export function splitTls(url: string, variables: Variables = process.env, home: string = homedir()): Split {
   const [address, query] = [url.replace(/\?.*$/s, ''), new URLSearchParams(/\?(.*)$/s.exec(url)?.[1])]
   const given = Object.fromEntries(parameters.map((name) => [name, query.get(name) ?? undefined]))
@@ -37,7 +37,7 @@ export function splitTls(url: string, variables: Variables = process.env, home: 
 
 function encryptionsOf(given: Variables, variables: Variables, home: string): readonly Encryption[] {
   const named = given.sslmode ?? ofDriver(given.ssl) ?? (variables.PGSSLMODE || undefined)
-  // The driver's own word.
+  // `no-verify` is specific to the `pg` driver.
   if (named === 'no-verify') return [{ rejectUnauthorized: false }]
   const root = given.sslrootcert || variables.PGSSLROOTCERT || existing(home, 'root.crt')
   const mode = named ?? (root === 'system' ? 'verify-full' : 'prefer')
@@ -53,7 +53,7 @@ function encryptionsOf(given: Variables, variables: Variables, home: string): re
 
 const isMode = (text: string): text is Mode => (modes as readonly string[]).includes(text)
 
-/** `ssl=…`, which only the driver knows, and which asks for everything where it asks for anything. */
+/** Maps the driver-specific `ssl` parameter to an `sslmode`. Enabling it implies full verification by default. */
 function ofDriver(ssl: string | undefined): string | undefined {
   if (ssl === undefined || ssl === 'no-verify') return ssl
   return ssl === '0' || ssl === 'false' ? 'disable' : 'verify-full'
@@ -61,7 +61,7 @@ function ofDriver(ssl: string | undefined): string | undefined {
 
 function verification(mode: Mode, root: string | undefined): ConnectionOptions {
   if (root === undefined || root === 'system') {
-    // Anybody can have a certificate of a public authority, so without a certificate of its own `verify-ca` checks the name, too.
+    // Anyone can get a certificate from a public CA, so without a custom root `verify-ca` checks the host name too.
     return mode.startsWith('verify') ? {} : { rejectUnauthorized: false }
   }
   const ca = read('sslrootcert', root)

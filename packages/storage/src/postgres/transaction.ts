@@ -13,35 +13,35 @@ interface DocumentState {
   readonly number: number
   head: DocumentHead
   isChanged: boolean
-  /** The stored log and tombstone are deleted. */
+  /** Whether to delete the stored log and tombstone. */
   dropsLog: boolean
   /** Stored changes up to this version are deleted. */
   cutsUpTo: number
-  /** To be stored. */
+  /** New log entries to insert. */
   entries: { readonly entry: LogEntry; readonly isTombstone: boolean }[]
-  /** To be stored; `null` deletes the stored one. */
+  /** The new snapshot to store, or `null` to delete the existing one. */
   snapshot: StoredSnapshot | null | undefined
 }
 
-/** A document as the start of the transaction finds it. */
+/** A document as read at the start of the transaction. */
 export interface FoundDocument {
   readonly number: number
   readonly head: DocumentHead
 }
 
 /**
- * What a group of writes finds and changes. It is read at the start of the transaction, the writes are worked out on it one after the other,
- * and what it has gathered is stored with a statement per table.
+ * The in-memory state of a batch of writes. It is loaded at the start of the transaction, the writes are applied to it
+ * in order, and the accumulated changes are then stored in bulk.
  */
 export class PostgresTransaction implements Transaction {
   readonly #tenants: Map<string, TenantState>
   readonly #documents = new Map<string, DocumentState>()
   readonly #receipts = new Map<string, Receipt>()
-  /** `undefined` removes. */
+  /** Values to set. `undefined` deletes a value. */
   readonly values: Map<string, string | undefined> = new Map()
-  /** What the other owners are notified of. */
+  /** The new document versions to announce to other owners. */
   readonly commits: { readonly key: DocumentKey; readonly version: number }[] = []
-  /** Tenants that the writes need and that are not there. Nothing of this transaction can be stored then. */
+  /** Tenants that the writes need but that were not found. If there are any, the transaction must be restarted. */
   readonly missingTenants: string[] = []
 
   constructor(tenants: Map<string, TenantState>, documents: readonly FoundDocument[]) {
@@ -63,7 +63,7 @@ export class PostgresTransaction implements Transaction {
     return [...this.#receipts.values()]
   }
 
-  /** A group whose writes were all refused has nothing to store. */
+  /** Whether there is nothing to store, for example because every write was rejected. */
   get isUnchanged(): boolean {
     return this.changed.length === 0 && this.values.size === 0 && this.#receipts.size === 0
   }
@@ -121,7 +121,7 @@ export class PostgresTransaction implements Transaction {
     Object.assign(this.#document(key), { dropsLog: true, entries: [], snapshot: null })
   }
 
-  /** The last one under its name stays. */
+  /** Stores a receipt, replacing any earlier one with the same key. */
   putReceipt(receipt: Receipt): void {
     this.tenant(receipt.tenant)
     this.#receipts.set(JSON.stringify([receipt.tenant, receipt.scope, receipt.key]), receipt)
@@ -137,7 +137,7 @@ function documentState(tenant: TenantState, number: number, head: DocumentHead):
   return { tenant, number, head, ...rest }
 }
 
-/** A name for the document, of any content, without ambiguity. */
+/** Returns an unambiguous map key for a document. */
 export function nameOf({ tenant, id }: DocumentKey): string {
   return JSON.stringify([tenant, id])
 }

@@ -1,6 +1,6 @@
 /**
- * A page of zeros passes PostgreSQL's checksum, and so does one with earlier content. So each value has a witness with
- * its name and checksum in another table, and thus on another page. A value that contradicts its witness is damaged.
+ * PostgreSQL's page checksums do not detect zeroed or outdated pages. Each value therefore has a witness: a copy of its
+ * name and checksum in another table, and thus on another page. A value that differs from its witness is damaged.
  */
 import type { Client } from 'pg'
 import { stateOf } from './failure.ts'
@@ -10,8 +10,8 @@ const HAS_LOST_ROWS = `SELECT FROM host_values AS kept FULL JOIN host_value_witn
   ON kept.name || ''::bytea = witness.name || ''::bytea WHERE kept.name IS NULL OR witness.name IS NULL LIMIT 1`
 
 /**
- * An index still points to the places of lost rows, which new rows would take: a write under one name would then change
- * or delete the row of another.
+ * Reindexing is needed because index entries still point to the slots of lost rows. Once new rows reuse those slots, a
+ * write to one name could change or delete the row of another.
  */
 const RESTORE = `LOCK TABLE host_values, host_value_witnesses;
   REINDEX TABLE host_values; REINDEX TABLE host_value_witnesses;

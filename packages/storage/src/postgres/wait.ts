@@ -1,2 +1,2 @@
-/** Resolves after so many milliseconds, or at once when the signal says so. */
+/** Resolves after `ms` milliseconds, or as soon as the signal is aborted. */
 export type Wait = (ms: number, signal?: AbortSignal) => Promise<void>

@@ -1,4 +1,4 @@
-/** The connection that writes: made when needed, given up after a failure that is not a statement's own. */
+/** The write connection. It is opened on demand, and discarded after any connection-level error. */
 import { StoreError } from '@joinery/sync'
 import type { Client } from 'pg'
 import { type Outcome, refused } from '../common/outcome.ts'
@@ -10,12 +10,12 @@ import type { Wait } from './wait.ts'
 export interface WriterOptions extends GroupContext {
   readonly address: Address
   readonly wait: Wait
-  /** Nothing is written any more until the store was opened again. */
+  /** Reports that the store accepts no more writes until it is reopened. */
   readonly lose: (reason: StoreError) => void
 }
 
 export interface Writer {
-  /** Stores a group. Never rejects. */
+  /** Stores a batch of writes. Never rejects. */
   flush(writes: Writes): Promise<readonly Outcome[]>
   close(): Promise<void>
 }
@@ -24,7 +24,7 @@ export function openWriter(options: WriterOptions): Writer {
   const { address, slot, wait, lose } = options
   let client: Client | undefined
 
-  /** A connection to the very data that was opened. */
+  /** Returns the connection. On reconnecting, verifies that the database is still the one that was opened. */
   async function connected(): Promise<Client> {
     if (client) return client
     let made: Client | undefined
@@ -70,7 +70,7 @@ export function openWriter(options: WriterOptions): Writer {
     }
   }
 
-  /** What became of a transaction whose COMMIT was not answered. */
+  /** Determines the outcome of a transaction whose COMMIT got no response. */
   async function outcomeOf({ commits, outcomes, cause }: LostCommit): Promise<readonly Outcome[]> {
     for (let attempts = 0; attempts < address.limits.outcomeAttemptsMax; attempts += 1) {
       const count = await commitsOfSlot()
@@ -84,10 +84,10 @@ export function openWriter(options: WriterOptions): Writer {
   }
 
   /**
-   * How many transactions of this owner slot were committed. The row is locked to read it: a transaction that PostgreSQL has not ended
-   * yet holds that lock, so the answer is final. Undefined while it cannot be had, or when another owner has the slot.
+   * Returns this owner slot's commit count, or undefined if the query fails or another owner has the slot. `FOR UPDATE`
+   * waits for any unfinished transaction of the slot, so the count is final.
    *
-   * Not `pg_xact_status`: after a crash the number of a transaction that left no trace is given to another.
+   * `pg_xact_status` would be unreliable, because a crash can cause an unlogged transaction id to be reused.
    */
   async function commitsOfSlot(): Promise<bigint | undefined> {
     try {
@@ -96,7 +96,7 @@ export function openWriter(options: WriterOptions): Writer {
       const { rows } = await connection.query<{ commits: string }>(text, [slot.number, slot.fence])
       return rows[0] && BigInt(rows[0].commits)
     } catch {
-      // The caller asks again, and reports `STORE_UNKNOWN` if it never finds out.
+      // The caller retries, and eventually reports `STORE_UNKNOWN`.
       return undefined
     }
   }
@@ -107,13 +107,13 @@ export function openWriter(options: WriterOptions): Writer {
     } catch (error) {
       if (isRefusedStatement(error) && writes.length > 1) return await oneByOne(writes)
       const failure = storeFailure(error, 'the transaction failed')
-      // Another owner has the slot, or this is other data. Neither changes back.
+      // Another owner has the slot, or the database was replaced. Both conditions are permanent.
       if (failure.code === 'STORE_LOCKED') lose(failure)
       return writes.map(() => refused(failure))
     }
   }
 
-  /** After a statement failed that was for all of them: only the write at fault fails again. */
+  /** Retries the writes of a failed batch individually, so that only the faulty one fails. */
   async function oneByOne(writes: Writes): Promise<readonly Outcome[]> {
     const outcomes: Outcome[] = []
     for (const write of writes) outcomes.push(...(await flush([write])))

@@ -1,11 +1,11 @@
-/** Gives the rows of an older format their checksums, when the store is upgraded. SQLite hands them over one by one. */
+/** Adds checksums to existing rows during a format upgrade, using SQL functions that SQLite calls for each row. */
 import { entryChecksum, headChecksum, receiptChecksum, snapshotChecksum, valueChecksum } from '../common/checksums.ts'
 import { toText } from '../common/text.ts'
 import type { SqliteDatabase } from './driver.ts'
 
 const TENANT = (table: string) => `(SELECT name FROM tenants WHERE tenants.tenant = ${table}.tenant)`
 
-/** The checksum of a row, from its other columns. It needs `defineChecksums`. */
+/** SQL expressions that compute a row's checksum from its other columns. They require `defineChecksums`. */
 export const COMPUTED: Readonly<Record<'documents' | 'receipts' | 'host_values', string>> = {
   documents: `joinery_head(${TENANT('documents')}, id, incarnation, attributes, version, deleted, snapshot_version,
     compacted_version)`,
@@ -22,7 +22,7 @@ const STATEMENTS = `
   UPDATE receipts SET checksum = ${COMPUTED.receipts};
   UPDATE host_values SET checksum = ${COMPUTED.host_values};`
 
-/** A driver may hand over an empty BLOB as NULL. */
+/** A driver may return an empty BLOB as NULL. */
 const bytesOf = (value: unknown): Uint8Array => (value as Uint8Array | null) ?? new Uint8Array(0)
 const text = (value: unknown): string => toText(bytesOf(value))
 
@@ -34,7 +34,7 @@ export function checksumStatements(database: SqliteDatabase): string {
 
 export function defineChecksums(database: SqliteDatabase): void {
   const define = (name: string, arity: number, checksum: (columns: readonly unknown[]) => number) => {
-    // Drivers take the number of arguments from `length`. The type of a driver knows only functions that return NULL.
+    // Drivers read the arity from `length`. The cast is needed because the driver type allows only null results.
     const call = Object.defineProperty((...columns: unknown[]) => checksum(columns), 'length', { value: arity })
     database.function(name, call as unknown as () => null)
   }

@@ -1,4 +1,4 @@
-/** Builds a new database from the readable rows of a damaged one. Their content is checked later, like that of any row. */
+/** Builds a new database from the readable rows of a damaged one. Checksums are verified later, on each read. */
 import { constants, existsSync } from 'node:fs'
 import { chmod, copyFile, open, realpath } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -38,7 +38,7 @@ export function openDamagedCopy(path: string): Promise<DamagedCopy> {
     } catch (error) {
       throw storeFailure(error, `cannot read ${path}`)
     }
-    // With a fence, the copy keeps the id by which the store's files are known.
+    // A fence preserves the store id, which is needed to find the store's attached files.
     if (mark.token.length > 0) createFence(`${rebuilt}.fence`, mark).close()
     const store = await sqliteStore({ path: rebuilt, limits: { checkedBytesMax: 0 } })
     return { store, isCurrent: !isMixed && isCaughtUp(`${original}.fence`, mark) }
@@ -52,7 +52,8 @@ async function copyFiles(original: string, copy: string): Promise<void> {
   }
   const file = await open(copy, constants.O_RDWR | constants.O_CREAT)
   try {
-    // SQLite refuses a file that is shorter than its header says, unless that says nothing. It ignores the log of an empty file.
+    // Zero the header's page count so that SQLite accepts a truncated file. This also makes an empty file non-empty, so
+    // that SQLite does not ignore its WAL.
     await file.write(Buffer.alloc(4), 0, 4, PAGE_COUNT_OFFSET)
   } finally {
     await file.close()
@@ -68,7 +69,7 @@ function rebuild(from: SqliteDatabase, to: SqliteDatabase): StoreMark {
   }
   copyNames(from, to, version >= CHECKSUMS_FORMAT)
   to.exec(newStore.replace('INSERT', 'INSERT OR IGNORE'))
-  // The counter of indexed entries may be lost.
+  // Index all entries, because the `indexed_to` counter may have been lost.
   if (version >= 3)
     to.exec('UPDATE log SET young = NULL WHERE young IS NOT NULL; UPDATE store SET indexed_to = 1 << 52')
   to.exec('COMMIT')
@@ -77,7 +78,7 @@ function rebuild(from: SqliteDatabase, to: SqliteDatabase): StoreMark {
   return { storeId: toText(id), ...rest }
 }
 
-/** Without the first page, which says where the tables are, nothing can be read. */
+/** Returns the format version. Throws if the first page, which locates all tables, is unreadable. */
 function formatOf(database: SqliteDatabase): number {
   let version = 0
   const onRow = ([found]: Row): void => {
@@ -88,7 +89,7 @@ function formatOf(database: SqliteDatabase): number {
   return version
 }
 
-/** A row of which a part is overwritten may not fit its table. It is missing then, like one that cannot be read. */
+/** Returns a function that runs `sql` for a row, skipping corrupt rows that violate a type or constraint. */
 function running(database: SqliteDatabase, sql: string): (row: Row) => void {
   const statement = database.prepare(sql)
   return (row) => {
@@ -106,7 +107,7 @@ function inserting(database: SqliteDatabase, table: string) {
   return { columns, onRow: running(database, `INSERT INTO ${table} VALUES (${columns.map(() => '?').join(', ')})`) }
 }
 
-/** Indexes have a second copy of each name. A record of which only that is left gets a wrong checksum, so it is reported by name. */
+/** Recovers names from indexes. Records with only a name left get a bad checksum, so they are reported by name. */
 function copyNames(from: SqliteDatabase, to: SqliteDatabase, hasChecksums: boolean): void {
   scanRows(from, { ...inserting(to, 'tenants'), from: 'tenants INDEXED BY sqlite_autoindex_tenants_1' })
   const values = inserting(to, 'host_values')
@@ -125,7 +126,7 @@ function copyNames(from: SqliteDatabase, to: SqliteDatabase, hasChecksums: boole
   scanRows(from, { ...heads, onRow: naming(to) })
 }
 
-/** Gives a head that is missing or fails its checksum the name that the index has for it. */
+/** Returns a function that restores the tenant and id of a missing or damaged head from an index row. */
 function naming(database: SqliteDatabase): (row: Row) => void {
   const find = database.prepare('SELECT * FROM documents JOIN tenants USING (tenant) WHERE document = ?')
   const name = running(

@@ -1,22 +1,22 @@
 /**
- * The log is in the order of arrival, its indexes are not: an entry that went into them at once would write a page of each index for
- * every document of a commit. So the newest entries, those after `indexedTo`, are indexed later and together. They are few, and are found
- * by reading them all.
+ * Deferred indexing of the log. The log is append-only but its indexes are not, so indexing immediately would write a
+ * page of each index for every document in a commit. The newest entries, those after `indexedTo`, are instead indexed
+ * later in bulk. There are few of them, so reads simply scan them.
  */
 import type { SqliteLimits } from './limits.ts'
 import type { Statements } from './statements.ts'
 
-/** Counts that go with the data: stored in every transaction, put back when one fails. */
+/** In-memory counters that advance with each transaction and are restored if it fails. */
 export interface Counters {
   transactions: number
   lastPosition: number
-  /** The highest number of a document in any table. */
+  /** The highest document number used in any table. */
   lastDocument: number
-  /** The number of the newest entry of the log. */
+  /** The row id of the newest log entry. */
   lastEntry: number
-  /** That of the newest one that is in the indexes of the log. */
+  /** The row id of the newest indexed log entry. */
   indexedTo: number
-  /** Bytes of the changes that are in no index, since the store was opened. */
+  /** Bytes of unindexed changes written since the store was opened. */
   unindexedBytes: number
 }
 
@@ -26,7 +26,7 @@ export interface LogContext {
   readonly limits: Pick<SqliteLimits, 'youngEntriesMax' | 'youngBytesMax'>
 }
 
-/** Counts an entry in that is in no index yet. The number of one that was deleted may come again, if it was the last. */
+/** Records a new unindexed entry. SQLite may reuse the row ids of deleted entries, so `indexedTo` can decrease. */
 export function countUnindexed(counters: Counters, entry: number, bytes: number): void {
   counters.lastEntry = entry
   counters.unindexedBytes += bytes

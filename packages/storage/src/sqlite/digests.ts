@@ -1,22 +1,22 @@
 /**
- * Notices pages from different moments: a write that the disk has lost, or an older file under a newer write-ahead log.
- * Each row of such a page has a valid checksum, but the sum of the checksums in its table is not the recorded one.
+ * Detects outdated pages, caused by a lost disk write or by an old database file with a newer write-ahead log. Rows on
+ * such a page have valid checksums, but the sum of the table's checksums differs from the recorded sum.
  *
- * Triggers maintain the sums, so they stay right when an earlier release or an operator writes. Neither needs to know
- * the table, which is why it takes no format number. Its definition never changes.
+ * Triggers maintain the sums, so they stay correct when an earlier release or an operator writes. The `digests` table
+ * therefore needs no new format number. Its definition must never change.
  */
 import { COMPUTED, defineChecksums } from './add-checksums.ts'
 import { rollBack, type SqliteDatabase } from './driver.ts'
 import { scanRows } from './readable-rows.ts'
 
-/** The heads show what is missing from the log and the snapshots. `store` ties the sums to the count of the fence. */
+/** Logs and snapshots need no sums, as heads reveal their gaps. `store` links the sums to the fence's count. */
 const TABLES = ['store', 'host_values', 'documents', 'receipts'] as const
 type Table = (typeof TABLES)[number]
 
-/** These are compared in a database of any size. */
+/** Tables that are always checked, regardless of database size. */
 const SMALL_TABLES: readonly Table[] = ['store', 'host_values']
 
-/** What a row adds to the sum. The mask keeps a damaged number from overflowing it. */
+/** Returns SQL for a row's contribution to the sum. The mask keeps a corrupt value from causing an overflow. */
 function summand(table: Table, row: string, checksum = `${row}.checksum`): string {
   if (table === 'store') return `${row}.transactions`
   return `(coalesce(${checksum}, ${table === 'documents' ? `${row}.version` : 1}) & 0xffffffff)`
@@ -43,7 +43,7 @@ const CREATE = `CREATE TABLE digests (one INTEGER PRIMARY KEY, replaced INTEGER,
     UPDATE digests SET replaced = coalesce(
       (SELECT ${summand('host_values', 'host_values')} FROM host_values WHERE name = NEW.name), 0) WHERE one = 1; END;`
 
-/** Also false if the damage keeps SQLite from answering: every read of those pages reports that. */
+/** Evaluates a SQL condition. Returns false if it hits damaged pages, which ordinary reads will report. */
 function holds(database: SqliteDatabase, condition: string): boolean {
   let isTrue = false
   const onRow = (): void => {
@@ -60,9 +60,9 @@ const differs = (database: SqliteDatabase, table: Table): boolean =>
   holds(database, `(SELECT ${table} FROM digests) IS NOT ${sumOf(table)}`)
 
 export interface Comparison {
-  /** Some rows are not from the same moment as the others. */
+  /** Whether some rows are outdated relative to the rest of the database. */
   readonly isMixed: boolean
-  /** Records the present sums, so that the next opening does not find the same difference. */
+  /** Records the current sums, so that the same mismatch is not reported on the next open. */
   readonly accept: () => void
 }
 
@@ -79,7 +79,7 @@ export function compareDigests(database: SqliteDatabase, comparesAll: boolean): 
   }
 }
 
-/** A damaged checksum changes the sum as well, but is reported with its record. */
+/** Returns whether corrupt checksum columns alone explain a mismatch. Those are reported per record instead. */
 function hasOnlyDamagedChecksums(database: SqliteDatabase, table: Table): boolean {
   if (table === 'store') return false
   defineChecksums(database)

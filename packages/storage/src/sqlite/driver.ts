@@ -1,8 +1,8 @@
 /**
- * The little of SQLite that this package calls: the API of `node:sqlite`, which Node 22.13 and later have built in.
- * `@photostructure/sqlite` is the same API for older ones.
+ * The subset of the `node:sqlite` API that this package uses. It is built into Node 22.13 and later;
+ * `@photostructure/sqlite` provides the same API on older versions.
  *
- * Text is always bound and read as bytes. The text calls of a driver may stop at a NUL character, and do in one of the two.
+ * Strings are always bound and read as bytes, because one of the two drivers truncates text at a NUL character.
  */
 import { loadDriver as loadPackage } from '../common/driver.ts'
 
@@ -22,7 +22,7 @@ export interface SqliteDatabase {
 }
 
 export interface SqliteDriver {
-  /** Opens the file, which exists. */
+  /** Opens an existing database file. */
   open(path: string): SqliteDatabase
 }
 
@@ -30,21 +30,21 @@ interface SqliteModule {
   readonly DatabaseSync: new (path: string) => SqliteDatabase
 }
 
-/** The SQLite of this Node, or the package that stands in for it. */
+/** Loads Node's built-in SQLite, falling back to `@photostructure/sqlite`. */
 export async function loadDriver(): Promise<SqliteDriver> {
   const builtIn = process.getBuiltinModule?.('node:sqlite') as SqliteModule | undefined
-  // Imported only when needed: where Node has SQLite, a platform without a prebuilt binary works as well.
+  // Import lazily, so that platforms without a prebuilt binary still work if Node has SQLite built in.
   const { DatabaseSync }: SqliteModule =
     builtIn ?? (await loadPackage('@photostructure/sqlite', () => import('@photostructure/sqlite')))
   return { open: (path) => new DatabaseSync(path) }
 }
 
 /**
- * Answers the first column of the first row, and leaves no statement behind.
+ * Returns the first column of the first row without creating a prepared statement.
  *
- * A prepared statement lives until it is garbage collected, and in `@photostructure/sqlite` it keeps a closed database, and
- * its file lock, alive so long. What is asked before the database is known to be ours must not do that: it goes through
- * `exec`, which finishes its statements, and a function that notes what it is called with.
+ * In `@photostructure/sqlite`, a prepared statement keeps a closed database and its file lock alive until it is garbage
+ * collected. Queries on a file not yet known to be a store must avoid that, so they use `exec`, which finalizes its
+ * statements, and capture the result with a SQL function.
  */
 export type Peek = (column: string, from: string) => unknown
 
@@ -65,6 +65,6 @@ export function rollBack(database: SqliteDatabase): void {
   try {
     database.exec('ROLLBACK')
   } catch {
-    // SQLite has rolled back by itself, as it does on a full disk.
+    // SQLite has already rolled back automatically, as it does on a full disk.
   }
 }

@@ -1,12 +1,12 @@
 import { DamagedStoreError, StoreError, type StoreErrorCode } from '@joinery/sync'
 import { toStoreError } from '../common/failure.ts'
 
-/** Primary result codes of SQLite that mean something else than a failing medium. */
+/** Maps SQLite's primary result codes to store error codes. The default is `STORE_IO`. */
 const codes: ReadonlyMap<number, StoreErrorCode> = new Map([
-  // SQLITE_BUSY and SQLITE_LOCKED: the store waits for no lock, so another owner holds the file.
+  // SQLITE_BUSY and SQLITE_LOCKED: another process or connection holds the file's lock.
   [5, 'STORE_LOCKED'],
   [6, 'STORE_LOCKED'],
-  // SQLITE_FULL. It has rolled back by then.
+  // SQLITE_FULL. SQLite has already rolled back.
   [13, 'STORE_FULL'],
   // SQLITE_NOTADB.
   [26, 'STORE_FORMAT'],
@@ -16,12 +16,12 @@ const codes: ReadonlyMap<number, StoreErrorCode> = new Map([
 const CORRUPT = 11
 
 export function storeFailure(error: unknown, doing: string): StoreError {
-  // The low byte is the primary code, the rest tells variants apart.
+  // The low byte of an extended result code is the primary code.
   const result = resultCode(error) & 0xff
   return toStoreError(error, doing, codes.get(result), result === CORRUPT ? DamagedStoreError : StoreError)
 }
 
-/** SQLITE_ERROR: a statement does not fit the tables that are there. */
+/** Matches SQLITE_ERROR, which here means that a statement does not match the existing tables. */
 export function isWrongSchema(error: unknown): boolean {
   return (resultCode(error) & 0xff) === 1
 }
@@ -31,7 +31,7 @@ export function isNoDatabase(error: unknown): boolean {
   return (resultCode(error) & 0xff) === 26
 }
 
-/** The content of the file has made a read fail: SQLITE_CORRUPT, SQLITE_TOOBIG or SQLITE_NOTADB. */
+/** Matches errors caused by corrupt file content: SQLITE_CORRUPT, SQLITE_TOOBIG or SQLITE_NOTADB. */
 export function isUnreadable(error: unknown): boolean {
   return [CORRUPT, 18, 26].includes(resultCode(error) & 0xff)
 }
@@ -44,6 +44,6 @@ export function isRefusedRow(error: unknown): boolean {
 function resultCode(error: unknown): number {
   if (typeof error !== 'object' || error === null) return 0
   if ('errcode' in error && typeof error.errcode === 'number') return error.errcode
-  // `all` of `@photostructure/sqlite` throws only the text of the code.
+  // In `@photostructure/sqlite`, errors from `all()` have a message but no result code.
   return 'message' in error && error.message === 'database disk image is malformed' ? CORRUPT : 0
 }

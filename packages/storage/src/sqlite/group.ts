@@ -1,6 +1,6 @@
 /**
- * Group commit: the writes of a turn, and of the time a flush takes, are one transaction and one flush of the log. The event loop
- * goes on during the flush; no caller is answered from it before it has ended.
+ * Group commit: writes that arrive in one event loop turn, or during a flush, share a transaction and a WAL flush. The
+ * flush does not block the event loop, but no caller sees the transaction's data until it completes.
  */
 import { StoreError } from '@joinery/sync'
 import type { Answer, Write } from '../common/adapter.ts'
@@ -17,7 +17,7 @@ export interface GroupContext extends LogContext {
   readonly fence: Fence
   readonly log: LogFile
   readonly presence: Presence
-  /** Nothing is written any more until the store was opened again. */
+  /** Reports that the store accepts no more writes until it is reopened. */
   readonly lose: (reason: StoreError) => void
 }
 
@@ -34,7 +34,7 @@ export class Group {
     return this.#failure ?? this.#context.presence.gone
   }
 
-  /** Stores writes. One call at a time. */
+  /** Stores a batch of writes. Must not be called concurrently. */
   flush(writes: readonly Write<SqliteTransaction>[]): Answer<readonly Outcome[]> {
     if (this.#broken !== undefined) return writes.map(() => refused(this.#broken!))
     const outcomes = runTransaction(this.#context, writes)
@@ -49,14 +49,14 @@ export class Group {
     return new Promise((resolve) => {
       log.flush((cause) => {
         this.#flushing = undefined
-        // Before the fence advances: its file may belong to another store by now.
+        // Check before advancing the fence, whose file may now belong to another store.
         const gone = presence.check()
         if (cause === null && gone === undefined) {
           fence.advance(counters.transactions)
           resolve(outcomes)
           return
         }
-        // A flush that failed may have lost what it was about, and a later one would not say so.
+        // A failed flush may have lost data, and a retry could falsely report success, so the failure is permanent.
         const broken =
           gone ?? new StoreError('STORE_IO', 'the log could not be flushed; open the store again', { cause })
         this.#failure = broken
@@ -66,7 +66,7 @@ export class Group {
     })
   }
 
-  /** Answers what was read, when all that it may show is durable. */
+  /** Runs a read, and delays its result until everything that it may have seen is durable. */
   read<T>(read: () => Answer<T>): Answer<T> {
     if (this.#broken !== undefined) throw this.#broken
     const answer = read()
@@ -81,11 +81,11 @@ export class Group {
 }
 
 /**
- * Runs writes in one transaction, which is not flushed yet.
+ * Runs writes in one transaction, without flushing it.
  *
- * A write refuses by throwing a `StoreError` before it has changed anything; its neighbours go on. If a write fails half-way,
- * the transaction is taken back and each write gets one of its own, so that only the one at fault fails. A failing COMMIT
- * fails all of them: the medium is at fault.
+ * A write that throws a `StoreError` has changed nothing, so the others proceed. If a write fails midway, the
+ * transaction is rolled back and each write is retried separately, so that only the faulty one fails. A failed COMMIT
+ * indicates a disk problem and fails all of them.
  */
 function runTransaction(context: LogContext, writes: readonly Write<SqliteTransaction>[]): readonly Outcome[] {
   try {
@@ -98,7 +98,7 @@ function runTransaction(context: LogContext, writes: readonly Write<SqliteTransa
   }
 }
 
-/** A write that failed in the middle, apart from a transaction that failed around it. */
+/** Distinguishes the failure of a single write from a failure of the transaction itself. */
 class WriteFault extends Error {}
 
 function attempt(context: LogContext, writes: readonly Write<SqliteTransaction>[]): readonly Outcome[] {
@@ -137,6 +137,6 @@ function takeBack(statements: Statements): void {
   try {
     statements.rollback.run()
   } catch {
-    // SQLite has rolled back by itself, as it does when the disk is full. If not, the next BEGIN fails and says so.
+    // SQLite has already rolled back, as it does on a full disk. If not, the next BEGIN reports the error.
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Rows of changes and snapshots take their incarnation from the head, and their checksums cover it. If the head is
- * damaged, their content names the incarnation as well, and a matching checksum proves it.
+ * Recovers the incarnation for change and snapshot rows, which normally get it from the head. If the head is damaged,
+ * it is read from a row's content instead and confirmed by the row's checksum, which covers it.
  */
 import { CoreError, isSnapshot, openChange, openSnapshot } from '@joinery/core'
 import type { DocumentKey } from '@joinery/sync'

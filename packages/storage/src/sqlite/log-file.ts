@@ -2,23 +2,20 @@ import { closeSync, fdatasync, fdatasyncSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { syncDirectory } from '../common/directory.ts'
 
-/**
- * The write-ahead log as a file of the system. SQLite writes it; this makes durable what was written, on a thread that is not
- * the host's.
- */
+/** A handle to SQLite's write-ahead log file, used to flush it off the main thread. */
 export interface LogFile {
-  /** Calls back when all that was written before is durable, or with the reason why it may not be. */
+  /** Calls `done` once all previous writes are durable, or with an error if they may not be. */
   flush(done: (error: Error | null) => void): void
-  /** No flush is under way any more. */
+  /** Closes the file. Must not be called during a flush. */
   close(): void
 }
 
 /**
- * Opens the log of a database that is open in write-ahead mode, and makes its name durable, and what a process that was killed may
- * have left in it: from now on it may be read.
+ * Opens the WAL of an open database. Flushes its directory entry and any data left by a killed process, because that
+ * data now becomes readable.
  *
- * The file stays the same one until the database is closed: SQLite begins it anew in place. SQLite's locks are on the database
- * file, so closing this one drops none.
+ * The handle stays valid until the database is closed, because SQLite resets the WAL in place. SQLite locks only the
+ * database file, so closing this handle releases no locks.
  */
 export function openLogFile(path: string): LogFile {
   const file = openSync(path, 'r+')
@@ -30,7 +27,7 @@ export function openLogFile(path: string): LogFile {
     throw error
   }
   return {
-    // On macOS libuv asks for a full flush here, as `fullfsync` has SQLite do.
+    // On macOS, libuv uses F_FULLFSYNC here, like SQLite's `fullfsync` pragma.
     flush: (done) => fdatasync(file, done),
     close: () => closeSync(file),
   }

@@ -27,13 +27,13 @@ import { applicationId, format, migrations } from './schema.ts'
 import { prepareStatements, type Statements } from './statements.ts'
 
 export interface OpenedStore {
-  /** Its real path. */
+  /** The real path of the database file. */
   readonly file: string
   readonly database: SqliteDatabase
   readonly statements: Statements
   readonly fence: Fence
   readonly log: LogFile
-  /** Looks for the database file. */
+  /** Detects that the database file was deleted, moved or replaced. */
   readonly findFileGone: FindGone
   readonly findLogGone: FindGone
   readonly counters: Counters
@@ -49,7 +49,7 @@ export interface OpenOptions {
   readonly openLog: (path: string) => LogFile
 }
 
-/** Opens the file as its only owner, makes it a store when it is empty, and finds out whether it is what it was. */
+/** Opens the file exclusively, initializes it if empty, and detects whether it was restored or copied. */
 export function openStore({ path, driver, random, limits, openLog }: OpenOptions): OpenedStore {
   const file = createFile(path)
   const left = unreleased.get(file)
@@ -60,7 +60,7 @@ export function openStore({ path, driver, random, limits, openLog }: OpenOptions
     takeOwnership(database, peek, statSync(file).size <= limits.upgradedBytesMax)
     if (statSync(file).size <= limits.checkedBytesMax) requireWhole(peek)
   } catch (error) {
-    // Nothing but `exec` has run, so this lets go of the lock at once and leaves a foreign file as it was.
+    // No statements were prepared, so closing releases the lock immediately and leaves a foreign file unchanged.
     database.close()
     throw existsSync(`${file}.fence`) ? damagedIfUnreadable(error) : error
   }
@@ -82,17 +82,17 @@ export function openStore({ path, driver, random, limits, openLog }: OpenOptions
     try {
       releaseDatabase(database, file)
     } catch {
-      // The first failure says more than one that follows from it.
+      // Report the original error, which is more informative.
     }
     throw error
   }
 }
 
 /**
- * Makes sure that the file exists, readable by its owner only, and answers its real path: through a symbolic link the fence
- * must still lie beside the file itself.
+ * Creates the file with owner-only permissions if it is missing. Returns its real path, so that the fence is placed
+ * next to the actual file and not next to a symbolic link.
  *
- * An existing file is never opened here: closing it again would drop the locks that this process may hold on it (POSIX).
+ * Never opens an existing file, because closing it would release any POSIX locks that this process holds on it.
  */
 function createFile(path: string): string {
   if (basename(path) === ':memory:') throw new StoreError('STORE_ARGUMENT', 'a store in memory is memoryStore()')
@@ -109,7 +109,7 @@ function createFile(path: string): string {
   return realpathSync(absolute)
 }
 
-/** SQLite would take a file that is missing or empty for a new database, and remove the log beside it. */
+/** Throws if a former store's file is missing or empty. SQLite would treat it as new and delete its WAL. */
 function requireNotGone(path: string): void {
   const isThere = existsSync(path)
   const file = isThere ? realpathSync(path) : path
@@ -126,7 +126,7 @@ function requireNotGone(path: string): void {
   throw damaged(`its file ${isThere ? 'is empty' : 'is missing'}; to begin anew, remove ${left} as well${caution}`)
 }
 
-/** A row of these that its index does not find would look absent. The heads show what is missing from the other tables. */
+/** Tables in which a corrupt index would silently hide rows. For other tables, the heads reveal missing rows. */
 const TABLES_FOUND_BY_NAME = ['tenants', 'documents', 'receipts', 'host_values']
 
 /** Checks the structure of the file. The content of a row is checked when it is read. */
@@ -142,7 +142,7 @@ function damaged(what: string): DamagedStoreError {
   return new DamagedStoreError('STORE_FORMAT', `the store is damaged: ${what}`)
 }
 
-/** Any file that is no database looks like a damaged one. Ours has its fence beside it. */
+/** Converts SQLITE_NOTADB to a damage error. Used when a fence file shows that this was once a store. */
 function damagedIfUnreadable(error: unknown): unknown {
   if (!isNoDatabase(error)) return error
   return new DamagedStoreError('STORE_FORMAT', 'the store is damaged: its file is no database any more', {
@@ -150,7 +150,7 @@ function damagedIfUnreadable(error: unknown): unknown {
   })
 }
 
-/** Takes the lock, held until the database is closed or the process is gone, and checks what the file is. */
+/** Locks the file until it is closed or the process exits, then checks its format and upgrades it if needed. */
 function takeOwnership(database: SqliteDatabase, peek: Peek, isSmall: boolean): void {
   database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL; BEGIN EXCLUSIVE; COMMIT')
   const application = peek('application_id', 'pragma_application_id')
@@ -171,7 +171,7 @@ function takeOwnership(database: SqliteDatabase, peek: Peek, isSmall: boolean): 
 /** The first format with checksums. */
 export const CHECKSUMS_FORMAT = 4
 
-/** An older store, or a file that only calls itself one. After a failure the caller closes, which takes everything back. */
+/** Upgrades an older store, or throws if its tables do not match. The caller then closes it, which rolls back. */
 function upgrade(database: SqliteDatabase, version: number, addsChecksums: boolean): void {
   try {
     bringUpToDate(database, version, addsChecksums ? checksumStatements(database) : '')
@@ -182,8 +182,8 @@ function upgrade(database: SqliteDatabase, version: number, addsChecksums: boole
 }
 
 /**
- * All steps in one transaction. A new store gets its tables before write-ahead logging begins, so that the header of the file
- * itself always tells what it is.
+ * Runs all pending migrations in one transaction. A new store is initialized before WAL mode is enabled, so that the
+ * main file's header always identifies it.
  */
 function bringUpToDate(database: SqliteDatabase, version: number, afterwards: string): void {
   database.exec(`BEGIN;
@@ -197,7 +197,7 @@ function bringUpToDate(database: SqliteDatabase, version: number, afterwards: st
 export const newStore: string = `INSERT INTO store (one, store_id, fence_token, transactions, last_position) VALUES (1, x'', x'', 0, 0);`
 
 function configure(database: SqliteDatabase, limits: SqliteLimits): void {
-  // On macOS only `fullfsync` reaches the disk; elsewhere it changes nothing.
+  // On macOS, durability requires `fullfsync`. It has no effect elsewhere.
   database.exec(`PRAGMA journal_mode = WAL;
     PRAGMA synchronous = FULL;
     PRAGMA fullfsync = ON;
@@ -214,8 +214,8 @@ function configure(database: SqliteDatabase, limits: SqliteLimits): void {
 }
 
 /**
- * From now on `COMMIT` writes the log and does not wait for the disk: the log is flushed beside the event loop (`group.ts`). SQLite
- * itself flushes where the order of things on the disk matters, around a checkpoint.
+ * Stops `COMMIT` from waiting for the disk, so that `group.ts` can flush the WAL asynchronously. SQLite still flushes
+ * around checkpoints, where write order matters.
  */
 function takeOverFlushes(database: SqliteDatabase, openLog: () => LogFile): LogFile {
   database.exec('PRAGMA synchronous = NORMAL')
@@ -224,7 +224,7 @@ function takeOverFlushes(database: SqliteDatabase, openLog: () => LogFile): LogF
   return openLog()
 }
 
-/** The schema was read before, so what fails here is not the medium. */
+/** Prepares all statements. The schema is already loaded, so a failure means wrong tables, not an I/O error. */
 function prepare(database: SqliteDatabase): Statements {
   try {
     return prepareStatements(database)
@@ -243,14 +243,14 @@ interface StoreRow {
   readonly last_document: number
 }
 
-/** The number of a head that is gone must not be used again: the new document would get its log and snapshot. */
+/** Checks all tables for the last document number. Reusing that of a lost head would adopt its log and snapshot. */
 const STORE_ROW = `SELECT *, (SELECT coalesce(max(entry), 0) FROM log) AS last_entry, max(
     (SELECT coalesce(max(document), 0) FROM documents), (SELECT coalesce(max(document), 0) FROM snapshots),
     (SELECT coalesce(max(document), 0) FROM log WHERE young IS NULL),
     (SELECT coalesce(max(document), 0) FROM log WHERE entry > indexed_to)) AS last_document
   FROM store`
 
-/** Keeps the identity when the fence vouches for the data. Otherwise takes a new one, in the database first. */
+/** Keeps the store's identity if the fence matches. Otherwise stores a new one, then creates a new fence. */
 function establishIdentity(
   database: SqliteDatabase,
   statements: Statements,
@@ -300,13 +300,13 @@ function remark(database: SqliteDatabase, { putValue }: Statements, options: Ide
 }
 
 /**
- * Closes the database and gives up its lock.
+ * Closes the database and releases its lock.
  *
- * `close` alone is not enough: statements that are not yet garbage collected keep the connection and its lock (`driver.ts`).
- * Without a write-ahead log the lock can be given up first. It also leaves one file instead of two.
+ * `close` alone is not enough, because statements keep the connection and its lock alive until they are garbage
+ * collected (`driver.ts`). Leaving WAL mode allows the lock to be released first, and also removes the WAL file.
  *
- * Where that fails, as on a full disk, closing would leave a lock that nothing releases. The connection stays, and is released before the file is
- * opened again.
+ * If that fails, as on a full disk, closing would leak the lock. The connection is then kept, and released before the
+ * file is next opened.
  */
 export function releaseDatabase(database: SqliteDatabase, file: string): void {
   unreleased.set(file, database)
@@ -318,9 +318,9 @@ export function releaseDatabase(database: SqliteDatabase, file: string): void {
 }
 
 /**
- * Closes a database whose file is no longer at its path. Ending write-ahead logging would delete the log by its name,
- * which may be that of another store by now. A checkpoint uses only open files: it completes a database that was moved,
- * and empties a log that was left beside another one.
+ * Closes a database whose file is no longer at its path. Leaving WAL mode would delete the WAL by path, which may now
+ * belong to another store. A checkpoint uses only open handles: it writes the last transactions to the moved database
+ * and empties the WAL that was left behind.
  */
 export function releaseMovedDatabase(database: SqliteDatabase): void {
   try {
@@ -330,5 +330,5 @@ export function releaseMovedDatabase(database: SqliteDatabase): void {
   }
 }
 
-/** By their real paths. */
+/** Connections that could not be released, by real path. */
 const unreleased = new Map<string, SqliteDatabase>()

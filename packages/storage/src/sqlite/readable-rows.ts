@@ -1,4 +1,4 @@
-/** Reads the rows of a damaged database. A statement of SQLite ends at the first damaged page, so these go on behind it. */
+/** Reads the rows of a damaged database. SQLite stops at the first damaged page, so table scans resume after it. */
 import type { SqliteDatabase } from './driver.ts'
 import { isUnreadable } from './failure.ts'
 
@@ -6,12 +6,12 @@ export type Row = Parameters<ReturnType<SqliteDatabase['prepare']>['run']>
 
 export interface Scan {
   readonly columns: readonly string[]
-  /** The rest of the statement. */
+  /** The SQL that follows `FROM`. */
   readonly from: string
   readonly onRow: (row: Row) => void
 }
 
-/** Passes on the rows up to the first damage, and returns whether there was none. It leaves no statement behind (`driver.ts`). */
+/** Calls `onRow` for each row. Stops and returns false at damage. Avoids prepared statements (see `driver.ts`). */
 export function scanRows(database: SqliteDatabase, { columns, from, onRow }: Scan): boolean {
   let failure: { readonly error: unknown } | undefined
   const take = (...row: unknown[]): null => {
@@ -23,7 +23,7 @@ export function scanRows(database: SqliteDatabase, { columns, from, onRow }: Sca
     }
     return null
   }
-  // Drivers take the number of arguments from the function.
+  // Drivers read the arity from the function's `length`.
   database.function('joinery_row', Object.defineProperty(take, 'length', { value: columns.length }))
   // A damaged number may be too large for JavaScript.
   const safe = columns.map(
@@ -39,7 +39,7 @@ export function scanRows(database: SqliteDatabase, { columns, from, onRow }: Sca
   }
 }
 
-/** All readable rows of a table that has row ids. */
+/** Calls `onRow` for every readable row of a rowid table, skipping damaged pages. */
 export function scanTable(database: SqliteDatabase, { columns, from: table, onRow }: Scan): void {
   let next = 0
   const isReadFrom = (first: number, limit: number, take: Scan['onRow']) =>
@@ -59,7 +59,7 @@ export function scanTable(database: SqliteDatabase, { columns, from: table, onRo
   }
 }
 
-/** The first row id after a damaged one from which a row can be read. Steps grow slowly, so that few intact pages are passed over. */
+/** Finds the next readable row id after a damaged one. The step grows slowly, so few intact pages are skipped. */
 function firstReadable(damaged: number, isReadable: (rowid: number) => boolean): number | undefined {
   for (let start = damaged, last = damaged; last < Number.MAX_SAFE_INTEGER / 2; ) {
     const step = Math.ceil((last - start + 1) / 64)

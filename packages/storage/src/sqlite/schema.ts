@@ -1,11 +1,11 @@
 /**
- * The tables, as numbered steps, each of which brings a database to its format. A change of the schema is a new step at the end,
- * with its reason; the steps before it are never changed. See `DESIGN.md` for why each table is shaped as it is.
+ * Numbered schema migrations, one per format. To change the schema, append a step and give its reason; never edit
+ * earlier steps. `DESIGN.md` explains the design of each table.
  *
- * Names and attributes are BLOBs of UTF-8 (`text.ts`). `STRICT` makes SQLite refuse a value of another type instead of keeping it.
+ * Names and attributes are UTF-8 BLOBs (`text.ts`). `STRICT` makes SQLite reject values of the wrong type.
  */
 export const migrations: readonly string[] = [
-  // 1. The first.
+  // 1. Initial schema.
   `
 CREATE TABLE store (
   one INTEGER PRIMARY KEY CHECK (one = 1),
@@ -79,16 +79,16 @@ CREATE TABLE host_values (
   value BLOB NOT NULL
 ) STRICT, WITHOUT ROWID;
 `,
-  // 2. Imported entries keep their positions, of which other tenants may have the same: the position is no longer the rowid. In
-  // rows of format 1, where it was, the column stays NULL; to write all of them would take as long as to copy the log.
+  // 2. The position is no longer the rowid, because imported entries keep their positions, which can collide across
+  //    tenants. The new column stays NULL in format 1 rows, since filling it would rewrite the whole log.
   `
 ALTER TABLE log RENAME COLUMN position TO entry;
 ALTER TABLE log ADD COLUMN position INTEGER;
 DROP INDEX log_arrival;
 CREATE UNIQUE INDEX log_arrival ON log (tenant, coalesce(position, entry));
 `,
-  // 3. The youngest entries are indexed later, many at once (`deferred-index.ts`): each index is in the order of something else than
-  // arrival, so every commit wrote a page of it for each of its documents. Rows of older formats stay as they are.
+  // 3. The newest entries are indexed later in bulk (`deferred-index.ts`). Previously, every commit wrote a page of
+  //    each index for each of its documents. Existing rows are unchanged.
   `
 ALTER TABLE log ADD COLUMN young INTEGER;
 DROP INDEX log_version;
@@ -98,8 +98,8 @@ CREATE INDEX log_arrival ON log (tenant, coalesce(position, entry)) WHERE young 
 ALTER TABLE store ADD COLUMN indexed_to INTEGER NOT NULL DEFAULT 0;
 UPDATE store SET indexed_to = (SELECT coalesce(max(entry), 0) FROM log);
 `,
-  // 4. Checksums (`common/checksums.ts`), NULL in rows of older formats. The index is a second copy of the names of values:
-  // without it, a value whose name is damaged would look absent (`open.ts` compares the two).
+  // 4. Checksums (`common/checksums.ts`), NULL in older rows. The index keeps a second copy of each value's name, which
+  //    `open.ts` verifies. Without it, a value with a corrupt name would appear not to exist.
   `
 ALTER TABLE documents ADD COLUMN checksum INTEGER;
 ALTER TABLE log ADD COLUMN checksum INTEGER;
@@ -108,15 +108,15 @@ ALTER TABLE receipts ADD COLUMN checksum INTEGER;
 ALTER TABLE host_values ADD COLUMN checksum INTEGER;
 CREATE INDEX host_values_names ON host_values (name);
 `,
-  // 5. Snapshots may be compressed (`common/compression.ts`). Their plain length counts for quotas. It is read from
-  // the index, because in the row it lies behind all the bytes.
+  // 5. Snapshots may be compressed (`common/compression.ts`). Quotas use the uncompressed length, which is indexed
+  //    because reading it from the row would mean skipping over the whole snapshot.
   `
 ALTER TABLE snapshots ADD COLUMN plain_length INTEGER;
 CREATE INDEX snapshots_plain ON snapshots (document, plain_length) WHERE plain_length IS NOT NULL;
 `,
 ]
 
-/** "JNRY" in the header of the file tells a store from any other SQLite database. */
+/** "JNRY" in the file header distinguishes a store from other SQLite databases. */
 export const applicationId = 0x4a4e5259
 
 /** Version of the schema, in `user_version`. */

@@ -3,11 +3,11 @@ import type { LogContext } from './deferred-index.ts'
 import { incarnationOf } from './incarnation.ts'
 import type { Statements } from './statements.ts'
 
-/** What is asked of the log is asked of its indexes, and then of the entries that are in none (`deferred-index.ts`). */
+/** Maps each log query to its counterpart for entries that are not indexed yet (`deferred-index.ts`). */
 const unindexed = { log: 'unindexedLog', tenantLog: 'unindexedTenantLog', firstEntry: 'unindexedFirstEntry' } as const
 
 export function selectFrom({ statements, counters }: Pick<LogContext, 'statements' | 'counters'>): Select {
-  // Looked up once: a copy in each row would cost a fifth of the read.
+  // Look up the incarnation once. Returning it in every row would cost a fifth of the read time.
   const withIncarnation = (name: 'log' | 'snapshot', rows: unknown[], [tenant, id]: (Uint8Array | number)[]) => {
     if (rows.length === 0) return rows
     const head = statements.head.get(tenant!, id!) as HeadRow
@@ -22,7 +22,7 @@ export function selectFrom({ statements, counters }: Pick<LogContext, 'statement
     const left = (parameters.at(-1) as number) - rows.length
     if (left > 0) {
       const more = statements[unindexed[name as keyof typeof unindexed]]
-      // Both versions and positions ascend: what is in no index yet came after all that is.
+      // Appending keeps the order, because unindexed entries are newer than all indexed ones.
       rows.push(...more.all(counters.indexedTo, ...parameters.slice(0, -1), left))
     }
     return name === 'log' ? withIncarnation(name, rows, parameters) : rows

@@ -7,7 +7,7 @@ const ofTenant = 'tenant = (SELECT tenant FROM tenants WHERE name = ?)'
 /** Rows of format 1 have their position in `entry` (`schema.ts`). */
 const position = 'coalesce(position, entry)'
 
-/** The order of the tables is the one in which they are read: the document is one row. */
+/** `CROSS JOIN` fixes the join order, so that SQLite looks up the single document row first. */
 const logOfDocument = `SELECT ${position} AS position, log.version, change, log.attributes, log.checksum
   FROM documents CROSS JOIN log USING (document)`
 const logOfTenant = `SELECT ${position} AS position, log.version, coalesce(ends, incarnation) AS incarnation, change,
@@ -17,7 +17,7 @@ const firstEntry = `SELECT ${position} AS position, log.version, ends, change, l
 
 const isLater = (table: string) => `${table}.document = documents.document AND ${table}.version > documents.version`
 
-/** What is asked of the log is asked of its indexes, and then of the entries that are in none (`deferred-index.ts`). */
+/** Queries for log entries that are not indexed yet (`deferred-index.ts`). */
 type UnindexedQuery = 'unindexedLog' | 'unindexedTenantLog' | 'unindexedFirstEntry'
 
 type UsageQuery = 'sizes' | 'unindexedSize'
@@ -58,7 +58,7 @@ const queries: Readonly<Record<QueryName | UnindexedQuery | UsageQuery, string>>
   unindexedFirstEntry: `${firstEntry} WHERE entry > ? AND documents.${ofDocument} ORDER BY entry LIMIT ?`,
 }
 
-/** `OR FAIL` spares a statement with triggers its own journal. A failure rolls back the whole transaction. */
+/** `OR FAIL` avoids a statement journal for updates with triggers. Any failure rolls back the transaction anyway. */
 const others = {
   begin: 'BEGIN IMMEDIATE',
   commit: 'COMMIT',
@@ -105,7 +105,7 @@ const others = {
   dropValue: 'DELETE FROM host_values WHERE name = ?',
 } as const
 
-/** Every statement that runs on an open store, prepared once. A test asks SQLite for their plans: none may scan or sort. */
+/** All statements used by an open store, each prepared once. A test checks that no query plan scans or sorts. */
 export const statementSql: Readonly<Record<keyof typeof queries | keyof typeof others, string>> = {
   ...queries,
   ...others,

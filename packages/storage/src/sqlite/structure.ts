@@ -1,4 +1,4 @@
-/** Checks a part of a table at a time: SQLite answers on the event loop. */
+/** Integrity checks for SQLite. They read tables in chunks, because queries block the event loop. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { DocumentKey } from '@joinery/sync'
 import { lostName, type Structure } from '../common/structure.ts'
@@ -35,7 +35,7 @@ interface Found<T> {
   readonly last: number | null
 }
 
-/** The value of an aggregate for each part of a table. */
+/** Yields the value of an aggregate for each chunk of a table. */
 async function* summaries<T>({ database }: Context, table: string, aggregate: string): AsyncGenerator<T> {
   const statement = database.prepare(`SELECT ${aggregate} AS found, max(place) AS last
     FROM (SELECT rowid AS place, * FROM ${table} WHERE rowid > ? ORDER BY rowid LIMIT ${ROWS_MAX}) AS part`)

@@ -14,19 +14,19 @@ import { type HeadRow, headOf } from '../common/sql-reads.ts'
 import { toBytes } from '../common/text.ts'
 import { countUnindexed, indexAll, type LogContext } from './deferred-index.ts'
 
-/** The numbers that stand for a document and its tenant in the other tables. */
+/** The row ids by which other tables refer to a document and its tenant. */
 interface Numbers {
   readonly document: number
   readonly tenant: number
 }
 
-/** What writes do between BEGIN and COMMIT. */
+/** Implements `Transaction` with SQL statements. The caller runs BEGIN and COMMIT. */
 export class SqliteTransaction implements Transaction {
   readonly #context: LogContext
-  /** Of the document that the present write names. */
+  /** The row ids of the current write's document and tenant. */
   #numbers: Numbers | undefined
   #tenantName: string | undefined
-  /** The entries of the present write go into the indexes at once. */
+  /** Whether the current write's entries are indexed immediately instead of deferred. */
   #indexesAtOnce = false
 
   constructor(context: LogContext) {
@@ -72,7 +72,7 @@ export class SqliteTransaction implements Transaction {
     this.#tenantName = key.tenant
   }
 
-  /** The number of a tenant, which is added when missing. */
+  /** Returns a tenant's row id, inserting the tenant if it is missing. */
   #tenant(name: string): number {
     if (name === this.#tenantName) return this.#numbers!.tenant
     const bytes = toBytes(name)
@@ -128,7 +128,7 @@ export class SqliteTransaction implements Transaction {
   }
 
   requireFree({ tenant }: DocumentKey, entries: readonly LogEntry[]): void {
-    // These positions may lie anywhere in the order of arrival, which only the indexes tell.
+    // Imported positions can be out of order, and only indexed entries are searched and sorted by position.
     indexAll(this.#context)
     this.#indexesAtOnce = true
     const name = toBytes(tenant)
@@ -150,7 +150,7 @@ export class SqliteTransaction implements Transaction {
     else statements.putValue.run(toBytes(name), toBytes(value), valueChecksum(name, value))
   }
 
-  /** Answers how many. */
+  /** Deletes up to `limit` expired receipts and returns the count. */
   purgeReceipts(nowMs: number, limit: number): number {
     return Number(this.#context.statements.purgeReceipts.run(nowMs, limit).changes)
   }

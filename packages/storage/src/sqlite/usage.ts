@@ -1,4 +1,4 @@
-/** Measures what a tenant has stored, some documents at a time: SQLite answers on the event loop. */
+/** Measures a tenant's storage use, a few documents at a time because queries block the event loop. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { StoredUse } from '@joinery/sync'
 import { successor, toBytes, toText } from '../common/text.ts'
@@ -16,7 +16,7 @@ export async function readUsage(
   tenant: string,
 ): Promise<StoredUse> {
   const name = toBytes(tenant)
-  // Entries that are indexed meanwhile must not count twice.
+  // Capture the boundary now, so that entries indexed during the scan are not counted twice.
   const { indexedTo } = counters
   const unindexed = statements.unindexedSize.get(indexedTo, name) as Pick<SizeRow, 'bytes'>
   let { bytes } = unindexed

@@ -5,8 +5,8 @@ import type { Model } from './model.ts'
 import { type Dice, diceOf } from './random.ts'
 
 /**
- * One random step. What it does exactly follows from its seed and from the state of the model when it runs, so that it stays
- * meaningful when steps before it are left out to make a failing run shorter.
+ * One random step. Its arguments are derived from its seed and the model's current state, so that it stays meaningful
+ * when earlier steps are removed to shrink a failing run.
  */
 export interface Action {
   readonly type: keyof typeof actions
@@ -17,7 +17,7 @@ export interface RunState {
   store: Store
   readonly model: Model
   readonly reopen: (() => Promise<Store>) | undefined
-  /** The steps taken, in words. */
+  /** Descriptions of the steps taken so far. */
   readonly trace: string[]
 }
 
@@ -34,7 +34,7 @@ function keyOf(dice: Dice): DocumentKey {
   return docAt(pick(dice, ids), pick(dice, tenants))
 }
 
-/** A commit that mostly fits the model, and else is wrong in one of its parts. */
+/** Generates a commit that is usually valid, and occasionally has a wrong version, incarnation or kind. */
 function commitOf(dice: Dice, model: Model, key: DocumentKey): Commit {
   const head = model.head(key)
   const isAlive = head !== undefined && !head.deleted
@@ -60,9 +60,9 @@ function receiptAt(dice: Dice): Receipt {
   return dice(2) === 0 ? receipt : { ...receipt, expiresAtMs: dice(20) }
 }
 
-/** Applies what the store says it stored, after checking that it is what was asked for. */
+/** Checks that the returned entries match the commit, then applies it to the model. */
 function applyStored(model: Model, commit: Commit, stored: readonly LogEntry[]): void {
-  // Positions are an order within a tenant.
+  // Positions are ordered only within a tenant.
   const ofTenant = model.entries.filter(({ key }) => key.tenant === commit.key.tenant)
   const last = Math.max(0, ...ofTenant.map(({ position }) => position))
   const positions = stored.map(({ position }) => position)
@@ -86,8 +86,8 @@ async function commitOne({ store, model, trace }: RunState, dice: Dice): Promise
 }
 
 /**
- * Commits of one turn: whatever order the store takes them in, its answers must fit that order. They are of one tenant, whose
- * positions tell the order.
+ * Submits concurrent commits and checks that the results match the order that the store chose. All commits use one
+ * tenant, so their positions reveal that order.
  */
 async function commitMany({ store, model, trace }: RunState, dice: Dice): Promise<void> {
   const tenant = pick(dice, tenants)
@@ -101,7 +101,7 @@ async function commitMany({ store, model, trace }: RunState, dice: Dice): Promis
     if (outcomes[i] === 'stored') winners.push({ commit, stored: await answers[i]! })
   }
   winners.sort((a, b) => a.stored[0]!.position - b.stored[0]!.position)
-  // A refused commit met one of the states between the winners. Which one is the store's business.
+  // A rejected commit must conflict with at least one of the states before or after the successful ones.
   const refusals = () => commits.map((commit) => model.refusal(commit))
   const met = [refusals()]
   for (const { commit, stored } of winners) {
@@ -131,7 +131,7 @@ async function compact({ store, model, trace }: RunState, dice: Dice): Promise<v
   assertEqual(await outcomeOf(store.compact(key, snapshot, keepAfter)), expected, 'outcome of a compaction')
 }
 
-/** What the model has of one document, under the name of another and at other places in the order of arrival. */
+/** Imports a copy of one of the model's documents under a random key, with new log positions. */
 async function importOne({ store, model, trace }: RunState, dice: Dice): Promise<void> {
   const origin = model.stored(keyOf(dice))
   const key = keyOf(dice)
@@ -160,7 +160,7 @@ async function importOne({ store, model, trace }: RunState, dice: Dice): Promise
   if (expected === 'stored') model.import(arrival === 'kept' ? document : await arrived(store, document, last))
 }
 
-/** The same document at the positions that the store has chosen, which lie behind all others. */
+/** Returns the document with the positions that the store assigned, checking that they all exceed `last`. */
 async function arrived(store: Store, document: StoredDocument, last: number): Promise<StoredDocument> {
   const { key } = document.head
   const tombstone = await store.tombstone(key)
@@ -178,7 +178,7 @@ async function enumerate({ store, model, trace }: RunState, dice: Dice): Promise
   trace.push(`enumerate ${JSON.stringify({ tenant, limit })}`)
   const known = model.tenants()
   const { items } = await store.tenants({ limit: 100 })
-  // One that had something once may still be named.
+  // The store may still list tenants that no longer have any data.
   assertEqual(
     items.filter((name) => known.includes(name)),
     known,

@@ -1,8 +1,6 @@
 import type { StoreError, StoreErrorCode } from '@joinery/sync'
 
-/**
- * The few assertions that the suite needs. Its own, so that it runs under every test runner and in browsers.
- */
+/** Minimal assertions without dependencies, so that the suite runs under any test runner and in browsers. */
 
 /** Throws unless the two are the same plain data; byte arrays are compared by content. */
 export function assertEqual<T>(actual: T, expected: T, what: string): void {
@@ -19,7 +17,7 @@ export async function assertRefused(promise: Promise<unknown>, code: StoreErrorC
   assertEqual(await outcomeOf(promise), code, what)
 }
 
-/** `stored` or the code of the refusal. Any other error is a fault of the adapter and passes through. */
+/** Returns `stored`, or the code of a `StoreError`. Any other error is an adapter bug and is rethrown. */
 export async function outcomeOf(promise: Promise<unknown>): Promise<StoreErrorCode | 'stored'> {
   try {
     await promise

@@ -1,39 +1,39 @@
 import type { Commit, DocumentKey, LogEntry, NewEntry, Receipt, Store, StoredSnapshot } from '@joinery/sync'
 
-/** What an adapter may be unable to do. `true`, or the reason why not, which the skipped test shows. */
+/** Optional adapter capabilities. Each is `true`, or a reason that is shown in the names of skipped tests. */
 export interface StoreCapabilities {
-  /** The data is there again when the place is opened after a close. */
+  /** Data survives closing and reopening the store. */
   readonly persistence: true | string
-  /** A second open of a place is refused while the first one is open. */
+  /** Opening a store fails while it is already open. */
   readonly singleOwner: true | string
-  /** Several may have a place open at once, each with an owner slot of its own, and are notified of the others' commits. */
+  /** Several owners can open a store at once. Each has its own slot and is notified of the others' commits. */
   readonly manyOwners: true | string
 }
 
-/** What a case works with: a store at a place of its own. */
+/** The fixture of a test case: a store at its own location. */
 export interface CaseContext {
   readonly store: Store
-  /** Closes the store and opens its place again. */
+  /** Closes the store and reopens it. */
   reopen(): Promise<Store>
-  /** Opens the place once more, without closing it. */
+  /** Opens the same store a second time, without closing it. */
   openAgain(): Promise<Store>
-  /** Opens another place. */
+  /** Opens a separate, empty store. */
   openOther(): Promise<Store>
 }
 
-/** One sentence of the contract. */
+/** A test case for one requirement of the `Store` contract. */
 export interface StoreCase {
   readonly name: string
   readonly needs?: keyof StoreCapabilities
   readonly run: (context: CaseContext) => Promise<void>
 }
 
-/** A sentence about all stores. */
+/** Defines a test case that applies to all stores. */
 export function test(name: string, run: StoreCase['run']): StoreCase {
   return { name, run }
 }
 
-/** Sentences about stores with this capability alone. */
+/** Restricts test cases to stores that have a capability. */
 export function needing(needs: keyof StoreCapabilities, cases: readonly StoreCase[]): StoreCase[] {
   return cases.map((one) => ({ ...one, needs }))
 }
@@ -45,10 +45,10 @@ export function docAt(id: string, tenant = 'tenant'): DocumentKey {
 }
 
 export interface StepOptions {
-  /** Default 0 for `begin`. */
+  /** The commit's `expectedVersion`. Default 0 for `begin`. */
   readonly on?: number
   readonly incarnation?: string
-  /** One entry each. */
+  /** The changes to commit, one log entry each. */
   readonly changes?: readonly string[]
   readonly attributes?: string
   readonly receipt?: Receipt
@@ -88,14 +88,14 @@ export function bytesOf(text: string): Uint8Array {
   return new TextEncoder().encode(text)
 }
 
-/** So many bytes, no two stretches of them alike. */
+/** Returns `length` bytes of deterministic, varied test data. */
 export function manyBytes(length: number): Uint8Array {
   const bytes = new Uint8Array(length)
   for (let i = 0; i < length; i += 1) bytes[i] = (i * 31 + (i >> 8)) % 251
   return bytes
 }
 
-/** A log as one reads it: `2:change`. */
+/** Formats log entries as `version:change`, for example `2:change`. */
 export function brief(entries: readonly LogEntry[]): string[] {
   return entries.map(({ version, change }) => `${version}:${new TextDecoder().decode(change)}`)
 }
@@ -111,7 +111,7 @@ export async function tenantLogOf(store: Store, tenant = 'tenant', after = 0): P
   return entries.map((entry) => `${entry.key.id}@${entry.incarnation} ${brief([entry])[0]}`)
 }
 
-/** Ids of all pages, and how many pages there were. */
+/** Reads all pages of a listing, and returns the ids and the page count. */
 export async function listAll(
   store: Store,
   tenant: string,

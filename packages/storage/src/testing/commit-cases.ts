@@ -41,7 +41,7 @@ export const awkwardNames: readonly string[] = [
   'x'.repeat(1024),
 ]
 
-/** Everything that can be seen of a document, to show that a refusal changed nothing. */
+/** Captures a document's observable state, to verify that a rejected commit changed nothing. */
 async function observe(store: Store): Promise<unknown> {
   return {
     head: await store.head(doc),

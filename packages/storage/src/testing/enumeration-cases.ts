@@ -3,7 +3,7 @@ import { assert, assertEqual, assertRefused } from './assert.ts'
 import { append, begin, bytesOf, docAt, end, receiptOf, type StoreCase, test } from './case.ts'
 import { awkwardNames } from './commit-cases.ts'
 
-/** All pages of a listing, each full but the last. */
+/** Collects all items of a listing, checking that every page but the last is full. */
 async function allOf<T>(list: (options: PageOptions) => Promise<Page<T>>, limit: number): Promise<T[]> {
   const items: T[] = []
   for (let cursor: string | undefined, isMore = true; isMore; ) {

@@ -1,4 +1,4 @@
-/** What every store for the content of files does. */
+/** The test cases of the `FileStore` contract. */
 import type { FileStore } from '@joinery/sync'
 import { assert, assertEqual } from './assert.ts'
 
@@ -9,11 +9,11 @@ export interface FileStoreCase {
 
 export interface FileStoreContext {
   readonly store: FileStore
-  /** The same pieces, opened by another server; undefined if they have one owner, or end with it. */
+  /** Opens the same store as a second server would. Undefined if the adapter does not support sharing. */
   readonly other: (() => Promise<FileStore>) | undefined
 }
 
-/** More than an adapter lists at a time. */
+/** Exceeds the page size of the adapters' listings. */
 const MANY = 1_050
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text)

@@ -17,7 +17,7 @@ import {
 import { awkwardNames } from './commit-cases.ts'
 import { deletedOne, entry, impossible, plain } from './stored-documents.ts'
 
-/** All that a store has of a document, as another store takes it. */
+/** Reads all parts of a document, in the form that `importDocument` accepts. */
 async function taken(store: Store, key: DocumentKey = doc): Promise<StoredDocument> {
   const head = (await store.head(key))!
   const tombstone = await store.tombstone(key)
@@ -26,7 +26,7 @@ async function taken(store: Store, key: DocumentKey = doc): Promise<StoredDocume
   return { head, log, ...(tombstone && { tombstone }), ...(snapshot && { snapshot }) }
 }
 
-/** A tenant with every kind of document, whose entries arrived in turns. */
+/** Fills a tenant with documents in every possible state, with interleaved log positions. */
 async function fill(store: Store, tenant = 'tenant'): Promise<readonly DocumentKey[]> {
   const [long, folded, bare, deleted, second] = ['long', 'folded', 'bare', 'deleted', 'second'].map((id) =>
     docAt(id, tenant),
@@ -147,7 +147,7 @@ export const importCases: readonly StoreCase[] = [
     const other = await openOther()
     const keys = await fill(other)
     const states = await Promise.all(keys.map((key) => taken(other, key)))
-    // Every kind takes the place of every kind.
+    // Try replacing each document state with every other.
     for (const state of states) {
       const at = (of: StoredDocument): StoredDocument => renamed(of, doc)
       for (const before of states) {

@@ -7,7 +7,7 @@ async function beginAll(store: Store, ids: readonly string[], tenant = 'tenant')
   await Promise.all(ids.map((id) => store.commit(begin(docAt(id, tenant)))))
 }
 
-/** Order by the bytes of UTF-8, the slow and certain way. */
+/** Sorts in UTF-8 byte order, using a slow but obviously correct method. */
 function byBytes(ids: readonly string[]): string[] {
   const hex = (id: string) => [...bytesOf(id)].map((byte) => byte.toString(16).padStart(2, '0')).join('')
   return [...ids].sort((a, b) => (hex(a) < hex(b) ? -1 : 1))

@@ -13,12 +13,12 @@ import type {
 import { bytesOf } from './case.ts'
 
 /**
- * The contract once more, as plainly as it can be said: lists that are filtered. It shares no code with any adapter, and it
- * is slow. The random runs compare a store with it.
+ * A simple, slow reference implementation of the `Store` contract, built on filtered lists. It shares no code with any
+ * adapter. Randomized tests compare stores against it.
  */
 export class Model {
   heads: DocumentHead[] = []
-  /** Entries that some log still shows, in order of arrival. */
+  /** All retained log entries and tombstones, in insertion order. */
   entries: (LogEntry & { readonly isEnd: boolean })[] = []
   snapshots: (StoredSnapshot & { readonly key: DocumentKey })[] = []
   receipts: Receipt[] = []
@@ -39,7 +39,7 @@ export class Model {
     return undefined
   }
 
-  /** Applies a commit that is not refused. The positions are the store's to choose. */
+  /** Applies a valid commit, using the positions that the real store assigned. */
   apply(commit: Commit, positions: readonly number[]): void {
     const { key, incarnation, kind } = commit
     const isEnd = kind === 'end'
@@ -86,7 +86,7 @@ export class Model {
     return found && withoutMark(found)
   }
 
-  /** All that there is of a document. */
+  /** Returns all stored parts of a document. */
   stored(key: DocumentKey): StoredDocument | undefined {
     const head = this.head(key)
     const [tombstone, snapshot] = [this.tombstone(key), this.snapshot(key)]
@@ -94,7 +94,7 @@ export class Model {
     return head && { head, log, ...(tombstone ? { tombstone } : {}), ...(snapshot ? { snapshot } : {}) }
   }
 
-  /** Why a document is not imported at the positions it has, if there is a reason. */
+  /** Returns the error code for importing a document with its own positions, or undefined if that would succeed. */
   importRefusal({ head, tombstone, log }: StoredDocument, replaces: boolean): StoreErrorCode | undefined {
     if (this.head(head.key) && !replaces) return 'STORE_CONFLICT'
     const wanted = new Set([...(tombstone ? [tombstone] : []), ...log].map(({ position }) => position))
@@ -129,7 +129,7 @@ export class Model {
     return snapshot
   }
 
-  /** Compacts, or answers why not. */
+  /** Applies a compaction, or returns the error code if it is invalid. */
   compact(key: DocumentKey, snapshot: StoredSnapshot, keepAfter: number): StoreErrorCode | undefined {
     const head = this.head(key)
     if (!head || head.deleted || head.incarnation !== snapshot.incarnation) return 'STORE_CONFLICT'
@@ -142,7 +142,7 @@ export class Model {
     return undefined
   }
 
-  /** All pages of a listing at once. */
+  /** Returns a complete listing, without pagination. */
   documents(tenant: string, { prefix = '', deleted = false }: Omit<ListOptions, 'limit'>): DocumentHead[] {
     const own = this.heads.filter(({ key }) => key.tenant === tenant && key.id.startsWith(prefix))
     return own.filter((head) => deleted || !head.deleted).sort((a, b) => compareBytes(a.key.id, b.key.id))

@@ -16,7 +16,7 @@ const emptyLife: StoredDocument = {
   log: [],
 }
 
-/** One call of each kind. */
+/** A sample call for each store method. */
 const calls: readonly (readonly [string, (store: Store) => Promise<unknown>])[] = [
   ['commit', (store) => store.commit(begin(docAt('late')))],
   ['head', (store) => store.head(doc)],
@@ -37,7 +37,7 @@ const calls: readonly (readonly [string, (store: Store) => Promise<unknown>])[] 
   ['setValue', (store) => store.setValue('name', 'value')],
 ]
 
-/** Reads all that a store has for the tenants and names that these cases use. */
+/** Reads all data for the tenants and names that these test cases use. */
 async function everything(store: Store): Promise<unknown> {
   const { items } = await store.documents('tenant', { limit: 1000, deleted: true })
   return {

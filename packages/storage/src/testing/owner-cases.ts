@@ -4,20 +4,20 @@ import { append, begin, doc, docAt, needing, receiptOf, type StoreCase, test } f
 
 const documents = Array.from({ length: 3 }, (_, i) => docAt(`doc ${i}`))
 
-/** The notifications that one owner gets. */
+/** Returns an array that collects the notifications that a store receives. */
 function heardBy(store: Store): StoreEvent[] {
   const heard: StoreEvent[] = []
   store.watch!((event) => heard.push(event))
   return heard
 }
 
-/** Waits, within reason, until what was sent has arrived. */
+/** Polls until `holds` returns true, and fails after about 5 seconds. */
 async function until(holds: () => boolean, what: string): Promise<void> {
   for (let i = 0; i < 500 && !holds(); i += 1) await new Promise((resolve) => setTimeout(resolve, 10))
   assert(holds(), what)
 }
 
-/** Appends to the documents in turn, each commit tried until it wins; answers what was acknowledged. */
+/** Appends to the documents round-robin, retrying each commit until it succeeds. Returns the stored changes. */
 async function writeMany(store: Store, name: string, commits: number): Promise<string[]> {
   const acknowledged: string[] = []
   for (let i = 0; i < commits; ) {
@@ -87,7 +87,7 @@ export const ownerCases: readonly StoreCase[] = needing('manyOwners', [
     const read: string[] = []
     const reading = (async () => {
       for (let after = 0; ; ) {
-        // Asked before the page is read: what comes later is in the next one.
+        // Check before reading, so that the loop ends only on an empty page read after all writes finished.
         const isLast = isDone
         const page = await reader.tenantLog('tenant', { after, limit: 7 })
         for (const { position, change } of page) {

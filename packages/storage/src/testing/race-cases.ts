@@ -18,7 +18,7 @@ function count(outcomes: readonly (StoreErrorCode | 'stored')[], outcome: StoreE
   return outcomes.filter((one) => one === outcome).length
 }
 
-/** Appends one change as an application does: read the version, try, and read again when someone was faster. */
+/** Appends one change as an application would: reads the version, commits, and retries on conflict. */
 async function appendWithRetry(store: Store, change: string): Promise<void> {
   for (let attempt = 0; attempt < 1000; attempt += 1) {
     const { version } = (await store.head(doc))!
@@ -125,7 +125,7 @@ export const raceCases: readonly StoreCase[] = [
         assert(head !== undefined, 'a document that was begun has a head')
         assert(head!.version >= last, 'versions never go back')
         last = head!.version
-        // Others get their turn where reading needs no waiting.
+        // Yield to the event loop, or a store with synchronous reads would starve the writer.
         await new Promise((resolve) => setTimeout(resolve, 0))
       }
     })

@@ -4,7 +4,7 @@ import { assertEqual } from './assert.ts'
 import { Model } from './model.ts'
 import { diceOf } from './random.ts'
 
-/** Opens an empty store at a place of its own, and again after closing it if the adapter can. */
+/** The store for one random run. `reopen` is undefined if the adapter is not persistent. */
 export interface RunPlace {
   readonly store: Store
   readonly reopen: (() => Promise<Store>) | undefined
@@ -25,7 +25,7 @@ const weights: readonly (readonly [Action['type'], number])[] = [
   ['reopen', 1],
 ]
 
-/** Runs tried to find a shorter failure. Each drops a part of the steps, so this is enough for some hundred steps. */
+/** Maximum runs for shrinking a failure. Steps are removed in chunks, so this suffices for a few hundred. */
 const shrinkRunsMax = 200
 
 function actionsOf(seed: number, count: number): Action[] {
@@ -34,7 +34,7 @@ function actionsOf(seed: number, count: number): Action[] {
   return Array.from({ length: count }, () => ({ type: bag[dice(bag.length)]!, seed: dice(2 ** 31) }))
 }
 
-/** Takes random steps with a store and the model. Throws with the seed and the fewest steps found that still fail. */
+/** Runs random steps against a store and the model. On failure, throws with the seed and a minimized trace. */
 export async function randomRun(openPlace: () => Promise<RunPlace>, seed: number, steps: number): Promise<void> {
   const all = actionsOf(seed, steps)
   const failure = await attempt(openPlace, all)
@@ -77,7 +77,7 @@ async function compareAll({ store, model }: RunState): Promise<void> {
   }
 }
 
-/** Leaves out ever smaller parts as long as the rest still fails. */
+/** Shrinks a failing run by removing progressively smaller chunks of steps for as long as it still fails. */
 async function shrink(openPlace: () => Promise<RunPlace>, steps: readonly Action[], first: Failure): Promise<Failure> {
   let failing = steps
   let failure = first

@@ -1,4 +1,4 @@
-/** Whole numbers below a bound, the same for the same seed (mulberry32). */
+/** A seeded generator (mulberry32) of non-negative integers below `bound`. */
 export type Dice = (bound: number) => number
 
 export function diceOf(seed: number): Dice {

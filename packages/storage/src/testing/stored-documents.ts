@@ -1,4 +1,4 @@
-/** Documents for imports: some that a store can have, and some that none can. */
+/** Valid and invalid document fixtures for import tests. */
 import type { DocumentKey, LogEntry, StoredDocument } from '@joinery/sync'
 import { bytesOf, doc, docAt, snapshotOf } from './case.ts'
 
@@ -7,7 +7,7 @@ export function entry(version: number, position: number, more: Partial<LogEntry>
   return { key: doc, version, position, incarnation: 'i1', change, attributes: `of ${version}`, ...more }
 }
 
-/** A document of two changes; parts of it are replaced to make it another, or an impossible one. */
+/** Returns a valid document with two changes, as a base for other fixtures. */
 export function plain(key: DocumentKey = doc, positions: readonly [number, number] = [1, 2]): StoredDocument {
   const head = { key, version: 2, incarnation: 'i1', deleted: false, attributes: 'kind' }
   const log = [entry(1, positions[0], { key }), entry(2, positions[1], { key })]
@@ -21,7 +21,7 @@ export const deletedOne: StoredDocument = {
   log: [],
 }
 
-/** Nothing of these can come about by commits and compactions. */
+/** Invalid documents that no sequence of commits and compactions could produce. */
 export const impossible: Readonly<Record<string, StoredDocument>> = {
   'no version': { ...plain(), head: { ...plain().head, version: 0 }, log: [] },
   'a version that is no number': { ...plain(), head: { ...plain().head, version: Number.NaN } },

@@ -1,9 +1,9 @@
-/** The batches of LevelDB's logs: each says which writes it holds, so that one that is lost leaves a gap. */
+/** Parses the batches in LevelDB's logs. Batches carry sequence numbers, so a lost batch leaves a detectable gap. */
 import { Reader } from '@joinery/core'
 import { logRecords } from './log-file.ts'
 import { type LevelWrite, VALUE } from './write.ts'
 
-/** Number of the first write and count of writes. */
+/** A batch header holds the first write's sequence number and the number of writes. */
 const HEADER_BYTES = 12
 
 export interface LogFile {
@@ -12,11 +12,11 @@ export interface LogFile {
 }
 
 /**
- * The log in which something is lost that others were written behind, and which had therefore been flushed; undefined where there is none.
- * A batch that is cut off at the very end was never acknowledged, or the fence knows of it.
+ * Returns the name of the first log with a gap in its sequence numbers, which means that flushed writes were lost. A
+ * truncated final batch is ignored: either it was never acknowledged, or the fence detects its loss.
  *
- * @param logs in their order
- * @param lastSequence the last write that is in no log, or a later one
+ * @param logs the log files, oldest first
+ * @param lastSequence at least the sequence number of the last write before these logs
  */
 export function damagedLog(logs: readonly LogFile[], lastSequence: number): string | undefined {
   let next: number | undefined
@@ -32,7 +32,7 @@ export function damagedLog(logs: readonly LogFile[], lastSequence: number): stri
   return undefined
 }
 
-/** The writes of each whole batch, also behind damage. LevelDB would skip the intact rest of a damaged block. */
+/** Yields the writes of each intact batch, even after damage. LevelDB would skip the rest of a damaged block. */
 export function* logWrites(file: Uint8Array): Iterable<readonly LevelWrite[]> {
   for (const { bytes, isWhole } of logRecords(file)) {
     if (!isWhole || bytes.length < HEADER_BYTES) continue

@@ -1,4 +1,4 @@
-/** The checksum of LevelDB's files: CRC-32C, turned and shifted, as a file may hold checksums of its own. */
+/** LevelDB's checksum: CRC-32C, masked by a rotation and an offset because the data may itself contain CRCs. */
 const POLYNOMIAL = 0x82f63b78
 const MASK_DELTA = 0xa282ead8
 
@@ -8,13 +8,13 @@ const table = Uint32Array.from({ length: 256 }, (_, byte) => {
   return rest
 })
 
-/** `table` for a byte that is followed by one, two and three others, so that four bytes take one step. */
+/** Derives the next lookup table for slicing-by-4, which processes four bytes per step. */
 const followed = (before: Uint32Array) => before.map((rest) => (rest >>> 8) ^ (table[rest & 0xff] as number))
 const table1 = followed(table)
 const table2 = followed(table1)
 const table3 = followed(table2)
 
-/** As it stands beside these bytes. */
+/** Returns the masked checksum of a byte range, as LevelDB stores it. */
 export function checksum(bytes: Uint8Array, from: number, to: number): number {
   let crc = -1
   let at = from

@@ -1,6 +1,6 @@
 /**
- * Files in LevelDB's log format, which are its logs and its manifest: records, cut into fragments that do not reach over the end of a
- * block. Each fragment has a checksum, a length and a kind before it.
+ * Reads LevelDB's log format, used for its logs and manifest. Records are split into fragments that never cross a block
+ * boundary. Each fragment starts with a checksum, a length and a type.
  */
 import { checksum } from './checksum.ts'
 
@@ -12,21 +12,21 @@ const LAST = 4
 
 export interface LogRecord {
   readonly bytes: Uint8Array
-  /** False where only its beginning can be read. */
+  /** False if only the beginning of the record is readable. */
   readonly isWhole: boolean
-  /** The offset behind what was read of it. */
+  /** The file offset just after the readable part of the record. */
   readonly end: number
 }
 
 interface Fragment {
   readonly kind: number
   readonly bytes: Uint8Array
-  /** It stands right behind the one before. */
+  /** Whether this fragment directly follows the previous one. */
   readonly isNext: boolean
   readonly end: number
 }
 
-/** What can be read, also behind what cannot. */
+/** Yields all readable records, skipping over damaged regions. */
 export function* logRecords(file: Uint8Array, from = 0): Iterable<LogRecord> {
   let begun: Uint8Array[] = []
   let end = from
@@ -36,7 +36,7 @@ export function* logRecords(file: Uint8Array, from = 0): Iterable<LogRecord> {
       yield { bytes: Buffer.concat(begun), isWhole: false, end }
       begun = []
     }
-    // The rest of a record whose beginning is lost.
+    // Skip the remainder of a record whose beginning was lost.
     if (!isBeginning && begun.length === 0) continue
     begun.push(bytes)
     end = behind
@@ -56,7 +56,7 @@ function* fragments(file: Uint8Array, from: number): Iterable<Fragment> {
       continue
     }
     const end = fragmentEnd(file, at, Math.min(blockEnd, file.length))
-    // Where something is damaged the next fragment may begin anywhere.
+    // After damage, the next fragment may start at any byte.
     if (end === undefined) at += 1
     else {
       yield { kind: file[at + 6] as number, bytes: file.subarray(at + HEADER_BYTES, end), isNext, end }
@@ -66,7 +66,7 @@ function* fragments(file: Uint8Array, from: number): Iterable<Fragment> {
   }
 }
 
-/** Where the fragment ends that begins here; undefined where none does. */
+/** Returns the end offset of the fragment at `at`, or undefined if no valid fragment starts there. */
 function fragmentEnd(file: Uint8Array, at: number, max: number): number | undefined {
   const kind = file[at + 6] as number
   if (kind < FULL || kind > LAST) return undefined

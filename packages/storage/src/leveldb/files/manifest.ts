@@ -1,4 +1,4 @@
-/** LevelDB's manifest: which tables and which log are the database, as edits that are made one after the other. */
+/** Reads LevelDB's manifest, a sequence of edits that determines which tables and logs make up the database. */
 import { Reader } from '@joinery/core'
 import { logRecords } from './log-file.ts'
 import { keyText } from './table.ts'
@@ -7,7 +7,7 @@ export interface TableFile {
   readonly number: number
   readonly level: number
   readonly size: number
-  /** Its smallest and its largest key, with one character per byte. */
+  /** The table's smallest and largest keys, with one character per byte. */
   readonly first: string
   readonly last: string
 }
@@ -15,13 +15,13 @@ export interface TableFile {
 export interface Manifest {
   /** The tables by their numbers. */
   readonly tables: ReadonlyMap<number, TableFile>
-  /** Logs before this one are in tables. 0: nothing was written yet. */
+  /** The number of the oldest log that has not been converted to a table, or 0 if nothing was written yet. */
   readonly log: number
-  /** Writes up to this one had been made by then. */
+  /** The sequence number of the last write at the time of the latest manifest edit. */
   readonly lastSequence: number
 }
 
-/** What each part of an edit has behind its number: numbers and texts. */
+/** The field types that follow each tag in a manifest edit. */
 const parts: Readonly<Record<number, readonly ('number' | 'text')[]>> = {
   1: ['text'],
   2: ['number'],
@@ -33,7 +33,7 @@ const parts: Readonly<Record<number, readonly ('number' | 'text')[]>> = {
   9: ['number'],
 }
 
-/** Undefined where it cannot be read. What is cut off at its end was not relied on yet. */
+/** Parses a manifest, or returns undefined if it is corrupt. Ignores a truncated last edit, which never applied. */
 export function readManifest(file: Uint8Array): Manifest | undefined {
   const tables = new Map<number, TableFile>()
   const seen = new Map<number, number>()

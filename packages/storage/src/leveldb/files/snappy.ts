@@ -1,7 +1,7 @@
-/** Snappy, in which LevelDB compresses blocks: a length, then bytes as they are and copies of what came before. */
+/** Snappy, LevelDB's block compression. The format is a length followed by literals and back-references. */
 import { Reader } from '@joinery/core'
 
-/** Undefined for what is none. */
+/** Decompresses a block. Returns undefined if a length or back-reference is invalid. */
 export function unpackSnappy(packed: Uint8Array): Uint8Array | undefined {
   const reader = new Reader(packed)
   const bytes = new Uint8Array(reader.varint(2 ** 31))
@@ -20,7 +20,7 @@ export function unpackSnappy(packed: Uint8Array): Uint8Array | undefined {
     const length = isShort ? 4 + (high & 7) : 1 + high
     const back = isShort ? (high >>> 3) * 256 + reader.byte() : littleEndian(reader, (tag & 3) === 2 ? 2 : 4)
     if (back === 0 || back > at || at + length > bytes.length) return undefined
-    // Byte by byte: a copy may reach into itself.
+    // Copy byte by byte, because the source and destination may overlap.
     for (const end = at + length; at < end; at += 1) bytes[at] = bytes[at - back] as number
   }
   return at === bytes.length ? bytes : undefined

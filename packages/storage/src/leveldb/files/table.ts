@@ -1,8 +1,8 @@
 /**
- * The tables of LevelDB. LevelDB itself compares no checksum when it reads one, so that a changed byte would come out as data.
+ * Reads and verifies LevelDB table files. LevelDB does not verify their checksums, and would return corrupt data.
  *
- * A table ends with where its index and the index of its filters are; these say where all other blocks are. Behind each block stand how
- * it is packed and a checksum.
+ * A table's footer locates its data index and filter index, which locate all other blocks. Each block is followed by
+ * its compression type and a checksum.
  */
 import { CoreError, Reader } from '@joinery/core'
 import { checksum, checksummedEnd } from './checksum.ts'
@@ -12,18 +12,18 @@ import { DELETION, type LevelWrite, VALUE } from './write.ts'
 const FOOTER_BYTES = 48
 const CHECKSUM_BYTES = 4
 const TRAILER_BYTES = 1 + CHECKSUM_BYTES
-/** Behind the key of a write: its kind and number. */
+/** The size of the tag after each key, which holds the write's type and sequence number. */
 const TAG_BYTES = 8
 const MAGIC = 0xdb4775248b80fb57n
 
-/** That of a block includes its trailer. */
+/** A byte range in a file. For a block, it includes the trailer. */
 export interface Place {
   readonly offset: number
   readonly size: number
 }
 
 interface Block extends Place {
-  /** No key of this block is larger, and none of the next one is smaller. */
+  /** A separator key: at least every key in this block, and at most every key in the next. */
   readonly bound: string
 }
 
@@ -49,7 +49,7 @@ export function isWholeTable(file: Uint8Array): boolean {
   return readLayout(file.length, read)?.blocks.every((place) => blockAt(read, place) !== undefined) === true
 }
 
-/** The writes of each intact block. Without the index, blocks are found from the start of the file up to the first damage. */
+/** Yields the writes of each intact block. If the index is lost, scans from the start up to the first damage. */
 export function* tableWrites(file: Uint8Array): Iterable<readonly LevelWrite[]> {
   const read = partsOf(file)
   const { data } = readIndexes(file.length, read)
@@ -69,7 +69,7 @@ function* consecutivePlaces(file: Uint8Array): Iterable<Place> {
   }
 }
 
-/** Each is undefined where it cannot be read. */
+/** Reads the filter index and data index. Either is undefined if it is unreadable. */
 function readIndexes(fileBytes: number, read: Read): Partial<Record<'filters' | 'data', Block[] | undefined>> {
   if (fileBytes < FOOTER_BYTES) return {}
   const footer = read({ offset: fileBytes - FOOTER_BYTES, size: FOOTER_BYTES })
@@ -95,7 +95,7 @@ const partsOf =
   ({ offset, size }) =>
     file.subarray(offset, offset + size)
 
-/** What is changed may be no number, or lead out of the file. */
+/** Returns undefined if `read` hits corrupt data, such as an invalid varint or an out-of-range offset. */
 function unlessMalformed<T>(read: () => T): T | undefined {
   try {
     return read()
@@ -117,13 +117,13 @@ export function isWholeBlock(bytes: Uint8Array): boolean {
   return checksum(bytes, 0, end) === viewOf(bytes).getUint32(end, true)
 }
 
-/** A block and how it is packed; undefined where it is not what was written. */
+/** Returns a block with its trailing compression type, or undefined if it fails its checksum. */
 function blockAt(read: Read, place: Place): Uint8Array | undefined {
   const bytes = read(place)
   return bytes.length === place.size && isWholeBlock(bytes) ? bytes.subarray(0, -CHECKSUM_BYTES) : undefined
 }
 
-/** A block has keys, each without what it shares with the one before, and values. Those of an index are places. */
+/** Decodes a block's prefix-compressed keys and their values. In an index block, the values are byte ranges. */
 function entriesIn(block: Uint8Array | undefined): { key: Uint8Array; value: Uint8Array }[] | undefined {
   if (block === undefined) return undefined
   const content = block.subarray(0, -1)
@@ -140,7 +140,7 @@ function entriesIn(block: Uint8Array | undefined): { key: Uint8Array; value: Uin
   return entries
 }
 
-/** Undefined for a block that has something else. */
+/** Returns the writes in a block, or undefined if it is not a data block. */
 function writesIn(block: Uint8Array | undefined): LevelWrite[] | undefined {
   const writes: LevelWrite[] = []
   for (const { key, value } of entriesIn(block) ?? []) {

@@ -1,4 +1,4 @@
-/** A write as LevelDB keeps it in a log or table. Of those with one key, the one with the highest number counts. */
+/** A write as stored in a LevelDB log or table. For each key, the highest sequence number wins. */
 export interface LevelWrite {
   readonly key: Uint8Array
   readonly sequence: number
