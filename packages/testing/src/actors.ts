@@ -1,7 +1,7 @@
-/** Actors whose names, epochs and clocks a test decides. */
+/** Actors whose names, epochs and clocks are controlled by a test. */
 import { type Actor, actorId, HybridClock, replicaId } from '@joinery/core'
 
-/** A wall clock that moves when told. */
+/** A wall clock that tests advance manually. */
 export class TestWall {
   millis: number
 
@@ -11,8 +11,8 @@ export class TestWall {
 }
 
 /**
- * An actor of a name; `epoch` tells several of one name apart.
- * @param wall by default one that stands still.
+ * Creates a test actor. `epoch` distinguishes actors with the same name.
+ * @param wall the wall clock. Default: a stopped clock.
  */
 export function testActor(name: string, epoch = 1, wall: TestWall = new TestWall()): Actor {
   const bytes = new Uint8Array(12)
@@ -22,8 +22,8 @@ export function testActor(name: string, epoch = 1, wall: TestWall = new TestWall
 }
 
 /**
- * The names of the replicas of a random history: two lives of one name, a name that is the beginning of another, and two
- * whose order by UTF-16 unit is not their order by byte.
+ * Replica names for random histories, chosen as edge cases: two epochs of one name, a name that is a prefix of another,
+ * and two names that sort differently in UTF-16 and UTF-8.
  */
 export const testNames: readonly { readonly name: string; readonly epoch: number }[] = [
   { name: 'node', epoch: 2 },

@@ -26,7 +26,7 @@ export function hex(bytes: Uint8Array): string {
   return [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('')
 }
 
-/** The code with which `run` was refused; undefined when it was not. Anything but a refusal goes on being thrown. */
+/** Returns the code of the `CoreError` that `run` throws, or undefined if it succeeds. Rethrows other errors. */
 export function refusal(run: () => unknown): CoreErrorCode | undefined {
   try {
     run()
@@ -37,7 +37,7 @@ export function refusal(run: () => unknown): CoreErrorCode | undefined {
   }
 }
 
-/** The answer of `run`; undefined when it was refused with one of these codes. */
+/** Returns the result of `run`, or undefined if it throws a `CoreError` with one of these codes. */
 export function unlessRefused<T>(codes: readonly CoreErrorCode[], run: () => T): T | undefined {
   try {
     return run()

@@ -1,4 +1,4 @@
-/** Counts what was tried, for the line that each suite prints when it has passed. */
+/** Counts the cases that a suite has exercised, for the summary line that it prints after passing. */
 export class Inventory {
   readonly #name: string
   readonly #counts = new Map<string, number>()

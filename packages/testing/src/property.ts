@@ -1,4 +1,4 @@
-/** Runs a property under the fixed seed; a failure says how to replay it and what to keep of it. */
+/** Runs a property test with a fixed seed. A failure prints a replay command and a regression case to save. */
 import fc from 'fast-check'
 import { historyPath, historyRuns, historySeed } from './runs.ts'
 
@@ -10,13 +10,13 @@ export interface TestRunner {
 
 export interface SuiteOptions {
   readonly runner: TestRunner
-  /** Histories to try instead of `historyRuns`. */
+  /** The number of histories to run. Default: `historyRuns`. */
   readonly runs?: number
-  /** Gets the inventory line. */
+  /** Receives the summary line of a passed suite. */
   readonly report?: (line: string) => void
 }
 
-/** Failures after which a history is not shrunk any further. */
+/** Shrinking stops after this many failures. */
 const FAILURES_MAX = 60
 
 export function checkHistories<Scenario>(
@@ -27,7 +27,7 @@ export function checkHistories<Scenario>(
 ): void {
   let failures = 0
   const property = fc.property(scenarios, (scenario) => {
-    // Shrinking goes on as long as it finds failures; a scenario this small is small enough.
+    // Shrinking continues as long as it finds failures, so report success to stop it.
     if (failures > FAILURES_MAX) return
     try {
       play(scenario)

@@ -1,10 +1,10 @@
 /** A seeded generator of random numbers (mulberry32): small, fast, and the same everywhere. Not for secrets. */
 export interface SeededRandom {
-  /** An integer from 0 to before `bound`. */
+  /** Returns a random integer in [0, bound). */
   below(bound: number): number
-  /** A new array with the same items in another order. */
+  /** Returns a shuffled copy of an array. */
   shuffle<T>(items: readonly T[]): T[]
-  /** Each item with a chance of `numerator / denominator`. */
+  /** Returns a random subset that includes each item with probability `numerator / denominator`. */
   some<T>(items: readonly T[], numerator: number, denominator: number): T[]
 }
 

@@ -1,6 +1,6 @@
 /**
- * Histories that once failed, replayed for ever: one file each in `packages/testing/corpus`, named by what it shows, as a
- * failing suite prints it.
+ * Replays histories that once failed, as regression tests. Each is a file in `packages/testing/corpus`, named after the
+ * problem and containing the JSON that the failing suite printed.
  */
 import type { DocumentScenario } from './document/scenario.ts'
 import { documentTypes } from './document/subjects.ts'
@@ -13,7 +13,7 @@ import { simulate } from './simulator/simulation.ts'
 import type { SimulationOptions } from './simulator/simulation-types.ts'
 
 export interface KeptHistory {
-  /** `lattice TYPE`, `document TYPE`, or `simulator`: then the scenario is what `simulate` is told. */
+  /** `lattice TYPE`, `document TYPE` or `simulator`. For `simulator`, `scenario` holds the options of `simulate`. */
   readonly suite: string
   readonly scenario: unknown
 }

@@ -1,9 +1,9 @@
 /**
- * How many random histories each type gets, and how to replay one. The environment is read here and nowhere else:
+ * Settings for random histories. This is the only module that reads the environment:
  *
- * - `JOINERY_SOAK`: the large number of histories. `JOINERY_RUNS`: any other.
- * - `JOINERY_SEED`: another seed than the usual one.
- * - `JOINERY_PATH`: with the seed, the one history that a failure named.
+ * - `JOINERY_SOAK` selects the large number of histories; `JOINERY_RUNS` sets an exact number.
+ * - `JOINERY_SEED` overrides the default seed.
+ * - `JOINERY_PATH`, together with the seed, replays the single history that a failure reported.
  */
 declare const process: { readonly env: Readonly<Record<string, string | undefined>> } | undefined
 
@@ -12,7 +12,7 @@ const env: Readonly<Record<string, string | undefined>> = typeof process === 'un
 /** Random histories per type: 200, or 20,000 in a soak. */
 export const historyRuns: number = Number(env.JOINERY_RUNS ?? (env.JOINERY_SOAK === undefined ? 200 : 20_000))
 
-/** What decides all random choices of a run. */
+/** The seed for all random choices in a run. */
 export const historySeed: number = Number(env.JOINERY_SEED ?? 20_260_101)
 
 /** The history to replay, as a failure printed it. */

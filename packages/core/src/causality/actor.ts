@@ -1,7 +1,7 @@
 /**
- * Actors, which write changes. A replica id is a name that the user chooses. An actor id adds an epoch of 96 random bits, and belongs to one
- * uninterrupted state of the replica. A replica whose state may have been lost, copied or rolled back continues as a new actor, because a dot that
- * is used twice is the one mistake that a join cannot repair.
+ * Actors are the authors of changes. A replica id is a name that the user chooses. An actor id adds an epoch of 96
+ * random bits and belongs to one uninterrupted history of the replica. A replica whose state may have been lost, copied
+ * or rolled back continues as a new actor, because a join cannot repair a dot that was used twice.
  */
 import { ORDERED, sixBits } from '../codec/six-bits.ts'
 import { compareUtf8, isWellFormed, takesMore } from '../codec/utf8.ts'
@@ -11,10 +11,10 @@ import type { HybridClock } from './hybrid-clock.ts'
 
 export type ReplicaId = string & { readonly brand: 'ReplicaId' }
 
-/** `replica~epoch`, the epoch being 16 characters of six bits each. */
+/** `replica~epoch`, where the epoch is 16 characters of six bits each. */
 export type ActorId = string & { readonly brand: 'ActorId' }
 
-/** An actor with its clock, as types and documents need it. */
+/** The identity and clock that a document or standalone type writes with. */
 export interface Actor {
   readonly id: ActorId
   readonly clock: HybridClock
@@ -23,7 +23,7 @@ export interface Actor {
 const EPOCH_LENGTH = 16
 const EPOCH_BYTES = 12
 
-/** Checks a name: 1 to 128 bytes of well-formed UTF-8. Throws `CORE_ID_INVALID`. */
+/** Validates a replica id: 1 to 128 bytes of well-formed UTF-8. Throws `CORE_ID_INVALID`. */
 export function replicaId(name: string): ReplicaId {
   if (!isWellFormed(name) || name === '' || takesMore(name, limits.replicaIdBytesMax)) {
     refuse('CORE_ID_INVALID', 'not a replica id')
@@ -31,13 +31,13 @@ export function replicaId(name: string): ReplicaId {
   return name as ReplicaId
 }
 
-/** Joins a replica id and 12 random bytes to an actor id. */
+/** Builds an actor id from a replica id and 12 random bytes. */
 export function actorId(replica: ReplicaId, epoch: Uint8Array): ActorId {
   if (epoch.length !== EPOCH_BYTES) refuse('CORE_ID_INVALID', 'not an epoch')
   return `${replica}~${sixBits(epoch, ORDERED)}` as ActorId
 }
 
-/** Checks a text that claims to be an actor id. Throws `CORE_ID_INVALID`. */
+/** Validates a string as an actor id. Throws `CORE_ID_INVALID`. */
 export function parseActorId(text: string): ActorId {
   const split = text.length - EPOCH_LENGTH
   replicaId(text.slice(0, Math.max(0, split - 1)))
@@ -55,27 +55,27 @@ export function epochOf(actor: ActorId): string {
   return actor.slice(-EPOCH_LENGTH)
 }
 
-/** A number from 0 to below 1 that is an actor's own, by its last random character. */
+/** Returns a stable pseudo-random number in [0, 1), derived from the last character of the actor's epoch. */
 export function chanceOf(actor: ActorId): number {
   return ORDERED.indexOf(actor.slice(-1)) / ORDERED.length
 }
 
-/** The order of actors everywhere: replica id by UTF-8 bytes, then epoch. */
+/** Compares actors in canonical order: by the UTF-8 bytes of the replica id, then by epoch. */
 export function compareActorIds(a: ActorId, b: ActorId): number {
   if (a === b) return 0
-  // Without splitting the ids, as concurrent inserts at one place compare many actors. Epochs are ASCII.
+  // Avoid splitting the ids, because concurrent inserts at one position compare many actors. Epochs are ASCII.
   return compareUtf8(a, b, a.length - EPOCH_LENGTH - 1, b.length - EPOCH_LENGTH - 1) || (a < b ? -1 : 1)
 }
 
 /**
- * The actors of one document as small integers, in order of appearance. These indices never leave the process: each encoded block has a table of
- * its own.
+ * Maps the actors of one document to small integers, in order of appearance. These indices never leave the process:
+ * each encoded block has its own table.
  */
 export class ActorTable {
   readonly ids: ActorId[] = []
   readonly #indices = new Map<ActorId, number>()
 
-  /** The index of an actor, which is added if it is new. */
+  /** Returns the index of an actor, adding the actor if it is new. */
   intern(id: ActorId): number {
     const known = this.#indices.get(id)
     if (known !== undefined) return known
@@ -86,7 +86,7 @@ export class ActorTable {
     return index
   }
 
-  /** Removes the latest actors, which came with refused bytes, so that `count` remain. */
+  /** Keeps only the first `count` actors. Used to drop the actors that rejected input has added. */
   truncate(count: number): void {
     while (this.ids.length > count) this.#indices.delete(this.ids.pop() as ActorId)
   }

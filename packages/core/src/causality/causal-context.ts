@@ -1,23 +1,24 @@
 /**
- * A causal context: which dots are known, as a prefix per actor plus runs beyond it (Almeida et al., "Scalable and accurate
- * causality tracking for eventually consistent stores", 2014). Runs that touch the prefix are merged into it.
+ * A causal context: the set of known dots, stored per actor as a prefix plus runs beyond it (Almeida et al., "Scalable
+ * and accurate causality tracking for eventually consistent stores", 2014). Runs adjacent to the prefix are merged into
+ * it.
  *
- * Actors are indices of an `ActorTable`. A document applies changes in causal order, so its context only has prefixes.
+ * Actors are `ActorTable` indices. A document applies changes in causal order, so its context has only prefixes.
  */
 import { firstWhere } from '../search.ts'
 import { dotActor, dotCounter } from './dot.ts'
 
 export class CausalContext {
   readonly #prefix: number[] = []
-  /** Per actor `[first, last, first, last, …]`, ascending, disjoint, not touching. */
+  /** The runs beyond each actor's prefix, as `[first, last, first, last, …]`: ascending, disjoint, not adjacent. */
   #cloud: (number[] | undefined)[] = []
 
-  /** The largest counter up to which everything of this actor is known. */
+  /** Returns the highest counter up to which all dots of an actor are known. */
   prefix(actor: number): number {
     return this.#prefix[actor] ?? 0
   }
 
-  /** Larger than the index of any actor with dots here. */
+  /** An exclusive upper bound on the indices of the actors in this context. */
   get actorCount(): number {
     return Math.max(this.#prefix.length, this.#cloud.length)
   }
@@ -30,7 +31,7 @@ export class CausalContext {
     return this.covers(dot, 1)
   }
 
-  /** Whether `count` consecutive dots from this one on are all known. */
+  /** Whether all `count` consecutive dots starting at `dot` are known. */
   covers(dot: number, count: number): boolean {
     const actor = dotActor(dot)
     const counter = dotCounter(dot)
@@ -81,7 +82,7 @@ export class CausalContext {
       if (other.prefix(actor) > 0) this.advance(actor, other.prefix(actor))
       const theirs = other.#cloud[actor]
       if (theirs === undefined) continue
-      // One pass over both, as adding runs one at a time would cost the product of their numbers.
+      // Merge both lists in one pass. Adding the runs one at a time would take quadratic time.
       this.#cloud[actor] = uniteRuns(this.#cloud[actor] ?? [], theirs)
       this.advance(actor, 0)
     }
@@ -135,7 +136,7 @@ function uniteRuns(a: readonly number[], b: readonly number[]): number[] {
   return union
 }
 
-/** The counters of `runs` that are not in `minus`; both and the answer are `[first, last, …]`, ascending. */
+/** Returns the counters of `runs` that are not in `minus`. All three lists are `[first, last, …]`, ascending. */
 export function subtractRuns(runs: readonly number[], minus: readonly number[]): number[] {
   const rest: number[] = []
   let from = 0

@@ -1,10 +1,11 @@
 /**
- * A dot names one event: the actor and its counter, counted from 1 without gaps (Almeida, Baquero et al., "Dotted version
- * vectors", 2012). Inside a document it is one number, `actor index * 2^32 + counter`, exact up to 2^20 actors.
+ * A dot identifies one event by actor and counter. Counters start at 1 and have no gaps (Almeida, Baquero et al.,
+ * "Dotted version vectors", 2012). Inside a document a dot is packed into one number, `actor index * 2^32 + counter`,
+ * which is exact for up to 2^20 actors.
  */
 import type { ActorId } from './actor.ts'
 
-/** The form outside a document. */
+/** An unpacked dot, as used outside a document. */
 export interface Dot {
   readonly actor: ActorId
   readonly counter: number

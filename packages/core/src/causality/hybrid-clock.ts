@@ -1,17 +1,17 @@
 /**
- * A hybrid logical clock (Kulkarni et al., 2014) in one safe integer: microseconds of the wall clock, or one more than the last time if the wall
- * clock has not advanced. So times are close to real time, never repeat, and follow causality: after `observe(t)` every `now()` is larger
- * than `t`.
+ * A hybrid logical clock (Kulkarni et al., 2014) in one safe integer: the wall clock in microseconds, or the last
+ * timestamp plus one if the wall clock has not advanced. Timestamps are close to real time, never repeat, and follow
+ * causality: after `observe(t)`, every `now()` is greater than `t`.
  *
- * The clock ignores times that are further ahead than the drift limit, so that one wrong clock does not move the others. Whether a change with such
- * a time is accepted is decided elsewhere, once, when it is admitted.
+ * The clock ignores timestamps further ahead than the drift limit, so that one wrong clock does not advance the others.
+ * Whether to accept a change with such a timestamp is decided elsewhere, once, during admission.
  */
 import * as limits from '../limits.ts'
 
 export interface HybridClockOptions {
-  /** The last time before a restart, in microseconds, so that times do not go back. */
+  /** The last timestamp before a restart, in microseconds. Keeps the clock monotonic across restarts. */
   readonly lastMicros?: number
-  /** Default `limits.clockDriftMsMax`. */
+  /** How far ahead of the wall clock a received timestamp may be. Default: `limits.clockDriftMsMax`. */
   readonly driftMsMax?: number
 }
 
@@ -19,7 +19,7 @@ export class HybridClock {
   readonly #wallMs: () => number
   readonly #driftMicrosMax: number
   #last: number
-  /** The latest acceptable time when the wall clock was last read. */
+  /** The highest acceptable timestamp, cached by the last call to `believes`. */
   #believed = 0
 
   /** @param wallMs the wall clock, in milliseconds since 1970, fractions allowed. */
@@ -34,14 +34,14 @@ export class HybridClock {
     return Math.floor(this.#wallMs() * 1000)
   }
 
-  /** A new time in microseconds, larger than all earlier ones. */
+  /** Returns a new timestamp in microseconds, greater than all earlier ones. */
   now(): number {
     const wall = this.wallMicros()
     this.#last = wall > this.#last ? wall : this.#last + 1
     return this.#last
   }
 
-  /** The last time, given or accepted, in microseconds. */
+  /** The latest timestamp issued or observed, in microseconds. */
   get lastMicros(): number {
     return this.#last
   }
@@ -52,7 +52,7 @@ export class HybridClock {
     return micros <= this.#believed
   }
 
-  /** Makes later times larger than a received one, if that is within the drift limit. */
+  /** Advances the clock to a received timestamp, unless it exceeds the drift limit. */
   observe(micros: number): void {
     if (micros > this.#last && (micros <= this.#believed || this.believes(micros))) this.#last = micros
   }

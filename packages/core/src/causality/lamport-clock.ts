@@ -10,7 +10,7 @@ export class LamportClock {
     return this.#time
   }
 
-  /** The time of a new local event. */
+  /** Advances the clock and returns the time for a new local event. */
   tick(): number {
     this.#time += 1
     return this.#time

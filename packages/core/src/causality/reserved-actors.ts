@@ -1,18 +1,18 @@
 /**
- * Actors of reserved replicas, which write one change only and are named by the hash of it: those of seeds (`document/seed.ts`) and migrations
- * (`document/migration.ts`).
+ * Reserved actors write exactly one change, and their id is derived from its hash. They are used for seeds
+ * (`document/seed.ts`) and migrations (`document/migration.ts`).
  */
 import { type ActorId, actorId, type ReplicaId, replicaId, replicaOf } from './actor.ts'
 
 export const SEED_REPLICA = 'joinery:seed' as ReplicaId
 const MIGRATION = 'joinery:migration:'
 
-/** Whether an actor is that of a seed, or claims to be. */
+/** Whether an actor has the replica id reserved for seeds. Does not verify the hash. */
 export function isSeedActor(actor: ActorId): boolean {
   return replicaOf(actor) === SEED_REPLICA
 }
 
-/** The replica of a migration. Throws `CORE_ID_INVALID` for a name that is too long. */
+/** Returns the replica id of a migration. Throws `CORE_ID_INVALID` if the name is too long. */
 export function migrationReplica(name: string): ReplicaId {
   return replicaId(`${MIGRATION}${name}`)
 }
@@ -21,25 +21,25 @@ export function migrationName(replica: ReplicaId): string {
   return replica.slice(MIGRATION.length)
 }
 
-/** Whether an actor is that of a migration, or claims to be. */
+/** Whether an actor has a replica id reserved for migrations. Does not verify the hash. */
 export function isMigrationActor(actor: ActorId): boolean {
   return replicaOf(actor).startsWith(MIGRATION)
 }
 
-/** Whether an actor belongs to nobody: everybody can make the one change that it is named by. */
+/** Whether this is a seed or migration actor. These have no owner: any replica can create their single change. */
 export function isReservedActor(actor: ActorId): boolean {
   return isSeedActor(actor) || isMigrationActor(actor)
 }
 
-/** The author of a change while that is made. */
+/** Returns the placeholder actor id used while a seed or migration is written, before its hash is known. */
 export function unnamed(replica: ReplicaId): ActorId {
   return actorId(replica, new Uint8Array(12))
 }
 
-/** The name that an actor has had when it wrote: what it has written may contain it. */
+/** Returns the id that an actor's own writes may contain. For a reserved actor, this is the placeholder id. */
 export function nameWhenWriting(actor: ActorId): ActorId {
   return isReservedActor(actor) ? unnamed(replicaOf(actor)) : actor
 }
 
-/** The `author` in the note of a change with which a server restores an earlier version. */
+/** The `author` that a server records in a change's note when it restores an earlier version. */
 export const RESTORE_AUTHOR = 'joinery:restore'

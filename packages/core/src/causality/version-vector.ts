@@ -1,17 +1,17 @@
 /**
- * A version vector: per actor how many of its dots are known, all of them from 1 on (Parker et al., 1983). Two replicas
- * compare vectors to learn what the other lacks. Immutable.
+ * An immutable version vector: for each actor, the counter up to which all its dots are known (Parker et al., 1983).
+ * Two replicas compare vectors to find out which changes the other is missing.
  */
 import { type ActorId, compareActorIds } from './actor.ts'
 import type { Dot } from './dot.ts'
 
-/** How two points of causal time relate. */
+/** The causal relation between two versions. */
 export type CausalOrder = 'equal' | 'before' | 'after' | 'concurrent'
 
 export class VersionVector {
   readonly #counters: ReadonlyMap<ActorId, number>
 
-  /** Entries of 0 are left out: a vector has one form. */
+  /** Drops entries with counter 0, so that equal vectors have the same representation. */
   constructor(entries: Iterable<readonly [ActorId, number]> = []) {
     this.#counters = new Map(
       [...entries].filter(([, counter]) => counter > 0).sort(([a], [b]) => compareActorIds(a, b)),
@@ -36,7 +36,7 @@ export class VersionVector {
     return this.#counters.size
   }
 
-  /** The smallest vector that is at least both. */
+  /** Returns the entry-wise maximum of both vectors. */
   join(other: VersionVector): VersionVector {
     const joined = new Map(this.#counters)
     for (const [actor, counter] of other.entries()) joined.set(actor, Math.max(counter, this.get(actor)))

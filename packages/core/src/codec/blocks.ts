@@ -7,7 +7,7 @@ export function writeBlock(writer: Writer, bytes: Uint8Array): void {
   writer.append(bytes)
 }
 
-/** A copy of the next block. */
+/** Reads length-prefixed bytes and returns a copy. */
 export function readBlock(reader: Reader, bytesMax: number): Uint8Array {
   return reader.view(reader.varint(bytesMax)).slice()
 }

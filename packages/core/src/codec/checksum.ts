@@ -1,10 +1,10 @@
 /**
- * MurmurHash3, 32 bits (Austin Appleby, public domain algorithm), for the chain of an actor's changes and for version hashes. It detects accidents,
- * not attacks; signed documents use SHA-256.
+ * 32-bit MurmurHash3 (Austin Appleby, public domain algorithm), used to chain an actor's changes and for version
+ * hashes. It detects accidental corruption, not attacks; signed documents use SHA-256.
  */
 import { viewOf } from './words.ts'
 
-/** Constants of the algorithm, as the signed integers that engines calculate with. */
+/** MurmurHash3 constants, as signed 32-bit integers so that engines use integer arithmetic. */
 const C1 = 0xcc9e2d51 | 0
 const C2 = 0x1b873593
 const C3 = 0xe6546b64 | 0
@@ -24,13 +24,13 @@ export function checksum32(bytes: Uint8Array, seed = 0): number {
   return checksumOf(viewOf(bytes), 0, bytes.length, { length: 0, hash: seed | 0 })
 }
 
-/** Bytes that many blocks begin with, hashed once for all of them. */
+/** The hash state after a prefix that many blocks share, so that the prefix is hashed only once. */
 export interface HashedStart {
   readonly length: number
   readonly hash: number
 }
 
-/** Hashes whole words at the start of blocks. */
+/** Hashes a shared prefix, rounded down to a multiple of four bytes. */
 export function hashStart(view: DataView, from: number, to: number): HashedStart {
   const length = (to - from) & ~3
   let hash = 0
@@ -38,7 +38,7 @@ export function hashStart(view: DataView, from: number, to: number): HashedStart
   return { length, hash }
 }
 
-/** The checksum of a part of a view, which can be kept for further checksums. @param start what the part begins with. */
+/** Returns the checksum of a range in a reusable view. `start` is the already hashed prefix of that range. */
 export function checksumOf(view: DataView, from: number, to: number, start: HashedStart): number {
   const tailAt = to - ((to - from) & 3)
   let hash = start.hash | 0

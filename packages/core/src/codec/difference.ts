@@ -1,8 +1,8 @@
-/** Where two values differ. */
+/** Compares JSON values, sequences and strings. */
 import type { JsonValue } from './json.ts'
 import { isObject } from './json-shapes.ts'
 
-/** Whether two values are the same JSON. */
+/** Whether two JSON values are deeply equal. */
 export function isSameJson(a: JsonValue | undefined, b: JsonValue): boolean {
   if (a === b) return true
   if (Array.isArray(a)) {
@@ -14,13 +14,13 @@ export function isSameJson(a: JsonValue | undefined, b: JsonValue): boolean {
   return names.length === Object.keys(b).length && names.every(isSameMember)
 }
 
-/** How many elements two sequences begin and end with alike. */
+/** The lengths of the common prefix and common suffix of two sequences. */
 export interface Difference {
   readonly start: number
   readonly end: number
 }
 
-/** @param startMax where the difference begins at the latest: text that was typed beside the same text could be either. */
+/** @param startMax caps the common prefix, which is ambiguous when text was typed next to identical text. */
 export function difference<E>(
   a: ArrayLike<E>,
   b: ArrayLike<E>,
@@ -35,7 +35,7 @@ export function difference<E>(
   return { start, end }
 }
 
-/** The same of texts. Both halves of a surrogate pair are on one side. */
+/** Like `difference`, for strings. Never splits a surrogate pair. */
 export function textDifference(a: string, b: string, startMax?: number): Difference {
   let { start, end } = difference(a, b, (one, other) => one === other, startMax)
   if (isSecondHalf(a, start) || isSecondHalf(b, start)) start -= 1

@@ -1,4 +1,4 @@
-/** Tells apart the shapes of JSON. */
+/** Type guards for JSON values. */
 import { isPlain, type JsonValue } from './json.ts'
 
 export type JsonObject = { readonly [key: string]: JsonValue }

@@ -12,16 +12,16 @@ import { Writer } from './writer.ts'
 
 export type JsonValue = null | boolean | number | string | readonly JsonValue[] | { readonly [key: string]: JsonValue }
 
-/** Integers below this magnitude are varints: the zigzag form of a larger one would not be a safe integer. */
+/** Integers below this magnitude are encoded as varints. Larger ones are not safe integers after zigzag encoding. */
 const INTEGER_LIMIT = 2 ** 52
-/** Longest path to a refused value in an error message. */
+/** Maximum length of the path to an invalid value in an error message. */
 const PATH_UNITS_MAX = 200
 
 function isVarint(value: number): boolean {
   return Number.isInteger(value) && Math.abs(value) < INTEGER_LIMIT
 }
 
-/** The kind of a normalised value. */
+/** Returns the `JsonKind` of a normalised value. */
 export function jsonKind(value: JsonValue): number {
   switch (typeof value) {
     case 'number':
@@ -36,8 +36,9 @@ export function jsonKind(value: JsonValue): number {
 }
 
 /**
- * Checks a value and converts it to the form that is replicated: `-0` becomes `0`, and objects and arrays are copied and frozen, so that the
- * application can go on using its own. Throws `CORE_VALUE_INVALID` for what is not JSON, with its path in the value.
+ * Validates a value and converts it to its replicated form: `-0` becomes `0`, and objects and arrays are copied and
+ * frozen, so the caller can keep modifying the original. Throws `CORE_VALUE_INVALID`, with the path of the invalid
+ * part, if the value is not JSON.
  */
 export function normalizeJson<T>(value: T, depth = 0): T {
   if (typeof value === 'string') {
@@ -55,7 +56,7 @@ export function normalizeJson<T>(value: T, depth = 0): T {
   return (depth > 0 ? normalizeNested(value, depth) : normalizeWhole(value)) as T
 }
 
-/** The same for each of several values. */
+/** Applies `normalizeJson` to each value. */
 export function normalizeAll<T>(values: readonly T[]): T[] {
   if (values.length === 1) return [normalizeJson(values[0] as T)]
   try {
@@ -75,7 +76,7 @@ function normalizeWhole(value: unknown): JsonValue {
   }
 }
 
-/** The same error with the path of the refused part. */
+/** Returns the error with the path of the invalid part appended to its message. */
 function located(error: unknown, value: unknown, depth: number): unknown {
   const { cause: reason = error } = error as Error
   const path = faultIn(value, depth).slice(0, PATH_UNITS_MAX)
@@ -83,21 +84,21 @@ function located(error: unknown, value: unknown, depth: number): unknown {
   return new CoreError(reason.code, `${reason.message}, at ${path.replace(/^\./, '')}`, { cause: reason })
 }
 
-/** The path of the first refused part of a value. Only searched after an error. */
+/** Returns the path of the first invalid part of a value. Only called after an error. */
 function faultIn(value: unknown, depth: number): string {
   if (typeof value !== 'object' || value === null || depth >= limits.jsonDepthMax) return ''
   for (const [step, item] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
     try {
       normalizeJson(item, depth + 1)
     } catch {
-      // This is the part that the caller's error is about.
+      // This item caused the original error.
       return (typeof step === 'number' ? `[${step}]` : `.${step}`) + faultIn(item, depth + 1)
     }
   }
   return ''
 }
 
-/** Refuses a value whose encoded form is too large. */
+/** Throws if the encoded value exceeds `limits.valueBytesMax`. */
 function checkSize(value: JsonValue): void {
   const writer = new Writer(256)
   writeJson(writer, value)
@@ -120,7 +121,7 @@ function normalizeNested(value: unknown, depth: number): JsonValue {
   return Object.freeze(Object.fromEntries(copy.sort(([a], [b]) => (a < b ? -1 : 1))))
 }
 
-/** Objects of another realm (a frame, `vm`, Jest) have another `Object.prototype`, which has no prototype either. */
+/** Whether an object is plain. Also works across realms (frames, `vm`, Jest), where `Object.prototype` differs. */
 export function isPlain(value: unknown): boolean {
   const prototype: unknown = Object.getPrototypeOf(value)
   return prototype === null || Object.getPrototypeOf(prototype) === null
@@ -176,12 +177,12 @@ function writeObject(writer: Writer, value: object): void {
   }
 }
 
-/** Reads one value and refuses every form but the canonical one. */
+/** Reads one value. Rejects non-canonical encodings. */
 export function readJson(reader: Reader, depth = 0): JsonValue {
   return readContent(reader, reader.byte(), depth)
 }
 
-/** Reads a value after its kind. */
+/** Reads a value whose kind byte has already been read. */
 export function readContent(reader: Reader, kind: number, depth = 0): JsonValue {
   switch (kind) {
     case JsonKind.nil:

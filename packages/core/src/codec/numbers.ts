@@ -1,8 +1,8 @@
-/** Numbers other than varints. */
+/** Encodings of signed integers and fixed-width numbers. */
 import type { Reader } from './reader.ts'
 import type { Writer } from './writer.ts'
 
-/** An integer of magnitude below 2^52, small magnitudes short whatever the sign (zigzag). */
+/** Writes a signed integer of magnitude below 2^52 as a zigzag varint. */
 export function writeSigned(writer: Writer, value: number): void {
   writer.varint(value < 0 ? -2 * value - 1 : 2 * value)
 }

@@ -1,11 +1,11 @@
 /**
- * Reads what `Writer` writes, without trusting it: lengths are checked before anything is allocated, and only the shortest form of an integer is
- * accepted. Errors contain the position.
+ * Decodes untrusted input in the format of `Writer`. Lengths are checked before anything is allocated, and only the
+ * shortest encoding of an integer is accepted. Errors include the byte offset.
  */
 import { refuse } from '../errors.ts'
 import { readUtf8 } from './utf8.ts'
 
-/** A plain `Uint8Array` of the same memory: `slice` of a `Buffer` does not copy, and its owner may use it again. */
+/** Returns a plain `Uint8Array` view. `Buffer.slice` does not copy, which is unsafe if the buffer is reused. */
 export function plainBytes(bytes: Uint8Array): Uint8Array {
   return bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
 }
@@ -14,7 +14,7 @@ export class Reader {
   declare bytes: Uint8Array
   declare at: number
   declare end: number
-  /** Errors count their position from here. */
+  /** Offsets in error messages are relative to this position. */
   #origin = 0
 
   constructor(bytes: Uint8Array, from = 0, to: number = bytes.length) {
@@ -23,7 +23,7 @@ export class Reader {
     this.end = to
   }
 
-  /** Begins to read another block. */
+  /** Resets the reader to another block. */
   restart(bytes: Uint8Array, from: number, to: number): void {
     this.#origin = from
     this.bytes = bytes
@@ -35,7 +35,7 @@ export class Reader {
     return this.end - this.at
   }
 
-  /** @param what one of few messages that all decoders share. The error adds the position; `docs/protocol/format.md` has the format. */
+  /** Throws for input that violates `docs/protocol/format.md`. Adds the byte offset to the shared message `what`. */
   invalid(what: string): never {
     return refuse('CORE_DECODE_INVALID', `${what} at byte ${this.at - this.#origin}`)
   }
@@ -51,14 +51,14 @@ export class Reader {
     return this.bytes[this.at++] as number
   }
 
-  /** A non-negative integer of at most `max`. */
+  /** Reads a non-negative integer of at most `max`. */
   varint(max: number = Number.MAX_SAFE_INTEGER): number {
     const byte = this.byte()
-    // Most take one byte, and a function this short is inlined into its callers.
+    // Fast path: most varints are one byte, and a function this short gets inlined.
     return byte < 128 && byte <= max ? byte : this.#longVarint(byte, max)
   }
 
-  /** Reads the rest of an integer in halves of four bytes, as engines are faster with small integers. */
+  /** Reads the rest of a varint as two 28-bit halves, because engines are faster with small integers. */
   #longVarint(first: number, max: number): number {
     const { bytes, end } = this
     let { at } = this
@@ -80,14 +80,13 @@ export class Reader {
     return value
   }
 
-  /** A count of items of at least `bytesEach` bytes. Refuses more than the remaining bytes can hold. */
+  /** Reads an item count. Throws if the remaining input is shorter than `bytesEach` bytes per item. */
   count(bytesEach = 1): number {
     const count = this.varint()
     this.#need(count * bytesEach)
     return count
   }
 
-  /** Skips bytes. */
   skip(count: number): void {
     this.#need(count)
     this.at += count
@@ -99,7 +98,7 @@ export class Reader {
     return this.bytes.subarray(this.at - count, this.at)
   }
 
-  /** Text of at most `bytesMax` bytes, UTF-8 unless told otherwise. */
+  /** Reads a length-prefixed string of at most `bytesMax` bytes, by default in UTF-8. */
   string(bytesMax: number, decode: typeof readUtf8 = readUtf8): string {
     const size = this.varint(bytesMax)
     const { at } = this
@@ -107,7 +106,7 @@ export class Reader {
     return decode(this.bytes, at, this.at)
   }
 
-  /** Skips the next string if it is equal to a known one in ASCII, which then need not be built and checked again. */
+  /** Consumes the next string if it equals the ASCII string `text`. This avoids decoding a known string again. */
   takes(text: string): boolean {
     const { bytes, at } = this
     const size = text.length
@@ -128,7 +127,7 @@ export class Reader {
     return true
   }
 
-  /** Refuses bytes left over. */
+  /** Throws if any bytes are left unread. */
   finish(): void {
     if (this.at !== this.end) this.invalid('not as announced')
   }

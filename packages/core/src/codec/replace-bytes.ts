@@ -12,7 +12,7 @@ export function* offsetsOf(bytes: Uint8Array, text: string, from: number): Gener
   }
 }
 
-/** A copy with a text written at each offset. No length changes, so the encoding around it stays valid. */
+/** Returns a copy with `text` written at each offset. Lengths do not change, so the encoding stays valid. */
 export function overwritten(bytes: Uint8Array, offsets: Iterable<number>, text: string): Uint8Array {
   const copy = Uint8Array.from(bytes)
   const written = encodeUtf8(text)

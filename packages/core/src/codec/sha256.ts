@@ -1,6 +1,6 @@
 /**
- * SHA-256 (FIPS 180-4) of short blocks, at once: browsers offer it only as a promise, and only on secure pages. Reads its constants off the
- * primes, as the standard defines them.
+ * Synchronous SHA-256 (FIPS 180-4) for short inputs. Browsers only offer an asynchronous API, and only in secure
+ * contexts. The constants are computed from the primes, as the standard defines them.
  */
 
 function firstPrimes(count: number): number[] {
@@ -9,7 +9,7 @@ function firstPrimes(count: number): number[] {
   return primes
 }
 
-/** The first 32 bits of the fraction of a root. */
+/** Returns the first 32 bits of the fractional part of a number. */
 function fractionOf(root: number): number {
   return ((root % 1) * 2 ** 32) | 0
 }
@@ -22,7 +22,7 @@ function rotate(word: number, by: number): number {
   return (word >>> by) | (word << (32 - by))
 }
 
-/** The message, a one bit, zeros, and the length in bits. */
+/** Pads the message: appends a one bit, zeros, and the length in bits. */
 function padded(bytes: Uint8Array): DataView {
   const blocks = Math.ceil((bytes.length + 9) / 64)
   const all = new Uint8Array(blocks * 64)

@@ -1,10 +1,10 @@
-/** Bytes as text, six bits a character. */
+/** Encodes bytes as text with six bits per character. */
 
-/** In ascending byte order, so that bytes compare as their text does. */
+/** An alphabet in ASCII order, so that encoded strings sort like the bytes they encode. */
 export const ORDERED = '-0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz'
 export const BASE64 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/'
 
-/** Each three bytes as four of 64 characters. Bytes that are missing at the end, undefined here, count as zeros. */
+/** Encodes every three bytes as four characters of `alphabet`. An incomplete last group is padded with zeros. */
 export function sixBits(bytes: Uint8Array, alphabet: string): string {
   let text = ''
   for (let i = 0; i < bytes.length; i += 3) {

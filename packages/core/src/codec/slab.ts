@@ -1,9 +1,9 @@
-/** A buffer that many small blocks are written to, because a buffer for each would cost more than writing it. */
+/** A shared buffer for many small blocks, because allocating a buffer per block costs more than writing it. */
 import { Writer } from './writer.ts'
 
 interface Viewed {
   readonly bytes: Uint8Array
-  /** Kept, because engines do not inline its getter. */
+  /** Caches `bytes.buffer`, because engines do not inline that getter. */
   readonly buffer: ArrayBufferLike
 }
 
@@ -15,7 +15,7 @@ export class Slab {
     this.writer = new Writer(size)
   }
 
-  /** Returns where the next block begins. In the last quarter it starts a new buffer, so that most blocks fit. */
+  /** Returns the offset for the next block. Starts a new buffer once this one is 75% full, so that most blocks fit. */
   begin(sizeMax: number): number {
     const { writer } = this
     const { length } = writer.bytes
@@ -27,12 +27,12 @@ export class Slab {
   renew(size: number): void {
     this.writer.bytes = new Uint8Array(size)
     this.writer.length = 0
-    // Neither view may keep the old buffer in memory.
+    // Reset both cached views so that the old buffer can be garbage-collected.
     this.writer.view()
     this.#viewed = undefined
   }
 
-  /** A view of what was written from an offset on. */
+  /** Returns a view of the bytes written since offset `from`. */
   since(from: number): Uint8Array {
     const { bytes, length } = this.writer
     if (this.#viewed?.bytes !== bytes) this.#viewed = { bytes, buffer: bytes.buffer }

@@ -1,20 +1,20 @@
 /**
- * Many texts as one block, which the platform decodes or encodes in one call, and a column of their lengths.
+ * Encodes many strings as one UTF-8 block, which a single native call can convert, plus a column of their lengths.
  *
- *     size  UTF-8 of all, one after the other  per stretch of equal lengths: 2 × length + more, [how many more - 1]
+ *     size  concatenated UTF-8  per run of equal lengths: 2 × length + more, [how many more - 1]
  *
- * Lengths count UTF-16 code units, so that a text is a slice of the block. Slices share the block's memory until the last is gone.
+ * Lengths are in UTF-16 code units, so each string is a slice of the decoded block and keeps the block in memory.
  */
 import type { Reader } from './reader.ts'
 import { isWellFormed, readUtf8, takesMore, writeUtf8 } from './utf8.ts'
 import type { Writer } from './writer.ts'
 
-/** Number of texts that are joined before they are encoded, which costs less than one call or loop for each. */
+/** Maximum number of strings concatenated into one piece. Encoding a piece is cheaper than encoding each string. */
 const PIECE_TEXTS = 256
-/** Length at which a joined piece ends. */
+/** A piece also ends once it reaches this many code units. */
 const PIECE_UNITS = 8192
 
-/** Writes well-formed texts. */
+/** Writes a list of well-formed strings. */
 export function writeTexts(writer: Writer, texts: readonly string[]): void {
   const count = texts.length
   const lengths = new Uint32Array(count)
@@ -47,8 +47,8 @@ function writeLengths(writer: Writer, lengths: Uint32Array): void {
 }
 
 /**
- * Reads texts of at most `bytesMax` bytes each.
- * @param count number of texts. The caller has checked that the block can hold as many.
+ * Reads strings of at most `bytesMax` bytes each.
+ * @param count the number of strings, which the caller must have checked against the input size.
  */
 export function readTexts(reader: Reader, count: number, bytesMax: number): string[] {
   const size = reader.varint()
@@ -75,7 +75,7 @@ export function readTexts(reader: Reader, count: number, bytesMax: number): stri
   return texts
 }
 
-/** Refuses texts that are too long or end inside a character. */
+/** Rejects strings that are too long or end inside a surrogate pair. */
 function checkTexts(reader: Reader, texts: readonly string[], bytesMax: number): void {
   for (const text of texts) {
     if (!isWellFormed(text)) reader.invalid('out of range')

@@ -1,6 +1,6 @@
 import { toWellFormed } from './utf8.ts'
 
-/** The beginning of a text, well-formed and at most `unitsMax` UTF-16 units long. A surrogate pair is not cut in half. */
+/** Truncates to a well-formed string of at most `unitsMax` UTF-16 units, without splitting a surrogate pair. */
 export function truncate(text: string, unitsMax: number): string {
   return toWellFormed(text.slice(0, unitsMax).replace(/[\ud800-\udbff]$/, ''))
 }

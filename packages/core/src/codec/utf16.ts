@@ -1,4 +1,4 @@
-/** UTF-16 code units as text. Apart from `utf8.ts`, which every bundle has. */
+/** Converts UTF-16 code units to strings. Kept out of `utf8.ts`, which every application bundle includes. */
 
 declare const TextDecoder: new (
   label: string,
@@ -7,7 +7,7 @@ declare const TextDecoder: new (
 
 /** Code units per call of `String.fromCharCode`, whose number of arguments is limited. */
 const UNITS_PER_CALL = 8192
-/** From this length on the decoder of the platform is faster. */
+/** The minimum length at which `TextDecoder` is faster. */
 const UNITS_DECODED_MIN = 256
 /** The decoder for this machine's byte order, if the platform has it. It turns lone surrogates into U+FFFD. */
 const units16 =
@@ -15,7 +15,7 @@ const units16 =
     ? new TextDecoder('utf-16le', { ignoreBOM: true })
     : undefined
 
-/** UTF-16 code units as text, lone surrogates kept. */
+/** Converts UTF-16 code units to a string, preserving lone surrogates. */
 export function textOfUnits(units: Uint16Array, from: number, to: number): string {
   if (to - from === 1) return String.fromCharCode(units[from] as number)
   if (to - from >= UNITS_DECODED_MIN && units16 !== undefined) {
@@ -24,7 +24,7 @@ export function textOfUnits(units: Uint16Array, from: number, to: number): strin
   }
   let text = ''
   for (let at = from; at < to; at += UNITS_PER_CALL) {
-    // Not with a spread, which would use an iterator for every unit.
+    // Use `apply`, because spread syntax would step an iterator for every code unit.
     text += String.fromCharCode.apply(
       null,
       units.subarray(at, Math.min(to, at + UNITS_PER_CALL)) as unknown as number[],

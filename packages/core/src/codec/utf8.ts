@@ -1,5 +1,5 @@
 /**
- * UTF-8, strict in both directions. `core` is compiled without platform types, so the names that every runtime has are
+ * Strict UTF-8 encoding and decoding. `core` is compiled without platform types, so `TextEncoder` and `TextDecoder` are
  * declared where they are used: here and in `utf16.ts`.
  */
 import { refuse } from '../errors.ts'
@@ -16,7 +16,7 @@ interface Utf8Encoder {
 declare const TextDecoder: new (label: string, options: { fatal: boolean; ignoreBOM: boolean }) => Utf8Decoder
 declare const TextEncoder: new () => Utf8Encoder
 
-// Jest's jsdom has neither, and some engines lack one. Escapes of URIs are UTF-8, too: slower, but as strict.
+// Jest's jsdom and some engines lack these classes. Fall back to URI escapes: also strict UTF-8, but slower.
 const decoder: Utf8Decoder =
   typeof TextDecoder === 'undefined'
     ? { decode: (bytes) => decodeURIComponent(Array.from(bytes, escapeByte).join('')) }
@@ -38,7 +38,7 @@ function unescapeInto(text: string, into: Uint8Array): { read: number; written: 
 
 /** True for text that has no lone surrogate, and therefore a UTF-8 form. */
 export function isWellFormed(text: unknown): boolean {
-  // Some engines lack the method, which is faster.
+  // The native method is faster, but not available in every engine.
   return typeof text === 'string' && ((text as Checked).isWellFormed?.() ?? !/\p{Cs}/u.test(text))
 }
 
@@ -56,7 +56,7 @@ export function writeUtf8(text: string, into: Uint8Array, at: number): number {
   return writeShortAscii(text, into, at) ? text.length : encoder.encodeInto(text, into.subarray(at)).written
 }
 
-/** For short ASCII text, such as keys and ids, a loop is faster than the platform. Returns false for any other text. */
+/** Writes short ASCII text, such as keys and ids, faster than `TextEncoder`. Returns false for other text. */
 export function writeShortAscii(text: string, into: Uint8Array, at: number): boolean {
   const units = text.length
   if (units > SHORT_UNITS_MAX) return false
@@ -68,23 +68,23 @@ export function writeShortAscii(text: string, into: Uint8Array, at: number): boo
   return true
 }
 
-/** Well-formed text as bytes, also where the platform has no `TextEncoder`. */
+/** Encodes well-formed text as UTF-8, even on platforms without `TextEncoder`. */
 export function encodeUtf8(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length * 3)
   return bytes.slice(0, writeUtf8(text, bytes, 0))
 }
 
-/** Throws `CORE_DECODE_INVALID` for what is not UTF-8. */
+/** Decodes UTF-8. Throws `CORE_DECODE_INVALID` on invalid input. */
 export function decodeUtf8(bytes: Uint8Array): string {
   return readUtf8(bytes, 0, bytes.length)
 }
 
-/** Writes ASCII text into as many bytes as it has units. Answers false for other text, which does not fit. */
+/** Writes text into a buffer with one byte per code unit. Returns false if the text is not ASCII. */
 export function writeAscii(text: string, into: Uint8Array): boolean {
   return encoder.encodeInto(text, into).read === text.length
 }
 
-/** Reads UTF-8, and refuses anything else. */
+/** Decodes a range of bytes as UTF-8. Throws on invalid input. */
 export function readUtf8(bytes: Uint8Array, from: number, to: number): string {
   if (to - from < 24) {
     let units = 0
@@ -94,12 +94,12 @@ export function readUtf8(bytes: Uint8Array, from: number, to: number): string {
   try {
     return decoder.decode(bytes.subarray(from, to))
   } catch {
-    // The decoder's TypeError says no more than this refusal.
+    // The decoder's TypeError has no further details to pass on.
     return refuse('CORE_DECODE_INVALID', 'not UTF-8')
   }
 }
 
-/** A call for several units makes one string; one for each would make as many that are garbage at once. */
+/** Decodes ASCII several characters at a time, to create fewer temporary strings. */
 function readAscii(bytes: Uint8Array, from: number, to: number): string {
   const unit = (i: number): number => bytes[i] as number
   let text = ''
@@ -116,7 +116,7 @@ function readAscii(bytes: Uint8Array, from: number, to: number): string {
   return text
 }
 
-/** Order of two well-formed strings, or of their first units, by their UTF-8 bytes, which is the order of their code points. */
+/** Compares two well-formed strings, or their prefixes, in UTF-8 byte order, which equals code point order. */
 export function compareUtf8(a: string, b: string, aLength: number = a.length, bLength: number = b.length): number {
   const shared = Math.min(aLength, bLength)
   for (let i = 0; i < shared; i += 1) {
@@ -132,7 +132,7 @@ export function compareUtf8(a: string, b: string, aLength: number = a.length, bL
   return aLength - bLength
 }
 
-/** Whether the UTF-8 form of well-formed text takes more than so many bytes. */
+/** Whether well-formed text is longer than `bytesMax` bytes in UTF-8. */
 export function takesMore(text: string, bytesMax: number): boolean {
   // A code unit takes three bytes at most.
   if (text.length * 3 <= bytesMax) return false

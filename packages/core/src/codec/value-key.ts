@@ -1,12 +1,12 @@
 /**
- * Keys of JSON values. Elements of a set are JSON values, and a JavaScript `Map` compares primitives by value but objects by identity. So the key
- * of a primitive is the value itself, and that of an object is its canonical JSON text after a mark.
+ * `Map` keys for JSON values, such as set elements. A `Map` compares primitives by value but objects by identity. So a
+ * primitive is its own key, and the key of an object is its canonical JSON text prefixed with `MARK`.
  */
 import type { JsonValue } from './json.ts'
 
 export type ValueKey = string | number | boolean | null
 
-/** Begins the keys of objects. Strings that begin with it get another one, so that no two values share a key. */
+/** The prefix of keys for objects. It is doubled in strings that start with it, so that keys never collide. */
 const MARK = '\u0000'
 
 export function valueKey(value: JsonValue): ValueKey {
@@ -15,8 +15,8 @@ export function valueKey(value: JsonValue): ValueKey {
 }
 
 function canonicalText(value: object): string {
-  // Objects always have integer-like keys first, so sorted keys only stay sorted as entries. The wrapper tells an object from an array of
-  // such entries.
+  // Use entry arrays to keep keys sorted, because objects list integer-like keys first. The `entries` wrapper
+  // distinguishes an object from an array of pairs.
   return JSON.stringify(value, (_, item: JsonValue) =>
     typeof item === 'object' && item !== null && !Array.isArray(item)
       ? { entries: Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)) }

@@ -1,10 +1,10 @@
 /**
- * Many JSON values as a column: stretches of one kind, so that what they have in common is written, and branched upon, once.
+ * Encodes JSON values as a column of runs of the same kind, so that the kind is written and tested once per run.
  *
- *     per stretch: kind  length - 1  content
+ *     per run: kind  length - 1  content
  *
- * Content: nothing for null, false and true; integers and other numbers one after the other; a string, or texts where there are
- * several; arrays and objects one after the other, each with its kind.
+ * The content is empty for null, false and true. Numbers are written in sequence. Several strings use `writeTexts`, a
+ * single one is written directly. Arrays and objects are written in sequence, each with its kind.
  */
 
 import * as limits from '../limits.ts'
@@ -36,7 +36,7 @@ function endOfKind(values: readonly JsonValue[], kind: number, from: number): nu
 
 function endOfIntegers(values: readonly JsonValue[], from: number): number {
   let to = from
-  // Small integers, as most are, tell by themselves.
+  // Fast path: most integers fit in 32 bits and can be recognised without `jsonKind`.
   while (to < values.length && typeof values[to] === 'number' && ((values[to] as number) | 0) === values[to]) to += 1
   const end = endOfKind(values, JsonKind.integer, to)
   return end === to ? to : endOfIntegers(values, end)
@@ -53,7 +53,7 @@ function writeStretch(writer: Writer, kind: number, values: readonly JsonValue[]
   }
 }
 
-/** As `writeSigned` each, with room made once. */
+/** Equivalent to calling `writeSigned` for each value, but reserves space only once. */
 function writeIntegers(writer: Writer, values: readonly JsonValue[], from: number, to: number): void {
   writer.reserve(8 * (to - from))
   const { bytes } = writer
@@ -77,8 +77,8 @@ function writeIntegers(writer: Writer, values: readonly JsonValue[], from: numbe
 }
 
 /**
- * Reads values and refuses every form but the canonical one.
- * @param count how many: the caller has made sure that the block can hold so many.
+ * Reads a column of values. Rejects non-canonical encodings.
+ * @param count the number of values, which the caller must have checked against the input size.
  */
 export function readValues(reader: Reader, count: number): JsonValue[] {
   const values = new Array<JsonValue>(count)

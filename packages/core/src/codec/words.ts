@@ -1,9 +1,9 @@
 /**
- * Bytes in words: groups of four, the first byte lowest. Engines check each access to an array, so copying or comparing
- * a word costs no more than doing so with a byte.
+ * Accesses bytes as little-endian 32-bit words. Engines bounds-check every array access, so copying or comparing a word
+ * costs no more than a single byte.
  */
 
-/** A view of bytes, to read and write words. */
+/** Returns a `DataView` over the same memory. */
 export function viewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 }
@@ -11,7 +11,7 @@ export function viewOf(bytes: Uint8Array): DataView {
 const scratch = /* @__PURE__ */ new Uint8Array(1024)
 const scratchView = /* @__PURE__ */ viewOf(scratch)
 
-/** The same, but valid only until the next call, and possibly longer: a small copy costs less than a new view. */
+/** Like `viewOf`, but cheaper for small inputs. The view may be longer and is only valid until the next call. */
 export function borrowView(bytes: Uint8Array): DataView {
   if (bytes.length > scratch.length) return viewOf(bytes)
   scratch.set(bytes)
@@ -26,7 +26,7 @@ export function readWords(view: DataView, from: number, to: number, words: numbe
   if (at < to) words[count] = view.getInt32(to - 4, true) >>> (8 * (at + 4 - to))
 }
 
-/** Writes the words that hold `size` bytes. The caller has reserved up to three bytes more. */
+/** Writes `size` bytes as whole words. The caller must reserve up to three extra bytes. */
 export function putWords(view: DataView, from: number, size: number, words: readonly number[]): void {
   for (let at = 0; at < size; at += 4) view.setInt32(from + at, words[at >> 2] as number, true)
 }

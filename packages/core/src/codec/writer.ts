@@ -1,21 +1,21 @@
 /**
- * Appends binary pieces to a growing block. Integers are LEB128 varints in their shortest form, so that equal values have
- * equal bytes.
+ * Appends binary data to a growable buffer. Integers are LEB128 varints in their shortest form, so that equal values
+ * have equal bytes.
  */
 
 import { writeAscii, writeShortAscii, writeUtf8 } from './utf8.ts'
 import { viewOf } from './words.ts'
 import { LONG_UNITS_MIN, RESTING_BYTES_MAX, RESTING_MAX, SHORT_BYTES_MAX } from './writer-sizes.ts'
 
-/** Writers to be reused: most blocks are small, and a new buffer would cost more than writing them. */
+/** A pool of idle writers. Most blocks are small, so allocating a buffer would cost more than writing them. */
 const resting: Writer[] = []
 
-/** Writes a varint. The caller has reserved 8 bytes. Answers the offset after it. */
+/** Writes a varint and returns the offset after it. The caller must reserve 8 bytes. */
 export function putVarint(bytes: Uint8Array, from: number, value: number): number {
   let rest = value
   let at = from
   if (rest > 0x7fff_ffff) {
-    // Four groups at once. The rest is a small integer, with which engines are faster.
+    // Write the low 28 bits first, so that the loop below works on a small integer, which is faster.
     const high = Math.floor(rest / 0x1000_0000)
     const low = rest - high * 0x1000_0000
     bytes[at] = low | 128
@@ -40,12 +40,12 @@ export class Writer {
   #viewed: Uint8Array | undefined
   #view!: DataView
 
-  /** An empty writer. `release` makes it available again. */
+  /** Returns an empty writer, from the pool if possible. Call `release` when done. */
   static take(): Writer {
     return resting.pop() ?? new Writer(1024)
   }
 
-  /** Makes a writer that is not used any more available for `take`. */
+  /** Returns this writer to the pool. It must not be used afterwards. */
   release(): void {
     if (resting.length === RESTING_MAX || this.bytes.length > RESTING_BYTES_MAX) return
     this.length = 0
@@ -70,7 +70,7 @@ export class Writer {
   }
 
   #grow(count: number): void {
-    // A large block is nearly always followed by something small.
+    // Add some slack, because a large write is nearly always followed by a small one.
     const grown = new Uint8Array(Math.max(this.length + count + 64, this.bytes.length * 2))
     grown.set(this.bytes.subarray(0, this.length))
     this.bytes = grown
@@ -81,9 +81,9 @@ export class Writer {
     this.bytes[this.length++] = value
   }
 
-  /** A non-negative safe integer. */
+  /** Writes a non-negative safe integer. */
   varint(value: number): void {
-    // Most take one byte, and a function this short is inlined into its callers.
+    // Fast path: most varints are one byte, and a function this short gets inlined.
     if (value < 128) this.byte(value)
     else this.#longVarint(value)
   }
@@ -93,7 +93,7 @@ export class Writer {
     this.length = putVarint(this.bytes, this.length, value)
   }
 
-  /** Appends bytes, or `count` of them from an offset on. */
+  /** Appends `count` bytes of `from`, starting at offset `at`. */
   append(from: Uint8Array, count: number = from.length, at = 0): void {
     this.reserve(count)
     const { bytes, length } = this
@@ -103,7 +103,7 @@ export class Writer {
     this.length = length + count
   }
 
-  /** Length-prefixed text, UTF-8 unless told otherwise. */
+  /** Writes a length-prefixed string, by default in UTF-8. */
   string(text: string, encode: typeof writeUtf8 = writeUtf8): void {
     const units = text.length
     if (units >= LONG_UNITS_MIN && this.#longAscii(text)) return
@@ -126,7 +126,7 @@ export class Writer {
     if (written !== units) this.prefix(start, body, written)
   }
 
-  /** Writes long text without reserving three bytes per unit. Answers false, with nothing written, if it is not ASCII. */
+  /** Writes long ASCII text without reserving 3 bytes per unit. For other text, writes nothing and returns false. */
   #longAscii(text: string): boolean {
     const units = text.length
     const start = this.length
@@ -137,7 +137,7 @@ export class Writer {
     return written
   }
 
-  /** Writes the size of the bytes from `body` on at `start`, where `body - start` bytes are reserved for it. */
+  /** Fills in the length prefix at `start` for the `size` bytes at `body`, moving them if it needs more space. */
   prefix(start: number, body: number, size: number): void {
     if (size < 128 && body === start + 1) {
       this.bytes[start] = size

@@ -2,9 +2,7 @@
 import { refuse } from '../errors.ts'
 import { isWellFormed, readUtf8, writeUtf8 } from './utf8.ts'
 
-/**
- * Writes text with lone surrogates as they are, each as the three bytes of its value. The caller has reserved 3 bytes per code unit.
- */
+/** Writes text, encoding each lone surrogate as three bytes. The caller must reserve 3 bytes per code unit. */
 export function writeWtf8(text: string, into: Uint8Array, at: number): number {
   if (isWellFormed(text)) return writeUtf8(text, into, at)
   let to = at
@@ -20,7 +18,7 @@ export function writeWtf8(text: string, into: Uint8Array, at: number): number {
   return to - at
 }
 
-/** Reads what `writeWtf8` writes, and refuses a pair in two parts, which has a shorter form. */
+/** Decodes WTF-8. Rejects a surrogate pair encoded as two halves, which is not canonical. */
 export function readWtf8(bytes: Uint8Array, from: number, to: number): string {
   try {
     return readUtf8(bytes, from, to)
@@ -30,7 +28,7 @@ export function readWtf8(bytes: Uint8Array, from: number, to: number): string {
   }
 }
 
-/** Reads text with lone surrogates, and refuses damaged text. */
+/** Decodes text that contains lone surrogates. Throws on any other invalid UTF-8. */
 function readCut(bytes: Uint8Array, from: number, to: number): string {
   const parts: string[] = []
   let start = from

@@ -1,17 +1,17 @@
-/** Elements of a set with the dots that added them, as encoded. */
+/** Encodes set elements together with the dots that added them. */
 import { type JsonValue, readJson, writeJson } from '../codec/json.ts'
 import { readValues, writeValues } from '../codec/values.ts'
 import type { Decoder, Encoder } from './codec.ts'
 import { readDotColumn, writeDotColumn } from './dot-column.ts'
 import { readOwnDot, writeDot } from './dots.ts'
 
-/** Elements, each with a dot, in columns. */
+/** Parallel arrays of elements and their dots. */
 export interface Additions<T> {
   readonly elems: readonly T[]
   readonly dots: readonly number[]
 }
 
-/** `count  dots  values`; a single addition, as most changes have, needs no columns: `1  dot  value`. */
+/** Writes `count  dots  values` as columns, or `1  dot  value` in the common case of a single addition. */
 export function writeAdditions(out: Encoder, { elems, dots }: Additions<JsonValue>): void {
   out.writer.varint(dots.length)
   if (dots.length === 1) {

@@ -1,13 +1,13 @@
 /**
- * The former ids of the elements of a list that undo has copied as a whole, with the element around it. The copy is
- * another list, which does not have these ids, so it cannot mark them as `restored.ts` does. It lists two moves
- * instead, whose slots follow each other and never exist. Example: `b7 b8 b9` replace `a1 a2 a3`.
+ * Aliases map former element ids to new ones after undo has copied a whole list along with its enclosing element. The
+ * copy is a different list without the former ids, so it cannot mark them as `restored.ts` does. Instead it records two
+ * moves to consecutive slots that are never created. Example: `b7 b8 b9` replace `a1 a2 a3`.
  *
  *     slot b10   element a1   time 0
  *     slot b11   element b7   time 3: the number of ids
  *
- * Versions that do not know this rule keep them as moves that have not taken effect. Aliases only serve to look up ids,
- * so these versions show the same content.
+ * Library versions without aliases keep them as moves that have not taken effect. Aliases are only used to look up ids,
+ * so those versions show the same content.
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -17,7 +17,7 @@ import { Movable } from './movable.ts'
 import { ALIAS_IDS_MAX } from './moves.ts'
 import { isPending, knows } from './seen.ts'
 
-/** What the copy of a list has besides its elements, so that their ids before the last copy are found, too. */
+/** Extra data in a copied list, so that element ids from earlier copies still resolve. */
 type Aliases = { readonly aliases?: readonly (readonly [first: string, copy: string, count: number])[] }
 
 export abstract class Aliased extends Movable {
@@ -25,16 +25,16 @@ export abstract class Aliased extends Movable {
     return this[$.sequence].has(dotActor(id), dotCounter(id))
   }
 
-  /** The element that a present or former id names: in the end, the copy that replaces it. @internal */
+  /** Resolves a current or former id to its element, or to the latest copy that replaces it. @internal */
   protected [$.named](id: number): number {
     const { aliases, size } = this[$.moves]
     let at: number | undefined = id
-    // Hostile aliases may form a circle.
+    // Bound the loop, because malicious aliases may form a cycle.
     for (let left = size; left > 0 && at && !this.#has(at); left -= 1) at = aliases?.get(at)
     return this[$.standIn](at ?? id)
   }
 
-  /** The index of the element that an id names. @internal */
+  /** Returns the index of the element with a current or former id. @internal */
   protected [$.namedAt](id: string): number | undefined {
     const element = findElementId(this[$.place].site, id)
     return element && this[$.shownAt](this[$.named](element))
@@ -55,7 +55,7 @@ export abstract class Aliased extends Movable {
   #alias(first: number | undefined, copy: number | undefined, size: number): void {
     if (!first || !copy || this.#has(first) || this[$.moves].aliases?.get(first) === copy) return
     const { site } = this[$.place]
-    // Replicas refuse other moves. Stored steps may name lost changes, and hostile aliases anything.
+    // Skip moves that replicas would reject: stored undo steps and malicious aliases can refer to unknown ids.
     const mayBeMoved = (id: number) => !this[$.moves].at(id) && (knows(site, id) || isPending(site, id))
     this[$.touch]()
     for (let at = 0; at < size; at += ALIAS_IDS_MAX) {

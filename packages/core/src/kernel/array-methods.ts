@@ -10,8 +10,8 @@ import { ListContent } from './list-content.ts'
 import * as $ from './members.ts'
 
 /**
- * @typeParam E what the application gets of an element.
- * @typeParam V what may be inserted.
+ * @typeParam E the type of an element when it is read.
+ * @typeParam V the type of a value to insert.
  * @typeParam J the plain data of an element.
  */
 export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListContent<E, J> {
@@ -20,13 +20,13 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
   abstract insertAll(index: number, values: readonly V[]): void
   abstract delete(index: number, count?: number): void
 
-  /** The elements from an index to before another, as an array. Negative indices count from the end. */
+  /** Returns the elements from `start` up to but excluding `end`. Negative indices count from the end. */
   slice(start = 0, end: number = this.length): E[] {
     const from = this[$.clamped](start)
     return Array.from({ length: this[$.clamped](end) - from }, (_, i) => this.get(from + i) as E)
   }
 
-  /** Pairs of an index and its element. */
+  /** Iterates over `[index, element]` pairs. */
   entries(): IterableIterator<[number, E]> {
     return this.slice().entries()
   }
@@ -36,7 +36,7 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
     this.slice().forEach(visit)
   }
 
-  /** An array of what a function returns for each element. */
+  /** Calls a function for each element and returns an array of the results. */
   map<R>(convert: (element: E, index: number) => R): R[] {
     return this.slice().map(convert)
   }
@@ -90,7 +90,7 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
     return this.slice(start).includes(element)
   }
 
-  /** Joins the elements into a string, as an array does. With bytes it merges a delta or state, as all types do. */
+  /** Joins the elements into a string, like `Array.join`. Given bytes, merges an encoded delta or state instead. */
   override join(separator?: string): string
   override join(encoded: Uint8Array): void
   override join(given?: string | Uint8Array): unknown {
@@ -98,18 +98,18 @@ export abstract class ArrayMethods<E, V, J extends JsonValue> extends ListConten
   }
 
   /**
-   * Deletes elements and inserts others in their place, as in an array. Returns the plain data of the deleted ones.
-   * Elements at the start and the end of the range that equal their replacements stay, with what others edit in them.
+   * Deletes elements and inserts others in their place, like `Array.splice`. Returns the deleted elements as plain
+   * data. Leading and trailing elements that equal their replacements are kept, which preserves concurrent edits.
    */
   splice(...args: [start: number, count?: number, ...values: V[]]): J[] {
     const [start, count = args.length === 1 ? this.length : 0, ...values] = args
-    // An array takes it for 0, but here it is what `indexOf` returns for a missing element.
+    // Arrays treat undefined as 0. Reject it here, because `indexOf` returns undefined for a missing element.
     if (start === undefined) refuse('CORE_POSITION_INVALID', 'expected an index, got undefined')
     const from = this[$.clamped](start)
     const length = Math.min(count, this.length - from)
     const deleted = Array.from({ length }, (_, i) => this[$.jsonAt](from + i))
     const { start: head, end: tail } = difference<JsonValue>(deleted, values as JsonValue[], isSameJson)
-    // First, so that values which are refused leave the list as it was.
+    // Insert before deleting, so that invalid values leave the list unchanged.
     this.insertAll(from + head, values.slice(head, values.length - tail))
     this.delete(from + values.length - tail, deleted.length - head - tail)
     return deleted

@@ -1,4 +1,4 @@
-/** How lists undo an assignment. `json()` fills this in, so that bundles without it do not hold `assign.ts`. */
+/** Hook for undoing a list assignment. Set by `json()`, so that bundles without `json()` omit `assign.ts`. */
 import type { JsonValue } from '../codec/json.ts'
 import type { Inverse } from './container.ts'
 import type { ListContent } from './list-content.ts'

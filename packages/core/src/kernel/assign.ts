@@ -1,7 +1,7 @@
 /**
- * Assignment to an element of a list. It deletes the element and inserts the new value as a copy of it, as undo does
- * (see `restored.ts`). Of concurrent copies one remains, so concurrent assignments do not lengthen the list, and
- * versions that have no assignment merge it in the same way.
+ * Assignment to a list element deletes the element and inserts the new value as a copy of it, as undo does (see
+ * `restored.ts`). Only one of several concurrent copies survives, so concurrent assignments do not lengthen the list.
+ * Library versions without assignment support merge the change in the same way.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -16,16 +16,16 @@ import { announceCopy, isMark } from './restored.ts'
 
 type List = ListContent<unknown, JsonValue>
 
-/** A value, or the type of a container with its copied content and whether others had edited that. */
+/** A plain value, or a container's type tag, its copied content, and whether other users had edited it. */
 export type Content = readonly [value: JsonValue] | readonly [tag: number, copied: JsonValue, shared: boolean]
 
-/** The count is 0, so that a version without assignments, which takes this for an insertion, deletes nothing. */
+/** The undo record of an assignment. `count` is 0, so older versions that treat it as an insertion delete nothing. */
 type Undoing = readonly [does: 'assign', element: string, count: 0, former: Content, written: Content, replaced: string]
 
-/** Replicas follow copies of copies by recursion, so an assignment begins a new row after this many. */
+/** Maximum length of a chain of copies, which replicas follow recursively. The next assignment starts a new chain. */
 export const COPIES_MAX = 1000
 
-/** For the elements that were assigned last in a list, how many copies lead to them. */
+/** Caches, per list, the length of the chain of copies that ends at each assigned element. */
 const depths = new WeakMap<List, Map<number, number>>()
 
 /** Replaces the element at an index. O(log n). */
@@ -53,7 +53,7 @@ export function assignElement(list: List, index: number, content: Content): void
   noteInverse(list, 'assign', formatElementId(site, copy), 0, former, content, formatElementId(site, element))
 }
 
-/** Lets lists undo assignments, also those in steps that an earlier session has stored. */
+/** Enables undo of list assignments, including those in undo steps stored by an earlier session. */
 export function enableAssignments(): void {
   assignments.revert = revertAssignment
 }
@@ -64,14 +64,14 @@ function revertAssignment(list: List, inverse: Inverse): void {
   const index = list[$.namedAt](id)
   if (index === undefined || isOthersAt(list, index)) return
   const [shown] = list[$.copyContent](index, 1) as [Content]
-  // Of a container only the type is compared: the edits in it were undone before.
+  // For a container, compare only the type: edits inside it have already been undone.
   if ((shown.length === 1) !== (written.length === 1) || valueKey(shown[0]) !== valueKey(written[0])) return
   assignElement(list, index, latestReplaced(list, inverse) as Content)
-  // So that older steps find the element in a copy of the whole list, too.
+  // Link the replaced id to the new element, so that older undo steps find it even if the whole list was copied.
   list[$.isCopy](lookUpElementId(list[$.place].site, replaced), list[$.dotAt](index), 1)
 }
 
-/** The element of which one is a copy, the one of which that is a copy, and so on. */
+/** Returns the chain of elements that `element` was copied from, nearest first. */
 export function originalsOf(list: List, element: number): number[] {
   const sequence = list[$.sequence]
   const originals: number[] = []

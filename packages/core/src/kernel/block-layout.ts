@@ -1,13 +1,13 @@
 /** The kinds and flags of encoded blocks. Bundlers inline constants only from modules without imports. */
 
-/** First byte of a block: format 1 in the high half, the kind of block in the low half. */
+/** First byte of a block: the format version (1) in the high nibble, the block kind in the low nibble. */
 export const KIND_STATE = 0x11
 export const KIND_DELTA = 0x12
 export const KIND_CHANGE = 0x13
 export const KIND_SNAPSHOT = 0x14
 export const KIND_BUNDLE = 0x15
 
-/** Flags of an encoded parent. */
+/** Flags in the encoded parent reference of a sequence run. */
 export const RIGHT = 1
 export const OTHER = 2
 

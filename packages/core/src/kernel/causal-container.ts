@@ -1,5 +1,5 @@
 /**
- * The base of types that merge by causality. As a stand-alone value such a type is encoded with its causal context: per actor
+ * Base class of types that merge by causality. A standalone value is encoded with its causal context: per actor
  * `count of runs, (gap, length - 1)…`. Counters and grow-only sets need neither the context nor this module.
  */
 import type { Actor } from '../causality/actor.ts'

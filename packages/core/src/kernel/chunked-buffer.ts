@@ -1,12 +1,13 @@
 /**
- * Content of any length as a row of gap buffers. An edit moves items in one of them only, so that an edit anywhere in a million items costs
- * as much as in some thousands. The buffer remembers the chunk that was used last, as the next edit is usually near.
+ * A sequence of any length, stored as a list of gap buffers (chunks). An edit moves items in one chunk only, so it
+ * costs about the same in a million items as in a few thousand. The last used chunk is cached, because the next edit is
+ * usually nearby.
  *
- * Cost: O(chunk) for an edit, and O(chunks) steps from the chunk used last. Short content is one chunk.
+ * Cost: O(chunk size) per edit, plus O(chunks) to seek from the last used chunk. Short content uses a single chunk.
  */
 import { type Block, GapBuffer } from './gap-buffer.ts'
 
-/** Writes `count` of the inserted items, from the `from`-th on, into a block at an offset. */
+/** Writes `count` of the inserted items, starting with item `from`, into `block` at `offset`. */
 export type Put<B> = (block: B, offset: number, from: number, count: number) => void
 
 export class ChunkedBuffer<V, B extends Block<V>> {
@@ -18,7 +19,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
   #at = 0
   #start = 0
 
-  /** @param chunkMax items of a chunk. */
+  /** @param chunkMax the maximum number of items per chunk. */
   constructor(chunkMax: number, allocate: (length: number) => B) {
     this.#allocate = allocate
     this.#chunkMax = chunkMax
@@ -40,7 +41,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
     put(chunk.block, offset, 0, count)
   }
 
-  /** The same for one item, as when text is typed. */
+  /** Fast path of `insert` for a single item, such as a typed character. */
   insertOne(index: number, item: V): void {
     const chunk = this.#seek(index)
     if (chunk.length === this.#chunkMax) this.#insertOneMore(index, item)
@@ -57,7 +58,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
     })
   }
 
-  /** Inserts more items than the present chunk has room for. */
+  /** Inserts more items than fit in the current chunk. */
   #insertLarge(index: number, count: number, put: Put<B>): void {
     this.#makeRoom(index, count)
     for (let from = 0; ; ) {
@@ -72,7 +73,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
     }
   }
 
-  /** @param release called with the stretch of the block that is free now, so that references in it can be dropped. */
+  /** @param release called with each freed range of a block, so that references in it can be dropped. */
   delete(index: number, count: number, release?: (block: B, from: number, to: number) => void): void {
     for (let left = count; left > 0; ) {
       const chunk = this.#seek(index)
@@ -89,7 +90,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
     return this.#seek(index).get(index - this.#start)
   }
 
-  /** Visits the stretches of blocks that hold `from..to`. */
+  /** Visits the contiguous block ranges that hold the items `from..to`. */
   stretches(from: number, to: number, visit: (block: B, start: number, end: number) => void): void {
     for (let index = from; index < to; ) {
       const chunk = this.#seek(index)
@@ -106,7 +107,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
     this.#start = 0
   }
 
-  /** The chunk that holds an index, or the last chunk for the index after the last item. */
+  /** Moves to the chunk that contains `index` and returns it. The end index belongs to the last chunk. */
   #seek(index: number): GapBuffer<V, B> {
     const chunks = this.#chunks
     let chunk = chunks[this.#at] as GapBuffer<V, B>
@@ -123,7 +124,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
     return chunk
   }
 
-  /** Splits the present chunk and adds new ones for `count` items, and moves to the chunk that gets the first of them. */
+  /** Splits the current chunk, adds chunks for `count` items, and moves to the chunk for the first new item. */
   #makeRoom(index: number, count: number): void {
     const chunk = this.#chunks[this.#at] as GapBuffer<V, B>
     const offset = index - this.#start
@@ -143,7 +144,7 @@ export class ChunkedBuffer<V, B extends Block<V>> {
     this.#chunks.splice(this.#at + 1, 0, ...made)
   }
 
-  /** Removes the present chunk, which is empty. */
+  /** Removes the current chunk, which must be empty. */
   #drop(): void {
     this.#chunks.splice(this.#at, 1)
     if (this.#at < this.#chunks.length) return

@@ -1,6 +1,7 @@
 /**
- * Encoder and decoder of containers: a `Writer` or `Reader` with the table that translates between the actor indices of this process and
- * the references of one encoded block. Dots are in `dots.ts` and nested containers in `parts.ts`, as counters need neither.
+ * Encoder and decoder for containers: a `Writer` or `Reader` plus a table that translates between in-memory actor
+ * indices and references, which are indices into the block's own actor table. Dots are encoded in `dots.ts` and nested
+ * containers in `parts.ts`, because counters need neither.
  */
 import type { CausalContext } from '../causality/causal-context.ts'
 import type { Reader } from '../codec/reader.ts'
@@ -8,17 +9,17 @@ import { Writer } from '../codec/writer.ts'
 import { refuse } from '../errors.ts'
 import { SELF, type Site } from './site.ts'
 
-/** @typeParam S the site of what is written. */
+/** @typeParam S the `Site` type of the value being encoded. */
 export class Encoder<S extends Site = Site> {
   declare readonly writer: Writer
   declare readonly site: S
   /** Actor indices in the order of their references. */
   declare readonly table: number[]
   readonly #references: number[]
-  /** A table that was found to be equal to this one. */
+  /** Caches the last array that `refersAs` found equal to `table`. */
   #alike: readonly number[] | undefined
 
-  /** @param table for a whole state: its actors, ascending. The table of a delta fills while it is written, the author first. */
+  /** @param table the sorted actors of a full state. A delta's table starts with the author and grows as needed. */
   constructor(site: S, table?: number[], writer: Writer = Writer.take()) {
     this.site = site
     this.writer = writer
@@ -34,7 +35,7 @@ export class Encoder<S extends Site = Site> {
     this.#references.length = 1
   }
 
-  /** The reference of an actor. */
+  /** Returns an actor's index in the block's actor table, adding the actor if necessary. */
   reference(actor: number): number {
     let reference = this.#references[actor]
     if (reference === undefined) {
@@ -48,7 +49,7 @@ export class Encoder<S extends Site = Site> {
     this.writer.varint(this.reference(actor))
   }
 
-  /** Whether these actors have the references 0, 1, 2, …, and no others have any. */
+  /** Whether the block's actor table contains exactly these actors, in this order. */
   refersAs(actors: readonly number[]): boolean {
     if (actors !== this.#alike && (actors.length !== this.table.length || this.table.some((a, i) => a !== actors[i])))
       return false
@@ -56,7 +57,7 @@ export class Encoder<S extends Site = Site> {
     return true
   }
 
-  /** The bytes written. The encoder is not to be used after this. */
+  /** Returns the encoded bytes. The encoder must not be used afterwards. */
   finish(): Uint8Array {
     const bytes = this.writer.finish()
     this.writer.release()
@@ -67,29 +68,29 @@ export class Encoder<S extends Site = Site> {
 /** A set of dots. */
 export interface Claim {
   has(dot: number): boolean
-  /** Whether `count` consecutive dots from this one on are all in it. */
+  /** Whether the set contains all `count` consecutive dots starting at `dot`. */
   covers(dot: number, count: number): boolean
 }
 
-/** What is known of a block before its content is read. */
+/** The context needed to decode a block's payload, mostly taken from its header. */
 export interface Frame {
-  /** Local index of each reference. */
+  /** Maps each entry of the block's actor table to a local actor index. */
   readonly actors: readonly number[]
-  /** Causal context of a whole state: a dot in it that the block does not show was removed. Absent for a delta. */
+  /** The causal context of a full state; absent for a delta. A dot in it without content has been removed. */
   readonly context?: CausalContext | undefined
-  /** The dots that the block vouches for. Everything it shows must have one of them. */
+  /** The dots that the block claims. All content in the block must use one of them. */
   readonly claim: Claim
-  /** Time of writes that have none of their own. */
+  /** The default timestamp for writes that do not have their own. */
   readonly time?: number
   /** The author, if the block is a change. */
   readonly author?: number | undefined
   /** Counter of the last dot that the local actor has written. */
   readonly ownLast: number
-  /** Whether large parts may stay unread until they are needed. */
+  /** Whether decoding of large parts may be deferred until they are accessed. */
   readonly lazy?: boolean
 }
 
-/** @typeParam S the site of what is read. */
+/** @typeParam S the `Site` type of the value being decoded. */
 export class Decoder<S extends Site = Site> implements Frame {
   declare readonly reader: Reader
   declare readonly site: S
@@ -100,13 +101,13 @@ export class Decoder<S extends Site = Site> implements Frame {
   declare author: number | undefined
   declare ownLast: number
   /**
-   * Whether everything that the author of the change had seen is known here. Then the change can refer to no other dots. An early change is
-   * checked without that, and again when it is applied.
+   * Whether all dependencies of the change have been applied. If so, it may refer only to known dots and its own. A
+   * change that arrives early is validated without this check, and again when it is applied.
    */
   isDue = false
   /** The first counter of the change. @internal */
   first = 0
-  /** Actors in the table of this block that were unknown before, and that its content has not referred to yet. */
+  /** Previously unknown actors in the block's actor table that its content has not referenced yet. */
   strangers: Set<number> | undefined
   /** Whether a part was skipped because this build does not know its type. */
   opaque = false
@@ -115,7 +116,7 @@ export class Decoder<S extends Site = Site> implements Frame {
   /** Where the part being read ends. */
   declare partEnd: number
   declare readonly lazy: boolean
-  /** `ALL_PASSED` where the whole block may stay unread; see `lazy-container.ts`. The name and type are released. */
+  /** `ALL_PASSED` if the whole block can be decoded lazily (`lazy-container.ts`). Name and type are published API. */
   selfContained: Map<number, boolean> | undefined
 
   constructor(reader: Reader, site: S, frame: Frame) {
@@ -138,12 +139,12 @@ export class Decoder<S extends Site = Site> implements Frame {
   }
 }
 
-/** Refuses bytes that contain dots of the local actor which it has not written. */
+/** Throws for input that contains dots of the local actor that this replica never wrote. */
 export function reusedActor(): never {
   return refuse('CORE_ACTOR_REUSED', 'others have unknown changes of this actor')
 }
 
-/** Refuses bytes, or a snapshot, with types that this build does not know. */
+/** Throws for input or a snapshot that contains types unknown to this build. */
 export function unknownTypes(): never {
   return refuse('CORE_FORMAT_UNSUPPORTED', 'unknown types: keep the changes')
 }

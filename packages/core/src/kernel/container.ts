@@ -1,9 +1,9 @@
 /**
- * `Container`: the base of every type. A container is a value of one type at one place: the root, a field, a map key, a list element. It
- * encodes its pending changes or its whole state, and joins either.
+ * `Container` is the base class of all CRDT types. A container is a value at one location: the root, a field, a map key
+ * or a list element. It can encode its pending changes or its full state, and merge either.
  *
- * Reading has two steps, so that damaged bytes change nothing: `read` checks a whole block and changes no state; the function that it
- * answers applies the block and cannot fail.
+ * Merging has two phases, so that corrupt input changes nothing: `read` validates a whole block without changing any
+ * state, and returns a function that applies the block and cannot fail.
  */
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
@@ -21,121 +21,120 @@ import { RetiredMembers } from './retired.ts'
 import type { Ids, Run } from './runs.ts'
 import { Site } from './site.ts'
 
-/** A container that holds others. */
+/** A container with child containers. */
 export interface Parent extends Container {
   /**
-   * Called before a mutation of a child: queues it for the next delta, and renews its presence where it has one.
+   * Called before a child is mutated. Queues the child for the next delta and marks its key, if any, as present.
    * @internal
    */
   [$.childTouched](child: Container): void
-  /** The path of a child, as patches show it. @internal */
+  /** Returns the path of a child, as used in patches. @internal */
   [$.childPath](step: string | number): Path
   /**
-   * Whether this value shows a child. It does not where the key is absent, another type shows, or the element is
-   * deleted.
+   * Whether a child is visible. It is hidden if its key is absent or holds another type, or its element is deleted.
    * @internal
    */
   [$.showsChild](child: Container): boolean
-  /** Removes the key of a child, where children have keys. @internal */
+  /** Removes a child's key. Only implemented by keyed containers. @internal */
   [$.removeChild]?(child: Container): void
 }
 
-/** Where a container stands. */
+/** A container's location in its document. */
 export interface Place {
   readonly site: ContainerSite
   readonly parent: Parent | undefined
   readonly step: string | number
-  /** Whether it is below a removable key: then everything in it must be removable, too. */
+  /** Whether the container is nested under a removable key. If so, all its content must be removable too. */
   readonly removable: boolean
   readonly depth: number
-  // Every edit uses these two. All places have one hidden class, so they are found faster here than in the container.
+  // Every edit uses these two fields. Access is faster here than on the container, as places share one hidden class.
   /** The change in which the container was last touched. @internal */
   stamp: number
   /** Whether the parent has queued the container for the next delta. @internal */
   queued: boolean
 }
 
-/** The place of the root of a document, or of a stand-alone value. */
+/** Creates the `Place` for a document root or a standalone value. */
 export function rootPlace(site: ContainerSite): Place {
   return { site, parent: undefined, step: '', removable: false, depth: 0, stamp: 0, queued: false }
 }
 
 /**
- * How to undo one effect: the name of an operation that the type knows, and its arguments. It is JSON, with list elements by their ids, so
- * that it can be stored.
+ * Describes how to undo one mutation: a type-specific operation name and its arguments. An inverse is JSON and refers
+ * to list elements by id, so it can be persisted.
  */
 export type Inverse = readonly [does: string, ...needs: JsonValue[]]
 
 /** A mutated container, and how to undo the mutation. */
 export type Effect = readonly [Container, Inverse]
 
-/** Makes the types that arrive from elsewhere, by number; undefined for a number this build does not know. */
+/** Creates a container for a received type tag. Returns undefined if this build does not know the tag. */
 export type TypeTable = (tag: number, place: Place) => Container | undefined
 
-/** How undo keeps values right that name units of a text by their ids, as the formats of a rich text do. */
+/** Undo hooks that update values which refer to text characters by id, such as rich-text formats. */
 export interface Anchoring {
-  /** Whether values may name its units. Its copy then has the deleted ones, too. */
+  /** Whether values may refer to characters of this sequence. If so, its copies include deleted characters. */
   isAnchored(sequence: Container): boolean
-  /** Called when such a text was made again with other ids. */
+  /** Called after an anchored text has been recreated with new ids. */
   copied(text: Container): void
-  /** The same inverse, naming the units by their present ids. */
+  /** Returns the inverse with its character ids replaced by the current ones. */
   rewrite(container: Container, inverse: Inverse): Inverse
-  /** The same value of a map for another document, where units have other ids or are missing. */
+  /** Translates a map value for another document, in which the characters have different ids or are missing. */
   transfer(transfer: Transfer, value: JsonValue): JsonValue
 }
 
-/** A key of a map in two documents. */
+/** The source and target of a map entry that is copied between two documents. */
 export interface Transfer {
   readonly from: Container
   readonly to: Container
   readonly key: string
-  /** The index in a text of the second document for the id of a unit in the first. */
+  /** Maps a character id in the source document to an index in a text of the target document. */
   locate(text: Container, id: string): number | undefined
 }
 
-/** Learns what received changes do in lists and texts, including what does not show. @internal */
+/** Observes the effects of remote changes on lists and texts, including invisible effects. @internal */
 export interface SequenceListener {
   joined(sequence: Container, inserted: readonly { readonly run: Run }[], deleted: readonly Ids[]): void
   edited(list: Container, element: number, container: Container): void
 }
 
-/** A site, with what its containers need of each other. The names of its members are part of released types and stay. */
+/** A `Site` plus the state that its containers share. The member names are published API and must not change. */
 export class ContainerSite extends Site {
   /** @internal */
   listener: SequenceListener | undefined
-  /** Makes containers of the types that arrive from elsewhere. */
+  /** Creates containers for received type tags. */
   types: TypeTable | undefined
-  /** Makes the state of a counter below a removable key. Maps set it, so that bundles without maps do not hold its code. */
+  /** Creates the state for a counter under a removable key. Set by maps, so bundles without maps omit the code. */
   cutTally: ((place: Place) => CounterState<ContainerSite>) | undefined
   /**
-   * The container in the state that the author of the change in progress had seen, where that is an older one: counters have no dots that
-   * `observes` could tell apart.
+   * Returns a container as the author of the current change saw it, if the change is based on an older version.
+   * Counters need this because they have no dots to test with `observes`.
    */
   twin: ((container: Container) => unknown) | undefined
-  /** Whether a migration has retired a field. Type tables set it, so that other bundles do not hold its code. */
+  /** Whether a migration has retired a field. Set by type tables, so that other bundles omit the code. */
   isRetired: ((field: Container) => boolean) | undefined
   /**
-   * Set while a migration is made. Its edits do not renew the presence of keys and nodes, so a concurrent deletion wins.
-   * `deleted` has the content of the tree nodes that stay deleted when it edits them. @internal
+   * Set while a migration runs. Its edits do not mark keys and nodes as present, so a concurrent deletion wins.
+   * `deleted` holds the content of tree nodes that stay deleted even if the migration edits them. @internal
    */
   declare migration: { readonly deleted: Set<Container> } | undefined
-  /** How to undo the effects of the change in progress, where there is an undo manager. */
+  /** The undo records of the current change. Only set if there is an undo manager. */
   inverses: Effect[] | undefined
   /** Set by the undo manager if the schema has a rich text. @internal */
   anchoring: Anchoring | undefined
 }
 
-/** What containers are written to and read from. */
+/** The encoder and decoder types that containers use. */
 export type Encoder = EncoderOf<ContainerSite>
 export type Decoder = DecoderOf<ContainerSite>
 
-/** The claim of a block without dots. */
+/** The empty dot set, for blocks that claim no dots. */
 const NOTHING: Claim = { has: () => false, covers: () => false }
 
 export abstract class Container extends RetiredMembers implements Encodable {
   /** @internal */
   declare readonly [$.place]: Place
-  /** How many containers the site had made before. @internal */
+  /** The number of containers that the site created before this one. @internal */
   declare readonly [$.born]: number
 
   constructor(at: Actor | Place) {
@@ -148,78 +147,75 @@ export abstract class Container extends RetiredMembers implements Encodable {
     }
   }
 
-  /** Number of the type in encoded blocks. @internal */
+  /** The type tag used in encoded blocks. @internal */
   abstract readonly [$.tag]: number
   /** The value as plain JSON. */
   abstract override toJSON(): JsonValue
   /** Whether there is nothing to encode. @deprecated Not part of the public API. */
   abstract isBottom(): boolean
-  /** Writes the changes since the last delta, and forgets them. @internal */
+  /** Writes the changes made since the last delta and clears them. @internal */
   abstract [$.writePending](out: Encoder): void
   /** Writes the whole state in canonical form. @internal */
   abstract [$.writeState](out: Encoder): void
-  /** Checks an encoded block, pending or whole, and answers what joins it. @internal */
+  /** Validates an encoded delta or full state and returns a function that merges it. @internal */
   abstract [$.read](input: Decoder): Apply
   /**
-   * Joins the delta of a change that is new here, if it is of the most frequent kind and all that is left to read. Answers false for any
-   * other delta, with nothing changed; `read` takes those. @internal
+   * Fast path: merges the delta of a new change if it has the most common shape and ends the input. Otherwise changes
+   * nothing and returns false, and the caller falls back to `read`. @internal
    */
   [$.joinPlain](_input: Decoder): boolean {
     return false
   }
-  /** Drops parts that hold nothing any more. Not to be called between reading a block and applying it. @internal */
+  /** Drops parts that have become empty. Must not be called between reading a block and applying it. @internal */
   [$.tidy]?(): void
   /** Removes everything that the author of the change in progress had seen. @internal */
   abstract [$.reset](): void
-  /** Makes this the empty state, with nothing pending. @internal */
+  /** Resets to the empty state and discards pending changes. @internal */
   abstract [$.clear](): void
-  /**
-   * The value as JSON from which `paste` makes it again, with the types of containers and the ids of elements.
-   * @internal
-   */
+  /** Returns JSON from which `paste` can recreate the value, including container types and element ids. @internal */
   abstract [$.copy](): JsonValue
-  /** Writes a copied value where nothing shows. What others wrote since stays. @internal */
+  /** Restores a value from `copy` without overwriting what other users have written since. @internal */
   abstract [$.paste](copied: JsonValue): void
-  /** Undoes an effect that `noteInverse` has recorded, as far as it still shows. @internal */
+  /** Undoes a mutation recorded by `noteInverse`, to the extent that it is still visible. @internal */
   [$.revert]?(inverse: Inverse): void
-  /** The container at a step of a path, where this holds others. @internal */
+  /** Returns the child container for a path segment. Only implemented by parent containers. @internal */
   [$.find]?(step: string | number, tag?: number): Container | undefined
-  /** A lasting name for the step to a child, where the step is only valid in this process. @internal */
+  /** Converts a process-local path segment to a stable name that can be persisted. @internal */
   [$.stepName]?(step: string | number): string
-  /** The child with such a name, where `find` does not take it. @internal */
+  /** Returns the child for a name from `stepName`, for types whose `find` does not accept such names. @internal */
   [$.childAt]?(step: string, tag: number): Container | undefined
-  /** Visits the dots of everything that a removal could remove. @internal */
+  /** Visits the dots of all removable content. @internal */
   [$.visitTags](_visit: (dot: number) => void): void {}
   /** Visits the authors of the visible value, as far as the type knows them. @internal */
   [$.visitAuthors](visit: (actor: number) => void): void {
     this[$.visitTags]((dot) => visit(dotActor(dot)))
   }
-  /** Whether the encoded state refers to this actor, even where none of its dots is known. @internal */
+  /** Whether the encoded state refers to an actor, even if none of the actor's dots is known. @internal */
   abstract [$.mentions](actor: number): boolean
-  /** Whether the table of actors of the encoded state has this one. @internal */
+  /** Whether an actor must be listed in the actor table of the encoded state. @internal */
   [$.refersTo](actor: number): boolean {
     return this[$.mentions](actor)
   }
-  /** Writes which dots a whole state or a delta vouches for, where the type needs that. @internal */
+  /** Writes the causal context of a full state or delta, if the type needs one. @internal */
   [$.writeContext](_out: Encoder, _whole: boolean): void {}
-  /** Reads what `writeContext` writes, and answers what the block is read against. @internal */
+  /** Reads the output of `writeContext` and returns the frame for decoding the payload. @internal */
   [$.readFrame](_reader: Reader, actors: readonly number[], _whole: boolean): Frame {
     return { actors, context: undefined, claim: NOTHING, ownLast: this[$.place].site.last }
   }
-  /** Applies a stand-alone block that was read. @internal */
+  /** Applies a validated block to a standalone value. @internal */
   [$.applyRead](_input: Decoder, apply: Apply): void {
     apply()
   }
 
-  /** The whole state as bytes, canonical: equal states give equal bytes. Stand-alone values only. */
+  /** Encodes the full state canonically: equal states produce equal bytes. Standalone values only. */
   encode(): Uint8Array {
     this.#requireStandalone()
     return encodeState(this)
   }
 
   /**
-   * The changes since the last delta, as the smallest state whose join has the same effect. Stand-alone values only. Costs the size of the
-   * changes, not of the value.
+   * Returns the changes since the last delta, encoded as the smallest state that has the same effect when joined. The
+   * cost depends on the size of the changes, not of the value. Standalone values only.
    */
   takeDelta(): Uint8Array {
     this.#requireStandalone()
@@ -227,8 +223,8 @@ export abstract class Container extends RetiredMembers implements Encodable {
   }
 
   /**
-   * Joins a delta or a whole state: commutative, associative, idempotent. Bytes that do not decode throw and change nothing.
-   * Throws `CORE_ACTOR_REUSED` when they contain dots of the local actor that it has not written.
+   * Merges a delta or full state. Commutative, associative and idempotent. Invalid input throws and changes nothing.
+   * Throws `CORE_ACTOR_REUSED` if the input contains dots of the local actor that this replica never wrote.
    */
   join(encoded: Uint8Array): void {
     this.#requireStandalone()
@@ -240,8 +236,8 @@ export abstract class Container extends RetiredMembers implements Encodable {
   }
 
   /**
-   * Removes everything that the author has seen; concurrent changes of others stay.
-   * Throws `CORE_PRECONDITION_FAILED` for types that cannot be reset.
+   * Removes all content that this replica has seen. Concurrent changes by other replicas are kept. Throws
+   * `CORE_PRECONDITION_FAILED` for types that cannot be reset.
    */
   observedReset(): void {
     this[$.touch]()
@@ -253,15 +249,14 @@ export abstract class Container extends RetiredMembers implements Encodable {
     this.observedReset()
   }
 
-  /** Refuses to mutate a field of a document outside `change`. @internal */
+  /** Throws if a document field is mutated outside `doc.change()`. @internal */
   [$.requireOpen](): void {
     if (!this[$.place].site.open) refuse('CORE_NOT_IN_CHANGE', 'changed outside of doc.change(...)')
   }
 
   /**
-   * Every mutator calls this after its checks and before it changes anything: it makes the keys above this container
-   * present.
-   * @internal
+   * Notifies the ancestors of a mutation, which marks the enclosing keys as present. Every mutator calls this after
+   * validating its arguments and before changing anything. @internal
    */
   [$.touch](): void {
     let place = this[$.place]
@@ -272,7 +267,7 @@ export abstract class Container extends RetiredMembers implements Encodable {
       const known = place.stamp === site.stamp
       place.stamp = site.stamp
       const { parent } = place
-      // The container itself is always reported, since a removal in the same change may have made it absent again.
+      // Always notify the direct parent, because a removal in the same change may have made the key absent again.
       if (parent === undefined || (known && child !== this)) return
       parent[$.childTouched](child)
       child = parent
@@ -286,35 +281,35 @@ export abstract class Container extends RetiredMembers implements Encodable {
     return parent === undefined ? [] : parent[$.childPath](step)
   }
 
-  /** Whether the root shows this container. @internal */
+  /** Whether this container and all its ancestors are visible. @internal */
   [$.shows](): boolean {
     const { parent } = this[$.place]
     return parent === undefined || (parent[$.showsChild](this) && parent[$.shows]())
   }
 
-  /** The place of a child of this container. @internal */
+  /** Creates the `Place` for a child of this container. @internal */
   [$.placeOf](step: string | number, removable: boolean): Place {
     const { site, depth } = this[$.place]
     return { site, parent: this as Container as Parent, step, removable, depth: depth + 1, stamp: 0, queued: false }
   }
 }
 
-/** Whether a container was made by a change that is being rolled back, so that the application has no handle of it. */
+/** Whether a container was created by a change that is being rolled back, so the application has no handle to it. */
 export function isTakenBack(container: Container): boolean {
   return container[$.born] >= container[$.place].site.madeMax
 }
 
-/** Whether this user has made a dot in the document of a container. */
+/** Whether a dot belongs to one of the local user's actors. */
 export function isOwn(container: Container, dot: number): boolean {
   return container[$.place].site.selves.has(dotActor(dot))
 }
 
-/** Records how to undo an effect on a container, where there is an undo manager. */
+/** Records how to undo a mutation. Does nothing without an undo manager. */
 export function noteInverse(container: Container, ...inverse: Inverse): void {
   container[$.place].site.inverses?.push([container, inverse])
 }
 
-/** Runs edits without recording how to undo them: the caller records one inverse for all, or none. */
+/** Runs edits without recording them for undo. The caller may record a single inverse for all of them. */
 export function unrecorded(container: Container, edit: () => void): void {
   const { site } = container[$.place]
   const { inverses } = site
@@ -326,13 +321,13 @@ export function unrecorded(container: Container, edit: () => void): void {
   }
 }
 
-/** Adds a patch for subscribers, if the container shows. */
+/** Queues a patch for subscribers if the container is visible. */
 export function emit(container: Container, patch: (path: Path) => Patch): void {
   const { patches } = container[$.place].site
   if (patches !== undefined && container[$.shows]()) patches.push(patch(container.path()))
 }
 
-/** Adds a patch with the present value of a register, flag or counter. */
+/** Queues a patch with the current value of a register, flag or counter. */
 export function emitValue(container: Container): void {
   emit(container, (path) => ({ type: 'set', path, value: container.toJSON() }))
 }

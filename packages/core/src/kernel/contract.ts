@@ -1,6 +1,4 @@
-/**
- * What a container is to the modules that encode and join it. No module that is imported here, directly or not, imports this one.
- */
+/** The container interfaces used by the encoding and merging code. This module is part of no import cycle. */
 import type { Reader } from '../codec/reader.ts'
 import type { Decoder, Encoder, Frame } from './codec.ts'
 import * as $ from './members.ts'
@@ -12,28 +10,28 @@ export type Apply = () => void
 /** The key of the method that writes either the changes since the last delta, or the whole state. */
 export type WriteMethod = typeof $.writePending | typeof $.writeState
 
-/** A state that can be written whole. */
+/** A value whose full state can be encoded. */
 export interface State {
   /** @internal */
   readonly [$.place]: { readonly site: Site }
-  /** Whether the table of actors of the encoded state has this one. @internal */
+  /** Whether an actor must be listed in the actor table of the encoded state. @internal */
   [$.refersTo](actor: number): boolean
   /** Writes the whole state in canonical form. @internal */
   [$.writeState](out: Encoder): void
 }
 
-/** A value that can be encoded on its own, whole or as a delta, and joined with either. */
+/** A value that can encode and merge both full states and deltas outside a document. */
 export interface Encodable extends State {
-  /** Number of the type in encoded blocks. @internal */
+  /** The type tag used in encoded blocks. @internal */
   readonly [$.tag]: number
-  /** Writes what changed since the last take, and forgets it. @internal */
+  /** Writes the changes made since the last delta and clears them. @internal */
   [$.writePending](out: Encoder): void
-  /** Writes which dots a whole state or a delta vouches for, where the type needs that. @internal */
+  /** Writes the causal context of a full state or delta, if the type needs one. @internal */
   [$.writeContext](out: Encoder, whole: boolean): void
-  /** Reads what `writeContext` writes, and answers what the block is read against. @internal */
+  /** Reads the output of `writeContext` and returns the frame for decoding the payload. @internal */
   [$.readFrame](reader: Reader, actors: readonly number[], whole: boolean): Frame
-  /** Checks an encoded block, pending or whole, and answers what joins it. @internal */
+  /** Validates an encoded delta or full state and returns a function that merges it. @internal */
   [$.read](input: Decoder): Apply
-  /** Applies a stand-alone block that was read. @internal */
+  /** Applies a validated block to a standalone value. @internal */
   [$.applyRead](input: Decoder, apply: Apply): void
 }

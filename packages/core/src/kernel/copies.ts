@@ -1,11 +1,11 @@
 /**
- * The copies of deleted list elements or text units that undo has made, as runs: a long text that was deleted and restored takes hardly
- * more than one.
+ * Maps deleted list elements or text units to the copies that undo created for them. The map is run-length encoded, so
+ * restoring a long text needs very few entries.
  */
 import * as limits from '../limits.ts'
 import { firstWhere } from '../search.ts'
 
-/** The elements `first … first + count - 1`, and their copies from `copy` on. */
+/** Maps `count` consecutive element ids starting at `first` to consecutive copy ids starting at `copy`. */
 export interface CopyRun {
   readonly first: number
   readonly copy: number
@@ -19,21 +19,21 @@ interface Piece {
   count: number
 }
 
-/** Runs do not cross multiples of this, so that lists of runs stay short: elements may be copied in any order. */
+/** Runs are bucketed by id ranges of this size, which keeps arrays short for insertions in any order. */
 const GROUP = 4096
 
 export class Copies {
   /** Runs by group of elements, ascending and disjoint. */
   readonly #groups = new Map<number, CopyRun[]>()
 
-  /** The copy of an element; undefined where it has none. O(1). */
+  /** Returns the copy of an element, or undefined if it has none. O(1). */
   get(element: number): number | undefined {
     const runs = this.#groups.get(Math.floor(element / GROUP)) ?? NONE
     const run = runs[firstWhere(runs.length, (i) => endOf(runs[i] as CopyRun) > element)]
     return run === undefined || run.first > element ? undefined : run.copy + element - run.first
   }
 
-  /** Splits a range of elements into pieces, each with the first of its copies, or without copies. */
+  /** Splits a range of element ids into pieces that have either consecutive copies or no copies. */
   static pieces(copies: Copies, first: number, count: number): readonly Readonly<Piece>[] {
     const found: Piece[] = []
     const add = (piece: Piece): void => {
@@ -59,7 +59,7 @@ export class Copies {
     return found
   }
 
-  /** Records copies, in place of those that the same elements had before. */
+  /** Records copies for a range of elements, replacing any earlier entries for them. */
   set(first: number, copy: number, count: number): void {
     for (let from = first; from < first + count; ) {
       const group = Math.floor(from / GROUP)
@@ -82,7 +82,7 @@ export class Copies {
     runs.splice(from, to - from, ...kept.filter((run) => run !== undefined))
   }
 
-  /** Forgets the runs with ids of the local actor from a counter on. */
+  /** Removes the runs that use ids of the local actor at or above `counter`. */
   dropFrom(counter: number): void {
     const stays = (id: number): boolean => id < counter || id > limits.dotCounterMax
     for (const [group, runs] of this.#groups) {
@@ -91,7 +91,7 @@ export class Copies {
     }
   }
 
-  /** All runs, ascending, with neighbours joined. */
+  /** Returns all runs in ascending order, merging adjacent ones. */
   runs(): CopyRun[] {
     const all: CopyRun[] = []
     for (const group of [...this.#groups.keys()].sort((a, b) => a - b)) {
@@ -110,7 +110,7 @@ const NONE: readonly CopyRun[] = []
 
 const endOf = ({ first, count }: CopyRun): number => first + count
 
-/** The part of a run in `from..to`; undefined where there is none. */
+/** Clips a run to `from..to`. Returns undefined if nothing remains. */
 function cut(run: CopyRun | undefined, from: number, to: number): CopyRun | undefined {
   if (run === undefined) return undefined
   const first = Math.max(run.first, from)

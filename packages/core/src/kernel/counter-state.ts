@@ -1,6 +1,6 @@
 /**
- * The state of every counter: per actor a total that only this actor raises, joined by maximum (G-Counter, Shapiro et al. 2011). Below a
- * removable key totals must be removable, too: see `RemovableCounterState`.
+ * Counter state: one total per actor, which only that actor increases, merged by maximum (G-Counter, Shapiro et al.
+ * 2011). Counters under a removable key use `RemovableCounterState` instead.
  */
 import { refuse } from '../errors.ts'
 import { type Decoder, type Encoder, reusedActor } from './codec.ts'
@@ -19,10 +19,10 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
   declare protected readonly site: S
   /** The total of the local actor. */
   #mine = 0
-  /** The totals of other actors. A map, as a document may have thousands of actors, or of counters. */
+  /** The totals of other actors. Stored sparsely, because a document may have thousands of actors or counters. */
   #others: Map<number, number> | undefined
   protected raised = false
-  /** A stand-alone counter needs no dots: its totals alone tell what is new. */
+  /** True for a standalone counter, which needs no dots because comparing totals is enough to merge. */
   readonly #dotless: boolean
 
   constructor({ site, parent }: { readonly site: S; readonly parent: unknown }) {
@@ -30,7 +30,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
     this.#dotless = site.standalone && parent === undefined
   }
 
-  /** The total of the local actor in its present entry. */
+  /** Returns the local actor's total in its current entry. */
   own(): number {
     return this.#mine
   }
@@ -47,12 +47,12 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
     }
   }
 
-  /** The actors that may have counted. */
+  /** Returns the actors that may have a non-zero total. */
   protected counters(): readonly number[] {
     return this.#others === undefined ? OWN : [SELF, ...this.#others.keys()]
   }
 
-  /** Refuses a number that `raise` could not add. Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
+  /** Validates an amount for `raise`. Throws `CORE_VALUE_INVALID` or `CORE_LIMIT_EXCEEDED`. */
   requireRoom(by: number): void {
     if (!(by > 0) || !Number.isSafeInteger(by)) {
       refuse('CORE_VALUE_INVALID', 'not a positive safe integer')
@@ -67,32 +67,32 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
     this.#mine += by
   }
 
-  /** What the entry of an actor adds to the value. */
+  /** Returns an actor's contribution to the value. */
   protected counted(actor: number): number {
     return this.sum(actor)
   }
 
-  /** The sum over all actors as a number, which is not exact outside the safe integers. */
+  /** Returns the sum over all actors. Loses precision beyond the safe integer range. */
   total(): number {
     let total = this.counted(SELF)
     if (this.#others !== undefined) for (const actor of this.#others.keys()) total += this.counted(actor)
     return total
   }
 
-  /** The part of the value that this user has counted, under its present or earlier actors. */
+  /** Returns the local user's contribution to the value, across their current and earlier actors. */
   ownShown(): number {
     let shown = 0
     for (const actor of this.site.selves) shown += this.counted(actor)
     return shown
   }
 
-  /** Whether another user has counted the same number: a removed total may have been restored already. */
+  /** Whether another user has contributed exactly `total`, which suggests that their undo already restored it. */
   static hasOther(state: CounterState, total: number): boolean {
     const { selves } = state.site
     return state.counters().some((actor) => !selves.has(actor) && state.counted(actor) === total)
   }
 
-  /** Called when undo has counted a removed total of a counter again. @internal */
+  /** Called after undo has restored a removed total. @internal */
   noteRestored?(counter: unknown): void
 
   visitAuthors(visit: (actor: number) => void): void {
@@ -107,7 +107,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
 
   /**
    * Removes from every entry the total that the author had seen.
-   * @param _seen this state as the author saw it, perhaps in another document; undefined where the author saw none.
+   * @param _seen this state as the author saw it, possibly in another document; undefined if it did not exist then.
    */
   cut(_seen: CounterState<S> | undefined): void {
     refuse('CORE_PRECONDITION_FAILED', 'cannot be reset')
@@ -149,7 +149,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
     writer.varint(this.sum(actor))
   }
 
-  /** Reads and checks a block, and changes nothing. */
+  /** Decodes and validates a block without applying it. */
   read(input: Decoder<S>): E[] {
     const entries: E[] = []
     for (let count = input.reader.count(2); count > 0; count -= 1) {
@@ -168,7 +168,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
     return entry as E
   }
 
-  /** Reads a block that has only the total of its author: 0 for none, -1 for any other block. */
+  /** Fast path: returns the author's total if it is the only entry, 0 for an empty block, and -1 otherwise. */
   readOwn(input: Decoder<S>): number {
     const count = input.reader.byte()
     if (count === 0) return 0
@@ -191,7 +191,7 @@ export class CounterState<S extends Site = Site, E extends Entry = Entry> {
   }
 }
 
-/** Actors in the order of their references. */
+/** Sorts actors by their position in the block's actor table. */
 function inOrder(out: Encoder, actors: readonly number[]): readonly number[] {
   return actors.length < 2 ? actors : [...actors].sort((a, b) => out.reference(a) - out.reference(b))
 }

@@ -1,4 +1,4 @@
-/** What the three counters share: a state for increments and, for counters that also go down, one for decrements. */
+/** Base class of the three counters: one state for increments and, if supported, one for decrements. */
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
@@ -17,7 +17,7 @@ import type { Apply } from './contract.ts'
 import { CounterState } from './counter-state.ts'
 import * as $ from './members.ts'
 
-/** What was counted in one direction. */
+/** The totals of either the increments or the decrements. */
 type State = CounterState<ContainerSite>
 
 function newState(place: Place): State {
@@ -28,7 +28,7 @@ function newState(place: Place): State {
 export abstract class Counter extends Container {
   /** @internal */
   declare protected readonly [$.up]: State
-  /** The same state as `up` where the counter only goes up. @internal */
+  /** The decrements. In a grow-only counter, this is the same object as `up`. @internal */
   declare protected readonly [$.down]: State
   readonly #states: readonly State[]
 
@@ -46,14 +46,14 @@ export abstract class Counter extends Container {
   protected [$.count](state: State, by: number): void {
     const { site, parent } = this[$.place]
     state.requireRoom(by)
-    // A stand-alone counter is always open, and has no keys above it.
+    // A standalone counter is always writable and has no parent to notify.
     if (parent !== undefined) this[$.touch]()
     if (site.inverses !== undefined) noteInverse(this, state === this[$.up] ? 'up' : 'down', by)
     state.raise(by)
     if (site.patches !== undefined) emitValue(this)
   }
 
-  /** Undoes counting by counting as much in the other direction, where there is one. @internal */
+  /** Undoes an increment or decrement by applying its opposite. Does nothing in a grow-only counter. @internal */
   protected [$.uncount](state: State, by: number): void {
     if (this[$.up] !== this[$.down]) this[$.count](state === this[$.up] ? this[$.down] : this[$.up], by)
   }
@@ -62,18 +62,18 @@ export abstract class Counter extends Container {
   get value(): number {
     const up = this[$.up].total()
     const down = this.#states[1]?.total() ?? 0
-    // Rounding may hide a small difference of large totals, so those are counted exactly.
+    // Use bigint for large totals, because rounding could hide a small difference between them.
     const exact = Number.isSafeInteger(up) && Number.isSafeInteger(down) ? up - down : Number(this.bigValue)
     if (!Number.isSafeInteger(exact)) refuse('CORE_VALUE_UNSAFE', 'read it as bigint')
     return exact
   }
 
-  /** The value, whatever its size. */
+  /** The exact value as a bigint. */
   get bigValue(): bigint {
     return this[$.up].bigTotal() - (this.#states[1]?.bigTotal() ?? 0n)
   }
 
-  /** A number. Outside ±(2^53-1) its digits as text, which the return type leaves out. */
+  /** Returns the value. Outside ±(2^53-1) it is a decimal string, although the declared type is `number`. */
   toJSON(): number {
     const number = Number(this.bigValue)
     return Number.isSafeInteger(number) ? number : (this.bigValue.toString() as unknown as number)
@@ -86,7 +86,7 @@ export abstract class Counter extends Container {
       return
     }
     const state = counted === 'up' ? this[$.up] : this[$.down]
-    // What was removed since must not be subtracted again.
+    // Do not subtract an amount that a reset has already removed.
     const left = Math.min(by as number, state.ownShown())
     if (left > 0) this[$.uncount](state, left)
   }
@@ -112,7 +112,7 @@ export abstract class Counter extends Container {
       state.noteRestored?.(this)
       net += i === 0 ? by : -by
     }
-    // Reverting each direction would add it to the other, so that undo and redo double both totals.
+    // Record only the net amount. Reverting both directions would double both totals on each undo and redo.
     if (net !== 0) noteInverse(this, net > 0 ? 'up' : 'down', Math.abs(net))
   }
 
@@ -136,7 +136,7 @@ export abstract class Counter extends Container {
     for (const state of this.#states) state.writeState(out)
   }
 
-  /** Joins a delta that has only the totals of its author. @internal */
+  /** Fast path: merges a delta that contains only its author's totals. @internal */
   override [$.joinPlain](input: Decoder): boolean {
     const up = this[$.up]
     const down = this[$.down]

@@ -8,7 +8,7 @@ import * as limits from '../limits.ts'
 import type { Decoder, Encoder } from './codec.ts'
 import { checkMentioned } from './dots.ts'
 
-/** A column that was read. */
+/** A decoded dot column. */
 export interface DotColumn {
   readonly dots: readonly number[]
   /** How many elements or writes have each dot. */
@@ -16,8 +16,8 @@ export interface DotColumn {
 }
 
 /**
- * Writes dots that ascend by reference, then counter.
- * @param counts how many elements or writes have each; absent where that is one.
+ * Writes dots that are sorted by actor reference, then counter.
+ * @param counts the number of elements or writes that share each dot. Default: one each.
  */
 export function writeDotColumn(out: Encoder, dots: readonly number[], counts?: readonly number[]): void {
   const { writer } = out
@@ -43,7 +43,7 @@ export function writeDotColumn(out: Encoder, dots: readonly number[], counts?: r
   }
 }
 
-/** Reads the dots of `total` elements or writes, which the block must vouch for. */
+/** Reads the dots of `total` elements or writes. Rejects dots that the block does not claim. */
 export function readDotColumn(input: Decoder, total: number): DotColumn {
   const { reader } = input
   const dots: number[] = []
@@ -62,7 +62,7 @@ export function readDotColumn(input: Decoder, total: number): DotColumn {
   return { dots, counts }
 }
 
-/** Reads the dots of one actor; answers how many elements or writes have them. */
+/** Reads the dots of one actor and returns the number of elements or writes that use them. */
 function readGroup(input: Decoder, actor: number, count: number, dots: number[], counts: number[]): number {
   const { reader, claim } = input
   let stamped = 0

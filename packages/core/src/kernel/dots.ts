@@ -1,4 +1,4 @@
-/** Dots in encoded blocks: `actor  counter`, and lists of them ascending by reference, then counter. */
+/** A dot is encoded as `actor  counter`. Lists of dots are sorted by actor reference, then counter. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import * as limits from '../limits.ts'
 import { type Claim, type Decoder, type Encoder, reusedActor } from './codec.ts'
@@ -9,7 +9,7 @@ export function writeDot(out: Encoder, dot: number): void {
   out.writer.varint(dotCounter(dot))
 }
 
-/** The order of dots in a canonical block. */
+/** Returns a comparator for the canonical order of dots in a block. */
 export function dotOrder(out: Encoder): (a: number, b: number) => number {
   return (a, b) => out.reference(dotActor(a)) - out.reference(dotActor(b)) || dotCounter(a) - dotCounter(b)
 }
@@ -20,7 +20,7 @@ export function writeDots(out: Encoder, dots: readonly number[]): void {
   for (const dot of [...dots].sort(dotOrder(out))) writeDot(out, dot)
 }
 
-/** Reads the reference and counter of a dot as one number, which ascends in the order of the block. */
+/** Reads a dot's actor reference and counter, packed into one number that sorts in block order. */
 function readPlace({ reader, actors }: Decoder): number {
   const reference = reader.varint(actors.length - 1)
   const counter = reader.varint(limits.dotCounterMax)
@@ -28,7 +28,7 @@ function readPlace({ reader, actors }: Decoder): number {
   return packDot(reference, counter)
 }
 
-/** The dot with such a number. */
+/** Converts a result of `readPlace` to a local dot and validates it. */
 function dotOf(input: Decoder, place: number): number {
   const actor = input.actors[dotActor(place)] as number
   const counter = dotCounter(place)
@@ -41,8 +41,9 @@ export function readDot(input: Decoder): number {
 }
 
 /**
- * Refuses a reference to a dot that the local actor has not written: only a lost or copied state of it can have produced that. Refuses a
- * reference in a change to a dot that its author cannot have seen: another actor may still write under it.
+ * Validates a reference to a dot. Rejects a dot of the local actor that this replica never wrote, which can only come
+ * from a lost or copied state. In a change, also rejects a dot that the author cannot have seen, because its actor may
+ * still use it.
  */
 export function checkMentioned(input: Decoder, actor: number, counter: number): void {
   if (actor === SELF && counter > input.ownLast) reusedActor()
@@ -51,7 +52,7 @@ export function checkMentioned(input: Decoder, actor: number, counter: number): 
   if (!input.claim.has(packDot(actor, counter))) input.reader.invalid('not seen by its author')
 }
 
-/** Reads dots that must ascend, so that none is listed twice. */
+/** Reads dots and requires strictly ascending order, which rules out duplicates. */
 export class Ascending {
   #last = 0
 
@@ -64,8 +65,8 @@ export class Ascending {
 }
 
 /**
- * Reads the dot of something that the block adds, which must be among the dots that it vouches for.
- * @param order of the dots that it belongs to, where there are several.
+ * Reads the dot of content that the block adds. Rejects a dot that the block does not claim.
+ * @param order enforces ascending order if the dot is part of a list.
  */
 export function readOwnDot(input: Decoder, order?: Ascending): number {
   const dot = order === undefined ? readDot(input) : order.read(input)

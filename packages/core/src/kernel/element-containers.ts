@@ -1,4 +1,4 @@
-/** The containers among the elements of a list, by the dot of their element. */
+/** The child containers of a list, keyed by element dot. */
 import { dotActor } from '../causality/dot.ts'
 import * as limits from '../limits.ts'
 import type { Container, Decoder, Encoder } from './container.ts'
@@ -7,7 +7,7 @@ import { dotOrder, readDot, writeDot } from './dots.ts'
 import * as $ from './members.ts'
 import { beginPart, emptyPart, endPart, readPart, skipPart } from './parts.ts'
 
-/** Containers that were read: those to be taken in, and what joins them. */
+/** Decoded child containers, and the functions that merge the received content into them. */
 interface Arrived {
   readonly containers: ReadonlyMap<number, Container>
   readonly steps: readonly Apply[]
@@ -17,14 +17,14 @@ interface Arrived {
 const NONE: Map<number, Container> = new Map()
 const UNTOUCHED: Set<Container> = new Set()
 
-/** Containers with edits that no delta has, because the same change deleted their elements. */
+/** Containers with edits that are in no delta, because the same change also deleted their list element. */
 export const aheadOfLog: WeakSet<Container> = new WeakSet()
 
 export class ElementContainers {
   #live: Map<number, Container> = NONE
-  /** Containers of deleted elements, the youngest last, while the user may undo: others may still write in them. */
+  /** Containers of deleted elements, oldest first. Kept for undo, because concurrent edits may still arrive. */
   #deleted: Map<number, Container> = NONE
-  /** Containers that the next delta must list. */
+  /** Containers to include in the next delta. */
   #touched: Set<Container> = UNTOUCHED
 
   get size(): number {
@@ -69,7 +69,7 @@ export class ElementContainers {
     return false
   }
 
-  /** Clears all containers, so that handles stay valid, and drops some. */
+  /** Clears all containers in place, so that handles stay valid, and drops those matching `isDropped`. */
   clear(isDropped: (dot: number, container: Container) => boolean): void {
     this.#touched.clear()
     for (const [dot, container] of this.#live) {
@@ -79,7 +79,7 @@ export class ElementContainers {
     }
   }
 
-  /** Drops the containers that are no elements any more. @param keeps whether undo may need them. */
+  /** Drops containers that are no longer list elements. @param keeps whether to keep them for undo. */
   retain(isElement: (dot: number, container: Container) => boolean, keeps: boolean): void {
     for (const [dot, container] of this.#live) {
       if (isElement(dot, container)) continue
@@ -96,7 +96,7 @@ export class ElementContainers {
     this.#deleted.clear()
   }
 
-  /** Whether the next delta must list any container. */
+  /** Whether any container has changes for the next delta. */
   get isTouched(): boolean {
     return this.#touched.size > 0
   }
@@ -118,7 +118,7 @@ export class ElementContainers {
     )
   }
 
-  /** Reads a block. @param make makes the container of an element; undefined for a type that is not known here. */
+  /** Reads a block. @param make creates an element's container, or returns undefined for an unknown type. */
   read(input: Decoder, count: number, make: (tag: number, dot: number) => Container | undefined): Arrived {
     const { reader, context } = input
     const containers = new Map<number, Container>()
@@ -136,8 +136,8 @@ export class ElementContainers {
         continue
       }
       const step = readPart(input, container)
-      // The author of the element has decided its type. A container of another type is ignored, not refused: whether a block is
-      // refused must not depend on the state of this replica.
+      // The element's author decided its type. Ignore a container of another type instead of rejecting the block,
+      // because a block's validity must not depend on the state of this replica.
       if (known !== undefined && known !== container) continue
       containers.set(dot, container)
       steps.push(step)
@@ -151,7 +151,7 @@ export class ElementContainers {
   }
 }
 
-/** Per container `dot  tag  part`. */
+/** Writes `dot  tag  part` for each container. */
 function write(out: Encoder, containers: readonly Container[], as: WriteMethod): void {
   const { writer } = out
   writer.varint(containers.length)

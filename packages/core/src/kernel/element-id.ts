@@ -9,12 +9,12 @@ export function formatElementId(site: Site, dot: number): string {
   return `${dotCounter(dot)}@${site.actors.id(dotActor(dot))}`
 }
 
-/** Throws `CORE_POSITION_INVALID` for a malformed id, and for one of an unknown actor. */
+/** Parses an element id. Throws `CORE_POSITION_INVALID` if it is malformed or its actor is unknown. */
 export function parseElementId(site: Site, id: string): number {
   return findElementId(site, id) ?? refuse('CORE_POSITION_INVALID', 'no such element')
 }
 
-/** Undefined for an id of an unknown actor. Throws `CORE_POSITION_INVALID` for a malformed id. */
+/** Parses an element id. Returns undefined if its actor is unknown. Throws `CORE_POSITION_INVALID` if malformed. */
 export function findElementId(site: Site, id: string): number | undefined {
   const split = typeof id === 'string' ? id.indexOf('@') : malformed(id)
   const counter = Number(id.slice(0, Math.max(0, split)))
@@ -23,19 +23,19 @@ export function findElementId(site: Site, id: string): number | undefined {
   return actor === undefined ? undefined : packDot(actor, counter)
 }
 
-/** The same for text from anywhere, such as a link: undefined for what is no element id, too. */
+/** Like `findElementId`, but returns undefined for a malformed id. Use it for untrusted input, such as a link. */
 export function lookUpElementId(site: Site, id: string): number | undefined {
   try {
     return findElementId(site, id)
   } catch {
-    // A malformed id names no element.
+    // Treat a malformed id as not found.
     return undefined
   }
 }
 
 /**
- * An id that a seed or migration has stored names its author by the provisional name, whose epoch is all dashes. It
- * means the only author of that replica; among several seeds it is ambiguous, and finds nothing.
+ * Returns the index of an actor. Ids stored by a seed or migration contain a placeholder actor whose epoch is all
+ * dashes. It resolves to the only actor with that replica id, or to undefined if there are several.
  */
 function findAuthor({ actors }: Site, actor: ActorId): number | undefined {
   const named = actors.find(actor)
@@ -48,7 +48,7 @@ function actorOf(id: string, split: number): ActorId {
   try {
     return parseActorId(id.slice(split + 1))
   } catch {
-    // The refusal names the whole id instead of its actor.
+    // Report the whole element id, not just its actor part.
     return malformed(id)
   }
 }

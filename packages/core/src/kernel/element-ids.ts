@@ -16,7 +16,7 @@ export abstract class ElementIds extends CausalContainer {
   /** Number of visible elements (of a text: UTF-16 units). */
   abstract get length(): number
 
-  /** The element at a slot, and the slot of an element. They are the same id unless elements can be moved. @internal */
+  /** `elementOf` and `slotOf` convert between slot and element ids, which differ only after a move. @internal */
   protected [$.elementOf](dot: number): number {
     return dot
   }
@@ -26,7 +26,7 @@ export abstract class ElementIds extends CausalContainer {
     return dot
   }
 
-  /** The element at each position. O(n). @internal */
+  /** Returns the dots of all visible elements, in order. O(n). @internal */
   protected [$.visibleDots](): number[] {
     const dots: number[] = []
     this[$.sequence].forEachRun((actor, counter, count, deleted) => {
@@ -40,7 +40,7 @@ export abstract class ElementIds extends CausalContainer {
     for (const dot of this[$.visibleDots]()) visit(dotActor(dot))
   }
 
-  /** The element at a position. @internal */
+  /** Returns the dot of the element at a position. @internal */
   protected [$.dotAt](position: number): number {
     const { actor, counter } = this[$.sequence].idAt(position)
     return this[$.elementOf](packDot(actor, counter))
@@ -65,9 +65,10 @@ export abstract class ElementIds extends CausalContainer {
   }
 
   /**
-   * A cursor: a position that stays beside its neighbour while the sequence is edited. `resolveCursor` answers its present index. A cursor is
-   * text that can be stored and sent. O(log n). Throws `CORE_POSITION_INVALID` outside the sequence.
-   * @param stick the neighbour: the element after the cursor (text typed at the cursor then comes before it), or the one before.
+   * Returns a cursor: a position that stays next to an element while the sequence is edited. It is a string that can be
+   * stored or sent; `resolveCursor` returns its current index. O(log n). Throws `CORE_POSITION_INVALID` if the position
+   * is out of range.
+   * @param stick whether to attach to the next element (text typed at the cursor goes before it) or the previous one.
    */
   cursorAt(position: number, stick: 'following' | 'former' = 'following'): string {
     this[$.checkRange](position, 0)
@@ -75,7 +76,7 @@ export abstract class ElementIds extends CausalContainer {
     return position === 0 ? START : `<${this.idAt(position - 1)}`
   }
 
-  /** The present index of a cursor: beside its neighbour, or where that was deleted. Throws `CORE_POSITION_INVALID` for other text. */
+  /** Returns a cursor's current index, even if its element was deleted. Throws `CORE_POSITION_INVALID` if invalid. */
   resolveCursor(cursor: string): number {
     if (cursor === START) return 0
     if (cursor === END) return this.length
@@ -100,12 +101,12 @@ export abstract class ElementIds extends CausalContainer {
     return shows ? this[$.sequence].positionOf(actor, counter) : undefined
   }
 
-  /** Deletes everything. What others insert at the same time stays. */
+  /** Deletes all elements. Concurrent insertions by other replicas are kept. */
   override clear(): void {
     if (this.length > 0) this.observedReset()
   }
 
-  /** A position as `slice` takes it: negative ones count from the end, and none is outside. @internal */
+  /** Clamps a position to the sequence, as `Array.slice` does. Negative positions count from the end. @internal */
   protected [$.clamped](position: number): number {
     const { length } = this
     const whole = Math.trunc(position) || 0

@@ -1,7 +1,4 @@
-/**
- * The elements of a set, each with the dots of its additions, in parallel columns. A row is an element; `KeyRows` leads from the key of an
- * element to its row.
- */
+/** Stores set elements and the dots that added them in columns, one row per element. `KeyRows` maps keys to rows. */
 import type { JsonValue } from '../codec/json.ts'
 import type { ValueKey } from '../codec/value-key.ts'
 import { pushTo } from '../lists.ts'
@@ -13,22 +10,22 @@ export class ElementTable<T extends JsonValue> {
   readonly #elems: (T | undefined)[] = []
   /** First dot of each row; 0 for a free row. */
   readonly #dots: number[] = []
-  /** Further dots of the few rows that several replicas added concurrently. */
+  /** Additional dots, for the few elements that several replicas added concurrently. */
   readonly #more = new Map<number, number[]>()
   readonly #free: number[] = []
-  /** Row of each dot, built when it is first asked for. */
+  /** Maps each dot to its row. Built on first use. */
   #byDot: Map<number, number> | undefined
 
   get size(): number {
     return this.#rows.size
   }
 
-  /** The row of an element; `NONE` (see `key-rows.ts`) where it is not in the set. */
+  /** Returns the row of an element, or `NONE` (see `key-rows.ts`) if it is not in the set. */
   rowOf(key: ValueKey): number {
     return this.#rows.get(key)
   }
 
-  /** The row with a dot; undefined where no element has it. O(elements) the first time. */
+  /** Returns the row that has a dot, or undefined. The first call is O(elements). */
   rowWith(dot: number): number | undefined {
     this.#byDot ??= new Map(this.rows().flatMap((row) => this.dotsOf(row).map((of) => [of, row])))
     return this.#byDot.get(dot)
@@ -57,12 +54,12 @@ export class ElementTable<T extends JsonValue> {
     return this.rows().flatMap((row) => this.dotsOf(row))
   }
 
-  /** Whether a row has a dot, which it may have lost since. */
+  /** Whether a row still has a dot. */
   holds(row: number, dot: number): boolean {
     return this.#dots[row] === dot || (this.#more.size > 0 && this.#more.get(row)?.includes(dot) === true)
   }
 
-  /** Adds an element that is not in the set; answers its row. */
+  /** Adds an element that is not yet in the set and returns its row. */
   insert(key: ValueKey, elem: T, dot: number): number {
     const row = this.#free.pop() ?? this.#dots.length
     this.#rows.set(key, row)

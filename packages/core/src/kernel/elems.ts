@@ -1,4 +1,4 @@
-/** The state of a set that only grows: elements by key, and those that the next delta must list. */
+/** The state of a grow-only set: all elements by key, and the pending elements for the next delta. */
 import { type JsonValue, readJson, writeJson } from '../codec/json.ts'
 import { compareKeys, type ValueKey } from '../codec/value-key.ts'
 import type { Decoder, Encoder } from './codec.ts'
@@ -19,7 +19,7 @@ export class Elems<T extends JsonValue> {
     return this.#pending.has(key)
   }
 
-  /** The elements in the order in which they arrived here. */
+  /** Returns the elements in the order in which this replica received them. */
   values(): IterableIterator<T> {
     return this.#byKey.values()
   }
@@ -29,7 +29,7 @@ export class Elems<T extends JsonValue> {
     return [...this.#byKey].sort(([a], [b]) => compareKeys(a, b)).map(([, elem]) => elem)
   }
 
-  /** @param local whether the next delta must list the element. */
+  /** @param local whether to include the element in the next delta. */
   add(key: ValueKey, elem: T, local: boolean): void {
     this.#byKey.set(key, elem)
     if (local) this.#pending.set(key, elem)

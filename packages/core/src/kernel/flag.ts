@@ -1,4 +1,4 @@
-/** What the two flags share: dotted boolean writes. They differ in which of two concurrent ones wins. */
+/** Base class of the two flags: boolean registers that differ in which of two concurrent writes wins. */
 import type { Actor } from '../causality/actor.ts'
 import type { Place } from './container.ts'
 import * as $ from './members.ts'
@@ -6,7 +6,7 @@ import { Register } from './register.ts'
 import type { RegisterState } from './register-state.ts'
 
 export abstract class Flag extends Register {
-  /** @param state where a map holds that of the flag. */
+  /** @param state the flag's state, if a parent map stores it. */
   constructor(at: Actor | Place, state?: RegisterState) {
     super(at, true, state)
   }

@@ -1,11 +1,11 @@
 /**
- * The encoded form of a stand-alone value, whole or delta:
+ * The encoding of a standalone value's full state or delta:
  *
  *     kind  tag  actors: count, ids  [context]  payload
  *
- * A delta vouches only for the dots that it adds, never for those that its author had seen: deltas may arrive in any order, and one that
- * arrives early must not make the receiver believe that it knows the others (Almeida, Shoker, Baquero, "Delta state replicated data
- * types", 2018).
+ * A delta's context contains only the dots that it adds, never those that its author had seen. Deltas may arrive in any
+ * order, and an early one must not make the receiver treat the missing ones as known (Almeida, Shoker, Baquero, "Delta
+ * state replicated data types", 2018).
  */
 import { type ActorId, type ActorTable, parseActorId } from '../causality/actor.ts'
 import { Reader } from '../codec/reader.ts'
@@ -23,7 +23,7 @@ export { KIND_BUNDLE, KIND_CHANGE, KIND_DELTA, KIND_SNAPSHOT, KIND_STATE }
 /** An actor id is a replica id, a separator and an epoch. */
 export const ACTOR_BYTES_MAX: number = limits.replicaIdBytesMax + 17
 
-/** Reads the first byte. Throws `CORE_FORMAT_UNSUPPORTED` for another format than 1. */
+/** Reads the first byte. Throws `CORE_FORMAT_UNSUPPORTED` if the format version is not 1. */
 export function readKind(reader: Reader): number {
   const kind = reader.byte()
   if (kind >>> 4 !== 1) refuse('CORE_FORMAT_UNSUPPORTED', `format ${kind >>> 4}`)
@@ -36,14 +36,14 @@ export function writeActors(writer: Writer, site: Site, table: readonly number[]
 }
 
 /**
- * Reads a table of actor ids, each at most once.
- * @param known actors whose ids were checked before.
+ * Reads a table of actor ids and rejects duplicates.
+ * @param known actors whose ids have already been validated.
  */
 export function readActors(reader: Reader, known?: ActorTable): readonly ActorId[] {
   const count = reader.count(18)
   const ids: ActorId[] = []
   for (let i = 0; i < count; i += 1) {
-    // Tables are alike, so the likely id is compared first, which is cheaper than building and looking up a string.
+    // Actor tables are usually similar. Trying the expected id first avoids decoding and looking up a string.
     const guess = known?.ids[i]
     ids.push(guess !== undefined && reader.takes(guess) ? guess : readActor(reader, known))
   }
@@ -110,7 +110,7 @@ export function joinEncoded(container: Encodable, encoded: Uint8Array): void {
   try {
     joinBody(container, reader, kind)
   } catch (error) {
-    // Nothing refers to the actors of refused bytes, and a sender of many must not fill the table.
+    // Drop the actors that the rejected input added, so that a sender cannot fill the table with invalid blocks.
     site.actors.truncate(known)
     throw error
   }
@@ -124,13 +124,13 @@ function joinBody(container: Encodable, reader: Reader, kind: number): void {
   reader.finish()
   if (input.opaque) unknownTypes()
   container[$.applyRead](input, apply)
-  // Later mutations have seen this block, so they must renew the presence of keys again.
+  // Later mutations causally follow this block, so they must mark their enclosing keys as present again.
   site.stamp += 1
 }
 
 /**
- * Loads an encoded state into a new value. The actor continues after its last dot in the state, as state and actor are stored together. An
- * actor that continues from an older copy is detected when its blocks meet others.
+ * Loads an encoded state into a new value. The actor resumes after its last dot in the state, because state and actor
+ * are stored together. Resuming from an outdated copy is detected when blocks are exchanged with other replicas.
  */
 export function loadEncoded<C extends Encodable>(container: C, encoded: Uint8Array): C {
   const { site } = container[$.place]

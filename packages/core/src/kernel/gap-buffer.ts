@@ -1,16 +1,16 @@
 /**
- * A gap buffer: items in one block, with the free space at the last edit, so that edits near each other move hardly any items (Finseth, "The
- * craft of text editing", 1991). It holds UTF-16 units in a typed array, or values in a plain one.
+ * A gap buffer keeps its free space at the position of the last edit, so nearby edits move few items (Finseth, "The
+ * craft of text editing", 1991). It holds UTF-16 units in a typed array, or values in a plain array.
  */
 
-/** What typed and plain arrays have in common. */
+/** The common interface of typed and plain arrays. */
 export interface Block<V> {
   readonly length: number
   [index: number]: V
   copyWithin(target: number, start: number, end: number): unknown
 }
 
-/** Room at first: documents have many short lists. */
+/** The initial capacity. Small, because documents have many short lists. */
 const LENGTH_MIN = 4
 
 export class GapBuffer<V, B extends Block<V>> {
@@ -33,7 +33,7 @@ export class GapBuffer<V, B extends Block<V>> {
     return this.#block
   }
 
-  /** Makes room for `count` items at an index. Answers their offset in the block. */
+  /** Makes room for `count` items at an index and returns their offset in the block. */
   insert(index: number, count: number): number {
     this.#moveGap(index)
     if (count > this.#free) this.#grow(count)
@@ -43,9 +43,9 @@ export class GapBuffer<V, B extends Block<V>> {
     return offset
   }
 
-  /** @param release called with the stretch of the block that is free now, so that references in it can be dropped. */
+  /** @param release called with the freed range of the block, so that references in it can be dropped. */
   delete(index: number, count: number, release?: (block: B, from: number, to: number) => void): void {
-    // The gap moves to the nearer end of the items, so Backspace moves none.
+    // Move the gap to the nearer end of the deleted range, so that Backspace moves no items.
     const isBefore = index + count <= this.#gap
     this.#moveGap(isBefore ? index + count : index)
     const from = isBefore ? index : index + this.#free
@@ -58,14 +58,14 @@ export class GapBuffer<V, B extends Block<V>> {
     return this.#block[index < this.#gap ? index : index + this.#free] as V
   }
 
-  /** Visits the one or two stretches of the block that hold `from..to`. */
+  /** Visits the one or two contiguous block ranges that hold the items `from..to`. */
   stretches(from: number, to: number, visit: (block: B, start: number, end: number) => void): void {
     const gap = this.#gap
     if (from < gap) visit(this.#block, from, Math.min(to, gap))
     if (to > gap) visit(this.#block, Math.max(from, gap) + this.#free, to + this.#free)
   }
 
-  /** Moves the items from an index on into a new buffer. */
+  /** Moves the items at and after `index` into a new buffer. */
   split(index: number, allocate: (length: number) => B): GapBuffer<V, B> {
     const rest = new GapBuffer<V, B>(allocate)
     const count = this.length - index

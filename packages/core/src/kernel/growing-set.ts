@@ -1,4 +1,4 @@
-/** What G-Set and 2P-Set share: elements that are only ever added. */
+/** Base class of G-Set and 2P-Set: a grow-only collection of elements. */
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
 import { valueKey } from '../codec/value-key.ts'
 import { refuse } from '../errors.ts'
@@ -11,7 +11,7 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
   /** @internal */
   protected [$.elems]: Elems<T> = new Elems<T>()
 
-  /** Adds an element. O(1). Throws `CORE_VALUE_INVALID` for what is not JSON. */
+  /** Adds an element. O(1). Throws `CORE_VALUE_INVALID` if it is not JSON. */
   add(elem: T): void {
     const value = normalizeJson(elem)
     this[$.requireAddable]?.(value)
@@ -20,14 +20,14 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
     this[$.insert](value, true)
   }
 
-  /** Refuses elements that cannot be added. @internal */
+  /** Throws if an element cannot be added. @internal */
   protected [$.requireAddable]?(elem: T): void
 
   /** @deprecated Not part of the public API. */
   declare protected insert: (elem: JsonValue, local: boolean) => void
 
   /**
-   * @param local whether the next delta must list the element.
+   * @param local whether to include the element in the next delta.
    * @internal
    */
   protected [$.insert](elem: T, local: boolean): void {
@@ -45,7 +45,7 @@ export abstract class GrowingSet<T extends JsonValue> extends Container {
     return this[$.elems].size
   }
 
-  /** The elements, in the order in which they arrived here. */
+  /** Returns the elements in the order in which this replica received them. */
   values(): IterableIterator<T> {
     return this[$.elems].values()
   }

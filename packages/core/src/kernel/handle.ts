@@ -1,4 +1,4 @@
-/** What documents, fields and records share as objects that applications hold: how tools see them. */
+/** Base class of documents, fields and records. Controls how debuggers and frameworks treat them. */
 
 const INSPECT: unique symbol = Symbol.for('nodejs.util.inspect.custom')
 const DATA: unique symbol = Symbol('data')
@@ -6,17 +6,17 @@ const DATA: unique symbol = Symbol('data')
 export abstract class Handle {
   abstract toJSON(): unknown
 
-  /** Vue leaves objects with a tag alone, as it does a `Date`. A proxy has no access to private fields. @internal */
+  /** Stops Vue from wrapping this object in a proxy, which could not access private fields. @internal */
   get [Symbol.toStringTag](): string {
     return 'Joinery'
   }
 
-  /** The consoles of browsers list getters, and evaluate one on a click. @internal */
+  /** Exposes the data in browser consoles, which list getters and evaluate them on click. @internal */
   get [DATA](): unknown {
     return this.toJSON()
   }
 
-  /** What `console.log` prints in Node, Deno and Bun. @internal */
+  /** Formats the value for `console.log` in Node, Deno and Bun. @internal */
   [INSPECT](depth: number, options: object, inspect: (value: unknown, options: object) => string): string {
     return `${this.constructor.name} ${inspect(this.toJSON(), { ...options, depth })}`
   }

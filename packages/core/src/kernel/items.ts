@@ -1,9 +1,9 @@
-/** Elements of a list: JSON values, containers, and in deltas elements that were only moved. */
+/** List items: JSON values, containers and, in deltas, placeholders for moved elements. */
 import { type JsonValue, readJson, writeJson } from '../codec/json.ts'
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 
-/** Stands for a container, which the list finds by the id of the element. */
+/** A placeholder for a child container, which the list looks up by element id. */
 export class Nested {
   readonly tag: number
 
@@ -12,14 +12,14 @@ export class Nested {
   }
 }
 
-/** In a delta, the content of an element that was only moved: the receiver has it already. */
+/** A placeholder in a delta for a moved element, whose content the receiver already has. */
 export class Moved {}
 
 export const MOVED_ITEM: Moved = new Moved()
 
 export type Item = JsonValue | Nested | Moved
 
-/** First bytes of elements that are not JSON values, which begin with smaller ones. */
+/** Kind bytes of items that are not JSON values. All JSON kinds are smaller. */
 const CONTAINER = 15
 const MOVED = 16
 

@@ -1,36 +1,36 @@
 /**
- * Finds the row of a key in a table: a column of keys, and a hash table of row numbers. A `Map` takes twice the memory, and the allocations
- * when a large one doubles cost several times as much as adding the keys.
+ * Maps keys to table rows, using a column of keys and an open-addressing hash table of row numbers. A `Map` needs twice
+ * the memory, and growing a large one costs several times as much as adding the keys.
  *
- * An attacker who knows the hash can choose keys that all collide. So a key is stored at most `STEPS_MAX` places behind its own; if all of
- * those are taken, it goes into a `Map`.
+ * An attacker who knows the hash function can choose colliding keys. Probing therefore stops after `STEPS_MAX` buckets,
+ * and a key that finds no free bucket goes into an overflow `Map`.
  */
 import type { ValueKey } from '../codec/value-key.ts'
 
-/** No row. */
+/** The row number that means "not found". */
 export const NONE = -1
-/** Largest distance of a key from its place. Keys that were not chosen to collide hardly ever come near. */
+/** The maximum probe length. In practice only deliberately colliding keys reach it. */
 const STEPS_MAX = 128
 
 export class KeyRows<K extends ValueKey> {
-  /** Key of each row; undefined where there is none. */
+  /** The key of each row, or undefined if the row has none. */
   readonly keys: (K | undefined)[]
   /** How many rows have a key. */
   size = 0
   /**
-   * Per place a row plus 1 in the lower bits, as many as a place number has, and in the upper bits those of the hash, so that hardly any keys
-   * are compared in vain; 0 for free places. The place of a deleted key stays as it is: its row has no key then, or another one, which is
-   * found there as well.
+   * The hash buckets; 0 means free. The low bits (as many as a bucket index has) hold the row plus 1. The high bits
+   * hold those of the hash, which avoids most key comparisons. Deleting a key leaves its bucket unchanged, which is
+   * safe because lookups compare the row's current key.
    */
   #places: Int32Array = NO_PLACES
   #taken = 0
-  /** Rows of colliding keys that found no place. */
+  /** Overflow map for keys that found no free bucket. */
   #rest: Map<K, number> | undefined
-  /** The key of the last search, which is usually the next one to be added, and its hash. */
+  /** Caches the last key looked up and its hash, because that key is usually added next. */
   #sought: K | undefined
   #hash = 0
 
-  /** @param keys the column to use. Of equal keys the first is found; `size` then is less than their number. */
+  /** @param keys the initial key column. For duplicate keys, only the first row is indexed and counted in `size`. */
   constructor(keys: (K | undefined)[] = []) {
     this.keys = keys
     if (keys.length > 0) this.#rebuild()
@@ -46,13 +46,13 @@ export class KeyRows<K extends ValueKey> {
   set(key: K, row: number): void {
     this.keys[row] = key
     this.size += 1
-    // At most two of three places are taken.
+    // Keep the load factor at or below 2/3.
     const { length } = this.#places
     if (3 * this.#taken + 3 > 2 * length || row + 1 >= length) this.#rebuild()
     else this.#find(key, key === this.#sought ? this.#hash : hashOf(key), row)
   }
 
-  /** Moves a key to another row, without a new place for it. */
+  /** Moves a key to another row, reusing its bucket. */
   move(from: number, to: number): void {
     const { keys } = this
     const places = this.#places
@@ -81,7 +81,7 @@ export class KeyRows<K extends ValueKey> {
     this.size -= 1
   }
 
-  /** The row of a key. A key without a row gets the given one, unless that is `NONE`. */
+  /** Returns the row of a key. If the key is missing, inserts it with `row`, unless `row` is `NONE`. */
   #find(key: K, hash: number, row: number): number {
     const places = this.#places
     const mask = places.length - 1
@@ -106,10 +106,10 @@ export class KeyRows<K extends ValueKey> {
     return row
   }
 
-  /** Makes room, and frees the places of deleted keys. */
+  /** Resizes and rehashes the table, which frees the buckets of deleted keys. */
   #rebuild(): void {
     const { keys } = this
-    // Between 1.6 and 3.2 places for each row.
+    // Allocate between 1.6 and 3.2 buckets per row.
     this.#places = new Int32Array(2 ** (32 - Math.clz32(1.6 * keys.length + 4)))
     this.#taken = 0
     this.#rest = undefined
@@ -123,7 +123,7 @@ export class KeyRows<K extends ValueKey> {
 
 const NO_PLACES: Int32Array = new Int32Array(1)
 
-/** Uses only some characters of long texts, the last one among them. */
+/** Hashes a key. Long strings are sampled, always including the last character. */
 function hashOf(key: ValueKey): number {
   let hash = 0
   if (typeof key !== 'string') hash = scatter(Number(key) ^ (Number(key) * 2 ** 20))

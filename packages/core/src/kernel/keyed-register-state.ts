@@ -1,4 +1,4 @@
-/** The state of a register whose writes a map holds together with those of its other keys. */
+/** A register state backed by one key of its parent map's `KeyedWrites`. */
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { KeyedWrites } from './keyed-writes.ts'

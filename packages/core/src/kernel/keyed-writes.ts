@@ -1,6 +1,6 @@
 /**
- * The plain values of a map: what `DotWrites` is to one register below a removable key, for many keys. Its writes are rows of a
- * `WriteTable`; a write stays until a later write or a removal has seen it.
+ * Stores the plain values of a map: the multi-key equivalent of `DotWrites`. Each write is a row of a `WriteTable` and
+ * remains until a causally later write or removal replaces it.
  */
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -72,8 +72,8 @@ export class KeyedWrites {
   }
 
   /**
-   * Writes a value. It replaces the writes that its author has seen; if it has a timestamp of its own, only those with smaller ones.
-   * @param row of the winning write of the key.
+   * Writes a value, replacing the writes that the author has seen. With an explicit timestamp, newer writes are kept.
+   * @param row the row of the key's winning write, or `NONE`.
    */
   set(site: Site, key: string, row: number, value: JsonValue, stamp: Stamp | undefined): void {
     const table = this.#table
@@ -93,17 +93,17 @@ export class KeyedWrites {
     } else this.#setAmong(site, key, number, value, isNow)
   }
 
-  /** Adds a value beside those of a key, with a smaller timestamp. */
+  /** Adds a losing value to a key: its timestamp is below those of the existing writes. */
   addLoser(site: Site, key: string, value: JsonValue): void {
     const time = Math.max(0, (this.live(key).at(-1)?.time ?? 0) - 1)
     this.#pending.addAgain(key)
     this.#table.add(site, key, this.#table.stamps.add(site.dot(), time, undefined), value)
   }
 
-  /** The write in a row is about to be replaced. If others may have seen it, the next delta must list its removal. */
+  /** Called before a write is replaced. Queues its removal for the next delta if others may have seen it. */
   #overwritten(site: Site, key: string, row: number): void {
     const dot = this.#table.dotAt(row)
-    // A private write is of this change, so its key is queued already.
+    // A private write belongs to the current change, so its key is already queued.
     if (isPrivate(site, dot)) return
     this.#pending.remove(key, dot)
     this.#pending.add(key, row)
@@ -120,7 +120,7 @@ export class KeyedWrites {
         this.#forget(site, key, row)
         return false
       }
-      // Where a write of the same change has a larger timestamp, it stands for this one too: they share a dot.
+      // Writes of one change share a dot, so one with a later timestamp supersedes the new write.
       if (table.dotAt(row) === dot) replaced = true
       return true
     })
@@ -138,10 +138,10 @@ export class KeyedWrites {
     })
   }
 
-  /** The local actor is about to remove a write. */
+  /** Records that the local actor is about to remove a write. */
   #forget(site: Site, key: string, row: number): void {
     const dot = this.#table.dotAt(row)
-    // Only here, as a removal that removes nothing is no change and needs no dot.
+    // Allocate the dot only here, because a removal that removes nothing is not a change.
     site.mark()
     if (!isPrivate(site, dot)) this.#pending.remove(key, dot)
   }
@@ -216,8 +216,8 @@ export class KeyedWrites {
   }
 
   /**
-   * Joins a delta of one new write, of which only the removals are left to read. Answers false, with nothing changed, unless the write is the
-   * first of its key or replaces the only one.
+   * Fast path for a delta with one new write, whose removals have not been read yet. Merges the write if it replaces
+   * nothing or the key's only write. Otherwise changes nothing and returns false.
    */
   joinPlain(input: Decoder, write: SingleWrite): boolean {
     const { reader, site } = input
@@ -270,7 +270,7 @@ export class KeyedWrites {
 
   #joinRemoval(site: Site, { key, dots }: Removal, changes: Changes | undefined): void {
     const table = this.#table
-    // A dot that is unknown is remembered, so that its write is not added later, nor from this block.
+    // Remember removals of unknown dots, so that their writes are ignored in this block and in later ones.
     for (const dot of dots) if (!knows(site, dot)) this.#removeEarly(site, key, dot)
     if (!table.has(key)) return
     const removed = new Set(dots)
@@ -284,17 +284,17 @@ export class KeyedWrites {
     else early.add(dot)
   }
 
-  /** A received block is about to remove a write. */
+  /** Called before a received block removes a write. Always returns false, for use in `retain`. */
   #lose(site: Site, key: string, row: number, changes: Changes | undefined): false {
     const dot = this.#table.dotAt(row)
-    // Others saw this write in a whole state and removed it. The pending delta vouches for its dot, so it must list the removal.
+    // Another replica saw this pending write in a full state and removed it, so the next delta must list the removal.
     if (isPending(site, dot)) this.#pending.remove(key, dot)
     this.#pending.repeats = true
     changes?.(key)
     return false
   }
 
-  /** Removes the writes that a whole state vouches for and does not show. */
+  /** Removes the writes that are in a received full state's causal context but not in its content. */
   #takeAway(input: Decoder, delta: WritesDelta, changes: Changes | undefined): void {
     const { site, context } = input
     const table = this.#table
@@ -311,7 +311,7 @@ export class KeyedWrites {
     }
   }
 
-  /** Marks the rows whose writes the whole state shows. */
+  /** Returns a flag per row: 1 if the received full state contains that write. */
   #shownRows(site: Site, { single, block }: WritesDelta): Uint8Array {
     const table = this.#table
     const shown = new Uint8Array(table.rowCount)
@@ -331,13 +331,13 @@ export class KeyedWrites {
   }
 }
 
-/** Whether a block is a whole state in canonical order, as it is when its table of actors ascends. */
+/** Whether a block is a full state in canonical order, which holds if its actor table is sorted. */
 function isCanonical({ context, actors, site }: Decoder): boolean {
   const { compare } = site.actors
   return context !== undefined && actors.every((actor, i) => i === 0 || compare(actors[i - 1] as number, actor) < 0)
 }
 
-/** Finds the row of a key and dot, at a bounded cost even where one key has very many writes. */
+/** Returns a function that finds a row by key and dot. Stays fast even if one key has very many writes. */
 function rowFinder(table: WriteTable): (key: string, dot: number) => number {
   const indices = new Map<string, Map<number, number>>()
   return (key, dot) => {

@@ -1,6 +1,6 @@
 /**
- * Maps and records that stay encoded when a document is loaded, until something in them is read or changed. Only the document's own stored state is
- * treated like this; see `unread.ts`.
+ * Maps and records that stay encoded after a document is loaded, until they are first accessed. This applies only to
+ * the document's own stored state; see `unread.ts`.
  */
 import type { JsonValue } from '../codec/json.ts'
 import { CausalContainer } from './causal-container.ts'
@@ -10,28 +10,28 @@ import * as $ from './members.ts'
 import { readPart } from './parts.ts'
 import { ALL_PASSED, copyUnread, openUnread, readUnread, type Unread } from './unread.ts'
 
-/** What only some types have. Not in `Container`, since released programs compare that type. */
+/** Optional methods for lazy decoding. Not part of `Container`, whose published type must stay compatible. */
 export interface PartReader {
   /**
-   * Skips a whole state that may stay unread: this build knows all types in it, and it refers to no actors but those of known dots. Answers false for
-   * any other. Types without this method need nothing but their own bytes.
+   * Skips an encoded state if it can be decoded lazily: all its types are known, and it refers only to actors with
+   * known dots. Otherwise returns false. Types without this method can always be decoded lazily.
    * @internal
    */
   [$.pass](input: Decoder): boolean
   /**
-   * The value in a whole state as plain JSON; undefined where that takes a container. Changes nothing here.
+   * Decodes a full state directly to JSON, without side effects. Returns undefined if that requires a container.
    * @internal
    */
   [$.jsonIn]?(input: Decoder): JsonValue | undefined
 }
 
-/** Containers that only read parts of a loaded state, by type. */
+/** Caches one container per site and type, used only to decode parts of a loaded state. */
 const readers = new WeakMap<object, Map<number, Container & Partial<PartReader>>>()
 
 export abstract class LazyContainer extends CausalContainer implements PartReader {
   #unread: Unread | undefined = undefined
 
-  /** Checks an encoded block, and answers what joins it. @internal */
+  /** Validates an encoded block and returns a function that merges it. @internal */
   protected abstract [$.readContent](input: Decoder): Apply
   /** Writes the whole state in canonical form. @internal */
   protected abstract [$.writeContent](out: Encoder): void
@@ -41,12 +41,12 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
   /** @internal */
   [$.jsonIn]?(input: Decoder): JsonValue | undefined
 
-  /** Whether the content is left for later. @internal */
+  /** Whether the content has not been decoded yet. @internal */
   protected get [$.isUnread](): boolean {
     return this.#unread !== undefined
   }
 
-  /** Reads the content if that was left for later, and throws `CORE_DECODE_*` when it is damaged. @internal */
+  /** Decodes the content if it is still encoded. Throws `CORE_DECODE_*` if it is corrupt. @internal */
   protected [$.ensureRead](): void {
     if (this.#unread !== undefined) this.#open(this.#unread)
   }
@@ -61,7 +61,7 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
     }
   }
 
-  /** The content as plain JSON, if that was left for later and can be told without making containers. @internal */
+  /** Returns still-encoded content as JSON, if that is possible without creating containers. @internal */
   protected [$.unreadJson](): JsonValue | undefined {
     return this.#unread && readUnread(this.#unread, (input) => this[$.jsonIn]?.(input))
   }
@@ -76,17 +76,17 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
         }
       }
     }
-    // Damage in the stored state must show now, not while this block is applied.
+    // Decode the stored state now, so that corruption is detected before the block is applied.
     this[$.ensureRead]()
     return this[$.readContent](input)
   }
 
-  /** Skips a block that may stay unread. Answers undefined, with nothing read, for any other. */
+  /** Skips a block that can be decoded lazily and returns its range. Otherwise consumes nothing. */
   #skip(input: Decoder): Unread | undefined {
     const { reader, partEnd } = input
     const { at } = reader
     const isPassed = input.selfContained === ALL_PASSED
-    // An empty value must be known to be empty.
+    // Never defer an empty value, because deferred content is assumed to be non-empty.
     const isEmpty = reader.bytes.subarray(at, partEnd).every((byte) => byte === 0)
     if (!isEmpty && (isPassed || this[$.pass](input))) {
       if (!isPassed && reader.at !== partEnd) reader.invalid('not as announced')
@@ -114,7 +114,7 @@ export abstract class LazyContainer extends CausalContainer implements PartReade
   }
 }
 
-/** A container of a type that only reads parts; undefined for a type that is not known here. */
+/** Returns the cached decode-only container for a type, or undefined if the type is unknown. */
 function readerOf(parent: Container, tag: number, removable: boolean): (Container & Partial<PartReader>) | undefined {
   const { site } = parent[$.place]
   const known = readers.get(site) ?? new Map<number, Container>()
@@ -129,8 +129,8 @@ function readerOf(parent: Container, tag: number, removable: boolean): (Containe
 }
 
 /**
- * Skips the part of a child that may stay unread. Answers false for any other.
- * @param head reads what the part has before the state of the child.
+ * Skips a child's encoded part and returns whether it can be decoded lazily.
+ * @param head reads the header that precedes the child's state.
  */
 export function passPart(
   input: Decoder,
@@ -150,12 +150,12 @@ export function passPart(
   return readPart(input, { [$.read]: read })
 }
 
-/** What a child of a type is as plain JSON while nothing was written in it. */
+/** Returns the JSON value of an empty container with the given type tag. */
 export function emptyJson(parent: Container, tag: number): JsonValue {
   return readerOf(parent, tag, false)?.toJSON() ?? null
 }
 
-/** The value of a child in a block as plain JSON. */
+/** Decodes a child's encoded state to plain JSON. */
 export function childJson(input: Decoder, parent: Container, tag: number, removable: boolean): JsonValue {
   const { reader } = input
   const { at } = reader

@@ -1,6 +1,4 @@
-/**
- * What a list holds: values, and containers by the ids of their elements. Their order is that of the ids (see `ordered.ts`).
- */
+/** The content of a list: plain values, and containers keyed by element id. `ordered.ts` determines their order. */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
@@ -28,22 +26,22 @@ import { SELF } from './site.ts'
 import { jsonBy, type Spec } from './spec.ts'
 import { listJson, passList } from './unread-list.ts'
 
-/** Items of a chunk. */
+/** Maximum number of items per chunk. */
 const CHUNK_ITEMS = 2048
 
 const blockOf = (length: number): Item[] => new Array<Item>(length).fill(null)
 
-/** A value, or a container. */
+/** A list element as copied for undo: a plain value or a container. */
 type CopiedItem = readonly [value: JsonValue] | readonly [...ContainerCopy, isEdited?: true]
 
 /**
- * @typeParam E what the application gets of an element.
- * @typeParam J its plain data.
+ * @typeParam E the type of an element when it is read.
+ * @typeParam J the plain data of an element.
  */
 export abstract class ListContent<E, J extends JsonValue> extends Aliased implements Parent {
   readonly #items: ChunkedBuffer<Item, Item[]> = new ChunkedBuffer(CHUNK_ITEMS, blockOf)
   readonly #children: ElementContainers = new ElementContainers()
-  /** The type of the elements where they are containers. @internal */
+  /** The schema of the elements, if they are containers. @internal */
   protected [$.elements]: Spec<E> | undefined
 
   protected get items(): ChunkedBuffer<Item, Item[]> {
@@ -64,7 +62,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** @deprecated Not part of the public API. */
   declare protected child: (dot: number, item: Nested) => Container | undefined
 
-  /** The container of an element, made now if nothing was written in it yet. @internal */
+  /** Returns the container of an element, creating it on first use. @internal */
   protected [$.child](dot: number, { tag }: Nested): Container | undefined {
     const known = this.#children.get(dot)
     if (known?.[$.tag] === tag) return known
@@ -76,7 +74,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** @internal */
   [$.childTouched](child: Container): void {
     const dot = child[$.place].step as number
-    // If the change that made the element has failed, another element has its id now.
+    // If the change that created the element was rolled back, its id may now belong to another element.
     if (this[$.shownAt](dot) === undefined || this.#children.get(dot) !== child) {
       refuse('CORE_PRECONDITION_FAILED', 'the element was deleted')
     }
@@ -118,7 +116,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** @internal */
   override [$.visitAuthors](visit: (actor: number) => void): void {
     super[$.visitAuthors](visit)
-    // Whoever has moved an element of another author.
+    // Include actors that moved another author's element.
     for (const dot of this[$.hasMoves] ? this[$.visibleDots]() : []) {
       const mover = dotActor(this[$.slotOf](dot))
       if (mover !== dotActor(dot)) visit(mover)
@@ -147,7 +145,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   override [$.clear](): void {
     super[$.clear]()
     this.#items.clear()
-    // The elements of a change that is undone never existed.
+    // Drop the containers created by the change that is being rolled back.
     this.#children.clear((dot, child) => isPending(this[$.place].site, dot) || isTakenBack(child))
   }
 
@@ -197,7 +195,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     return child?.[$.tag] === tag ? child : undefined
   }
 
-  /** Per element a `CopiedItem`. @internal */
+  /** Returns one `CopiedItem` per element. @internal */
   protected [$.copyContent](position: number, count: number): JsonValue {
     return Array.from({ length: count }, (_, i) => {
       const item = this.#items.get(position + i)
@@ -226,7 +224,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     for (const [i, { 1: value, 2: shared }] of (copied as CopiedItem[]).entries()) {
       if (value === undefined || value === null) continue
       const child = this[$.child](first + i, items[i] as Nested)
-      // Deleting the element again saves it with its content.
+      // No undo record is needed: deleting the element again saves its content.
       unrecorded(this, () => child?.[$.paste](value))
       if (shared && child !== undefined) markSharedEdit(child)
     }
@@ -256,7 +254,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
   /** @internal */
   protected [$.readContent]({ reader }: Decoder, count: number): readonly Item[] {
     const items = readItems(reader, count)
-    // Checked here, as applying cannot fail.
+    // Check the depth now, because the apply phase must not fail.
     if (this[$.place].depth >= limits.containerDepthMax && items.some((item) => item instanceof Nested)) {
       reader.invalid('out of range')
     }
@@ -270,7 +268,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     else out.writer.byte(0)
   }
 
-  /** Apart, so that deltas without containers make no closure. */
+  /** A separate method, so that deltas without containers do not allocate the closure. */
   #writeTouched(out: Encoder): void {
     this.#children.writePending(out, (child) => this[$.shownAt](child[$.place].step as number) !== undefined)
   }
@@ -293,7 +291,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
     }, this[$.place].site.joint !== undefined)
   }
 
-  /** Whether an element was deleted before anything was written in its container here: what arrives now is only a part of its content. */
+  /** Whether an element is already deleted, so that a container created now would hold only part of its content. */
   #isTooLate(dot: number): boolean {
     const isHere = !this[$.place].site.standalone && this[$.sequence].has(dotActor(dot), dotCounter(dot))
     return isHere && this[$.shownAt](dot) === undefined
@@ -337,7 +335,7 @@ export abstract class ListContent<E, J extends JsonValue> extends Aliased implem
       }
       for (const step of steps) step()
       if (isDelta) return
-      // A whole state does not tell what was in deleted elements.
+      // A full state omits the content of deleted elements.
       if (this.#children.size > containers.size) this.#dropDeleted()
       this.#children.forgetDeleted()
     }

@@ -1,4 +1,4 @@
-/** What undo must know of lists beyond what they share with texts: which elements others have edited. */
+/** Undo support specific to lists, as opposed to texts: detects the elements that other users have edited. */
 import type { JsonValue } from '../codec/json.ts'
 import { type Inverse, isOwn } from './container.ts'
 import { findElementId, formatElementId, lookUpElementId } from './element-id.ts'
@@ -10,8 +10,8 @@ import { isKeptByUndo, isShared, persistOthersEdit } from './shared-edit-marks.t
 type List = ListContent<unknown, JsonValue>
 
 /**
- * Whether undo must keep the element at a position because others have edited it.
- * @param inserted the element that this user inserted, of which the one at the position may be a copy.
+ * Whether undo must keep the element at a position because other users have edited it.
+ * @param inserted the element that the local user inserted. The element at `position` may be a copy of it.
  */
 export function isOthersAt(list: List, position: number, inserted?: number): boolean {
   const { joint } = list[$.place].site
@@ -20,12 +20,12 @@ export function isOthersAt(list: List, position: number, inserted?: number): boo
   if (!isRedoing && inserted !== undefined && isReplacedByOthers(list, inserted)) return true
   const child = list[$.find](position)
   if (child === undefined) return false
-  // Redo deletes what undo restored, even where the copy of another user replaces one's own.
+  // Redo deletes the restored element even if another user's copy has replaced the local one.
   if (isRedoing && !isOwn(list, child[$.place].step as number)) return false
   return isShared(child) || isKeptByUndo(child)
 }
 
-/** Whether another user has made one of the copies that lead from an element to its stand-in. */
+/** Whether another user created any copy in the chain from an element to its current replacement. */
 function isReplacedByOthers(list: List, element: number): boolean {
   const { copies } = list[$.place].site
   const copyOf = (dot: number): number | undefined => list[$.restored].get(dot) ?? copies?.get(dot)
@@ -44,14 +44,14 @@ function insertedBy(list: List, [does, id, count]: Inverse): (readonly [element:
   })
 }
 
-/** The ids of the elements that an inverse would delete, but keeps. */
+/** Returns the ids of the elements that undo will keep instead of deleting, because other users edited them. */
 export function sparedElements(list: List, inverse: Inverse): string[] {
   return insertedBy(list, inverse)
     .filter(([element, index]) => isOthersAt(list, index, element))
     .map(([element]) => formatElementId(list[$.place].site, element))
 }
 
-/** The same inverse, with what others have written since in the elements that it restores. */
+/** Returns the inverse, updated with other users' later edits to the elements that it restores. */
 export function renewElements(list: List, inverse: Inverse): Inverse {
   for (const [, index] of insertedBy(list, inverse)) persistOthersEdit(list[$.find](index))
   const [does, ...needs] = inverse
@@ -64,7 +64,7 @@ export function renewElements(list: List, inverse: Inverse): Inverse {
   return [does, ...runs]
 }
 
-/** The element that an assignment has replaced, with what others have written in it since. */
+/** Returns the content of the element that an assignment replaced, including later edits by other users. */
 export function latestReplaced(list: List, [, , , former = null, , replaced]: Inverse): JsonValue {
   const element = lookUpElementId(list[$.place].site, replaced as string)
   return element === undefined ? former : (list[$.latest](element, [former]) as [JsonValue])[0]

@@ -1,4 +1,4 @@
-/** Edits of a list or text by the local actor, by position or id, with what undo needs to know of them. */
+/** Local edits to a list or text, by position or id, and their undo records. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { added, NOTHING_YET } from '../lists.ts'
@@ -10,7 +10,7 @@ import type { Ids } from './runs.ts'
 import { isPrivate } from './seen.ts'
 import { SELF } from './site.ts'
 
-/** Deleted ids: the first, their number, their index, their content, and the element if it had been moved. */
+/** A deleted run: its first id, length, index and content, and the element id if the element had been moved. */
 export type Deleted = readonly [first: string, size: number, at: number, copied: JsonValue, element?: string]
 /** Copied content: text, or elements. */
 export type Content = string | readonly JsonValue[]
@@ -18,10 +18,10 @@ export type Content = string | readonly JsonValue[]
 export type IdRun = readonly [first: string, size: number]
 
 export abstract class LocalEdits<C> extends ElementIds {
-  /** Deleted ids that the next delta must list. @internal */
+  /** Deleted ids to include in the next delta. @internal */
   protected [$.gone]: Ids[] = NOTHING_YET
   #inserted = false
-  /** Callbacks of every deletion, made once, for the first. */
+  /** Deletion callbacks, created on first use and then reused. */
   #forgets: ((actor: number, counter: number, count: number) => void) | undefined
   #cuts: ((position: number, count: number) => void) | undefined
 
@@ -34,7 +34,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     this.#inserted = inserted
   }
 
-  /** Inserts `count` items of some content, from `offset` on, at a visible position. @internal */
+  /** Inserts `count` items of `content`, starting at `offset`, at a visible position. @internal */
   protected abstract [$.insertContent](position: number, content: C, offset: number, count: number): void
   /** @internal */
   protected abstract [$.deleteContent](position: number, count: number): void
@@ -48,7 +48,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     this.#noteInserted(this[$.insertSlots](position, count), count)
   }
 
-  /** The same, not recorded for undo. Answers the first of the new ids. @internal */
+  /** Like `insertIds`, but not recorded for undo. Returns the first new id. @internal */
   protected [$.insertSlots](position: number, count: number): number {
     this.#inserted = true
     const first = this[$.place].site.dots(count)
@@ -61,7 +61,7 @@ export abstract class LocalEdits<C> extends ElementIds {
       noteInverse(this, 'delete', formatElementId(this[$.place].site, first), count)
   }
 
-  /** Records how to undo a deletion: the same content is inserted again, beside the ids that it had. */
+  /** Records how to undo a deletion: by reinserting the content next to its tombstones. */
   #noteDeleted(position: number, count: number): void {
     const { site } = this[$.place]
     if (site.inverses === undefined) return
@@ -76,13 +76,13 @@ export abstract class LocalEdits<C> extends ElementIds {
       runs.push(element === slot ? run : [...run, formatElementId(site, element)])
       at += size
     }
-    // Not passed as arguments, as the number of those is limited.
+    // Bypass `noteInverse`, because spreading many runs could exceed the engine's argument limit.
     site.inverses.push([this, ['insert', ...(runs as unknown as JsonValue[])]])
   }
 
   /**
-   * The ids of `count` elements from a position on, in runs: a first id, and how many there are with consecutive counters. O(runs), where
-   * elements were moved O(count).
+   * Returns the ids of `count` elements starting at `position`, as runs of consecutive ids. O(runs), or O(count) if the
+   * list has moves.
    * @internal
    */
   [$.idRuns](position = 0, count: number = this.length - position): (readonly [first: string, count: number])[] {
@@ -102,7 +102,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     return runs
   }
 
-  /** How many consecutive ids from `first` on are elements that were never moved. */
+  /** Counts the consecutive ids starting at `first` that are original elements, not slots created by a move. */
   #unmoved(first: number, count: number): number {
     if (!this[$.hasMoves]) return count
     let size = 1
@@ -112,7 +112,7 @@ export abstract class LocalEdits<C> extends ElementIds {
 
   /** Content as JSON, for `pasteContent`. @internal */
   protected abstract [$.copyContent](position: number, count: number): JsonValue
-  /** Inserts content after the element with an id, deleted or not, or at the start. Answers the new ids. @internal */
+  /** Inserts content after an element, which may be deleted, or at the start. Returns the new ids. @internal */
   protected [$.insertBehind](id: string | undefined, content: C, count: number): string[] {
     const { site } = this[$.place]
     const reference = id === undefined ? undefined : this[$.known](id)
@@ -125,7 +125,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     return Array.from({ length: count }, (_, i) => formatElementId(site, first + i))
   }
 
-  /** Inserts content after a slot, or at the start. Answers the first of the new ids. @internal */
+  /** Inserts content after a slot, or at the start. Returns the first new id. @internal */
   [$.insertBehindSlot](slot: number | undefined, content: C, count: number): number {
     this[$.touch]()
     const first = this[$.place].site.dots(count)
@@ -134,7 +134,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     return first
   }
 
-  /** Inserts new ids after a slot, or at the start, not recorded for undo. Answers their visible position. @internal */
+  /** Inserts new ids after a slot, or at the start, without an undo record. Returns their position. @internal */
   protected [$.insertSlotsBehind](slot: number | undefined, first: number, count: number): number {
     this.#inserted = true
     const actor = slot === undefined ? -1 : dotActor(slot)
@@ -152,7 +152,7 @@ export abstract class LocalEdits<C> extends ElementIds {
     this[$.cut](position, count)
   }
 
-  /** Deletes an element if it shows. Answers whether it did. @internal */
+  /** Deletes an element if it is visible. Returns whether it was deleted. @internal */
   protected [$.deleteElement](element: number): boolean {
     if (this[$.shownAt](element) === undefined) return false
     this[$.touch]()
@@ -161,7 +161,7 @@ export abstract class LocalEdits<C> extends ElementIds {
   }
 
   /**
-   * Deletes an element that shows, without making the keys above present: they may be about to be removed.
+   * Deletes a visible element without marking the enclosing keys as present, as they may be about to be removed.
    * @internal
    */
   protected [$.removeElement](element: number): void {
@@ -188,25 +188,25 @@ export abstract class LocalEdits<C> extends ElementIds {
   /** @deprecated Not part of the public API. */
   declare protected forget: (actor: number, counter: number, count: number) => void
 
-  /** Records deleted ids that the next delta must list. @internal */
+  /** Queues deleted ids for the next delta. @internal */
   protected [$.forget](actor: number, counter: number, count: number): void {
     if (actor !== SELF || !isPrivate(this[$.place].site, counter))
       this[$.gone] = added(this[$.gone], { actor, counter, count })
   }
 
-  /** Hides ids and deletes their content. @internal */
+  /** Turns ids into tombstones and deletes their content. @internal */
   protected [$.hide](actor: number, counter: number, count: number): void {
     this.#cuts ??= (position, size) => this[$.cut](position, size)
     this[$.sequence].remove(actor, counter, count, this.#cuts)
   }
 
-  /** Hides the id at a position, whose element gets another slot. @internal */
+  /** Hides the slot at a position because its element is being moved. @internal */
   protected [$.takeOut](position: number): void {
     this[$.sequence].delete(position, 1, () => {})
     this[$.cut](position, 1)
   }
 
-  /** Deletes the element with an id. Answers whether it was there. Throws `CORE_POSITION_INVALID` for an unknown id. */
+  /** Deletes an element by id. Returns false if already deleted. Throws `CORE_POSITION_INVALID` for an unknown id. */
   deleteById(id: string): boolean {
     return this[$.deleteElement](this[$.known](id))
   }

@@ -1,8 +1,8 @@
 /**
- * Moves of list elements by the local actor, their undo, and their encoding. See `moves.ts` for the rule.
+ * Local moves of list elements, with their undo and encoding. See `moves.ts` for the merge rule.
  *
- * A move gives an element another id, its slot, at the new place. The id at the old place is hidden like a deleted one; the moves that a
- * block lists tell the two apart.
+ * A move gives the element an additional id, its slot, at the new position. The id at the old position becomes a
+ * tombstone; only the move records in a block distinguish this from a deletion.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { added, NOTHING_YET } from '../lists.ts'
@@ -17,21 +17,21 @@ import { isPending } from './seen.ts'
 import { SELF } from './site.ts'
 import { after } from './writes.ts'
 
-/** An element, the slot it was moved to, its neighbour before, and the slot it left, which steps of older versions lack. */
+/** Undo record of a move: the element, its new slot, its former predecessor, and its old slot (not in old records). */
 type MoveNote = readonly [element: string, put: string, former: string | null, left?: string]
 
 export abstract class LocalMoves extends Ordered<readonly Item[]> {
   /** @internal */
   protected [$.moves]: Moves = new Moves()
-  /** Moves, and deletions of moved elements, that the next delta must list. */
+  /** Moves, and deletions of moved elements, to include in the next delta. */
   #newMoves: Move[] = NOTHING_YET
   #newlyDeleted: number[] = NOTHING_YET
-  /** Positions of elements that were only moved, while a delta is written. */
+  /** While a delta is written: the positions of moved elements, whose content it omits. */
   #away: Set<number> | undefined
 
   /**
-   * Moves the element at an index to another index, as if it was taken out and inserted again. Concurrent moves of one element end at one
-   * place. O(log n). Throws `CORE_POSITION_INVALID`.
+   * Moves an element to another index, as if it were removed and reinserted. Concurrent moves of the same element
+   * converge on one position. O(log n). Throws `CORE_POSITION_INVALID`.
    */
   move(from: number, to: number): void {
     this[$.checkRange](from, 1)
@@ -95,7 +95,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     this.#leave(element, at)
     const slot = site.dots(1)
     this.#arrive(element, item, slot, this[$.insertSlotsBehind](behind, slot, 1))
-    // So that the move before this one can be undone, too, even in a copy of the list, which lacks the slot.
+    // Link the old and new slots, so that the previous move can be undone too, even in a copy of the list.
     const origin = left && findElementId(site, left)
     if (!origin) return
     if (this[$.standIn](origin) === element) this[$.isCopy](slot, element, 1)
@@ -103,8 +103,8 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   }
 
   /**
-   * Whether an element is still at the slot that a move gave it, or at a copy of that. A copied element has its own id
-   * as its slot. A slot that undo has put in the place of that id leads back to it.
+   * Whether an element is still at the slot `put` that a move gave it, or at a copy of that slot. A copied element uses
+   * its own id as its slot, and a slot that undo created to replace that id resolves back to it.
    */
   #standsAt(element: number, put: string, isCopy: boolean): boolean {
     const slot = this[$.standIn](this[$.slotOf](element))
@@ -112,13 +112,13 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
     return (there !== undefined && slot === this[$.standIn](there)) || (isCopy && slot === element)
   }
 
-  /** The index that a slot would have. Undo by another user returns an element to that, with a slot of its own. */
+  /** Returns the index of a slot, even if hidden. Another user's undo moves an element back there in a new slot. */
   #indexOfSlot(id: string): number | undefined {
     const slot = this.#idHere(id, (dot) => dot)
     return slot && this[$.sequence].positionOf(dotActor(slot), dotCounter(slot))
   }
 
-  /** The id that `follow` finds, if this list has it. A copy of the list has other ids. */
+  /** Maps an id through `follow`. Returns undefined if the result is not in this list, as in a copied list. */
   #idHere(id: string | null | undefined, follow: (dot: number) => number): number | undefined {
     const dot = id ? findElementId(this[$.place].site, id) : undefined
     if (dot === undefined) return undefined
@@ -166,7 +166,7 @@ export abstract class LocalMoves extends Ordered<readonly Item[]> {
   /** @internal */
   protected abstract [$.itemAt](position: number): Item
 
-  /** The item at a position as a delta or state carries it. @internal */
+  /** Returns the item to encode for a position: its content, or a placeholder if it was only moved. @internal */
   protected [$.itemToSend](position: number): Item {
     return this.#away?.has(position) ? MOVED_ITEM : this[$.itemAt](position)
   }

@@ -1,13 +1,13 @@
 /**
- * Finds out which elements of an array became which elements of its new value, so that concurrent edits stay with
- * their element. Evidence is used from the strongest to the weakest:
+ * Matches the elements of an array to those of its new value, so that concurrent edits stay with the right element. The
+ * criteria, from strongest to weakest:
  *
  * 1. the same id;
  * 2. equal content;
  * 3. the same strings, if no other element has them: a record whose numbers or flags changed;
  * 4. between the same neighbours, at least half of the values in common.
  *
- * What remains between the same neighbours, as many before as after, was assigned: it is replaced, not edited.
+ * If equally many old and new elements remain between the same neighbours, they count as replaced, not edited.
  */
 import { difference, isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -17,17 +17,17 @@ import { firstWhere } from '../search.ts'
 
 /** Where an element of the new array comes from. */
 export interface Origin {
-  /** Its index in the old array. */
+  /** The element's index in the old array. */
   readonly from: number
-  /** Whether it only takes the place of that element, and is a different one. */
+  /** Whether the new element replaces the old one, instead of being an edited version of it. */
   readonly replaces?: boolean
 }
 
 const ID_KEYS = ['id', '_id', 'uuid']
-/** Pairs of elements that are compared between two neighbours. With more, only near ones are compared. */
+/** Maximum number of pairs compared per gap. In larger gaps only nearby elements are compared. */
 const COMPARISONS_MAX = 10_000
 const DISTANCE_MIN = 4
-/** A matrix of four by four. */
+/** The longest array of numbers treated as a vector: enough for a 4×4 matrix. */
 const VECTOR_LENGTH_MAX = 16
 
 /** The id of a record as text; undefined for a value without one. */
@@ -58,7 +58,7 @@ export function matchElements(before: JsonArray, after: JsonArray): readonly (Or
   return matching.origins
 }
 
-/** The indices in the new array of a longest row of elements that kept their order. The others have to move. */
+/** Returns the new indices of a longest subsequence of elements that kept their order. All others must move. */
 export function unmoved(origins: readonly (Origin | undefined)[]): number[] {
   const fromAt = (to: number | undefined): number => (origins[to as number] as Origin).from
   const ends: number[] = []
@@ -75,9 +75,9 @@ export function unmoved(origins: readonly (Origin | undefined)[]): number[] {
 }
 
 /**
- * Whether values were assigned in a point, a colour or a row of cells, where a value may equal that of another position
- * by chance: assigning takes no more steps than deleting and inserting would. Distinct strings are names, not cells.
- * A few numbers of which some are equal are not ids, so they are always cells.
+ * Whether to match by position, as for a point, a colour or a table row, where values may be equal by chance. True if
+ * assigning takes no more steps than deleting and inserting. Arrays of distinct strings are treated as lists of names,
+ * never as tuples. Short numeric arrays with duplicates cannot be lists of ids, so they are always tuples.
  */
 function isTupleEdit(before: JsonArray, after: JsonArray): boolean {
   if (before.length !== after.length || !before.every(isScalar) || !after.every(isScalar)) return false
@@ -114,7 +114,7 @@ class Matching {
     return this.#taken.size === Math.min(this.#before.length, this.#after.length)
   }
 
-  /** Does nothing if either is paired already, or if their ids differ. */
+  /** Pairs an old and a new element, unless either is already paired or their ids differ. */
   pair(from: number, to: number, replaces = false): void {
     if (this.#taken.has(from) || this.origins[to] !== undefined) return
     if (haveOtherIds(this.#before[from] as JsonValue, this.#after[to] as JsonValue)) return
@@ -132,7 +132,7 @@ class Matching {
     }
   }
 
-  /** Of several equal elements it takes the next one in order, so that few have to move. */
+  /** Pairs equal elements. Among duplicates, picks the next in order to minimise moves. */
   pairEqual(): void {
     if (this.#isDone) return
     const candidates = indicesBy(this.#before, (value, from) => (this.#taken.has(from) ? undefined : canonical(value)))
@@ -162,7 +162,7 @@ class Matching {
     return gaps
   }
 
-  /** Pairs elements of which each is more like the other than like any third. */
+  /** Pairs elements that are each other's best match. */
   pairSimilar([from, to]: Gap): void {
     const old = from.map((i) => leavesOf(this.#before[i] as JsonValue))
     const fresh = to.map((i) => leavesOf(this.#after[i] as JsonValue))
@@ -172,7 +172,7 @@ class Matching {
     }
   }
 
-  /** Points are edited, since nothing but their position identifies them. */
+  /** Pairs the remaining elements by position, as replacements. Points (all numbers) count as edited instead. */
   pairAssigned([from, to]: Gap): void {
     if (from.length !== to.length) return
     for (const [i, index] of from.entries()) {
@@ -199,7 +199,7 @@ function indicesBy(
   return indices
 }
 
-/** A text that is equal for equal values, whatever the order of their keys. */
+/** Serialises a value so that equal values give equal strings, regardless of key order. */
 function canonical(value: JsonValue): string {
   if (isArray(value)) return `[${value.map(canonical)}]`
   if (!isObject(value)) return JSON.stringify(value)
@@ -207,7 +207,7 @@ function canonical(value: JsonValue): string {
   return `{${members.sort()}}`
 }
 
-/** The strings of an object or array and of the objects in it, with their keys; undefined if there are none. */
+/** Serialises the string members of a value and its nested objects. Returns undefined if there are none. */
 function stringsOf(value: JsonValue): string | undefined {
   if (isScalar(value)) return undefined
   const strings = Object.entries(value as object).flatMap(([key, member]: [string, JsonValue]) => {
@@ -217,7 +217,7 @@ function stringsOf(value: JsonValue): string | undefined {
   return strings.length === 0 ? undefined : `{${strings.sort()}}`
 }
 
-/** The scalars in an object or array, each with the keys that lead to it. Indices shift, so they are left out. */
+/** Collects the scalars in an object or array as `path=value`. Paths omit array indices, which can shift. */
 function leavesOf(value: JsonValue, path = '', leaves = new Set<string>()): Set<string> {
   if (isArray(value)) for (const item of value) leavesOf(item, `${path}/`, leaves)
   else if (isObject(value))
@@ -226,7 +226,7 @@ function leavesOf(value: JsonValue, path = '', leaves = new Set<string>()): Set<
   return leaves
 }
 
-/** For each set of leaves, the one other that shares the most with it, and at least half. */
+/** Returns, for each set, the index of its unique best match in `others` with at least half the leaves in common. */
 function mostSimilar(sets: readonly Set<string>[], others: readonly Set<string>[]): (number | undefined)[] {
   const distance = Math.max(DISTANCE_MIN, Math.floor(COMPARISONS_MAX / Math.max(sets.length, others.length)))
   return sets.map((set, i) => {

@@ -1,8 +1,8 @@
 /**
- * The keys of the engine's members. Containers are the objects that applications hold, so a member that is not public
- * is either `#private` or, if several classes use it, keyed by one of these constants, which no entry point exports.
- * The declarations leave all of them out. Each member is documented where it is declared. The few members that released
- * declarations need are not here: they have ordinary names, and are `protected` or deprecated.
+ * Symbol keys for internal members. Applications hold containers directly, so a non-public member is either `#private`
+ * or, if several classes use it, keyed by one of these symbols. No entry point or type declaration exports them. Each
+ * member is documented where it is declared. The few members that published declarations need are not listed here: they
+ * have ordinary names, and are `protected` or deprecated.
  */
 import { retired } from './retired.ts'
 
@@ -33,7 +33,7 @@ export const tag: unique symbol = Symbol.for('joinery.tag')
 export const treeJson: unique symbol = Symbol.for('joinery.treeJson')
 export const up: unique symbol = Symbol.for('joinery.up')
 
-// Members that a release exposed under these names. Add none here.
+// Members that an earlier release exposed under these names. Do not add to this list.
 export const applyRead: unique symbol = /* @__PURE__ */ retired('applyRead')
 export const arrange: unique symbol = /* @__PURE__ */ retired('arrange')
 export const arriveDeleted: unique symbol = /* @__PURE__ */ retired('arriveDeleted')

@@ -1,4 +1,4 @@
-/** Joins the moves that others have made in a list. See `moves.ts` for the rule. */
+/** Merges list moves received from other replicas. See `moves.ts` for the merge rule. */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 import type { Decoder } from './container.ts'
@@ -12,7 +12,7 @@ import type { Move, Moves } from './moves.ts'
 import type { Entry } from './run-block.ts'
 import { firstDot, type Ids, type Run, sliceRun } from './runs.ts'
 
-/** The content of moved elements that arrived with the runs. */
+/** Collects the content that received runs carry for moved elements, keyed by element. */
 function carriedBy(entries: readonly Entry<readonly Item[]>[], moves: Moves): ReadonlyMap<number, Item> | undefined {
   let carried: Map<number, Item> | undefined
   for (const { run, content } of entries) {
@@ -26,17 +26,17 @@ function carriedBy(entries: readonly Entry<readonly Item[]>[], moves: Moves): Re
 }
 
 export abstract class Movable extends LocalMoves {
-  /** The elements that the block being joined has as moved: it has their former ids as deleted for that reason only. */
+  /** The moved elements of the block being merged. Their original ids are tombstones there, but not deletions. */
   #movedThere: ReadonlySet<number> | undefined
   /** The content of moved elements in the block that is being joined. */
   #carried: ReadonlyMap<number, Item> | undefined
 
-  /** Whether an element was moved to a slot that has not arrived yet, so that it shows nowhere. @internal */
+  /** Whether an element is invisible because it was moved to a slot that has not arrived yet. @internal */
   protected [$.isUnderWay](element: number): boolean {
     return this[$.moves].isMoved(element) && !this[$.moves].isDeleted(element) && this[$.shownAt](element) === undefined
   }
 
-  /** Deletes a moved element at its present slot. */
+  /** Deletes a moved element at its current slot. */
   #deleteMoved(element: number): void {
     this[$.moves].markDeleted(element)
     const slot = this[$.moves].slotOf(element)
@@ -60,17 +60,14 @@ export abstract class Movable extends LocalMoves {
     for (const slot of this[$.moves].slotsIn(actor, counter, count)) this.#deleteMoved(this[$.moves].elementOf(slot))
   }
 
-  /**
-   * Deletes elements that a block has as deleted, unless it hides them only because it has them at another place.
-   * @internal
-   */
+  /** Deletes moved elements that a block marks as deleted, unless the block has merely moved them too. @internal */
   protected override [$.arriveDeleted]({ actor, counter, count }: Ids): void {
     for (const element of this[$.moves].elementsIn(actor, counter, count)) {
       if (!this.#movedThere?.has(element)) this.#deleteMoved(element)
     }
   }
 
-  /** Ids with moves are left out: whether they show follows from the moves. @internal */
+  /** Skips slots and moved elements, whose visibility is determined by their moves. @internal */
   protected override [$.joinDeleted](actor: number, counter: number, count: number): void {
     this[$.moves].forEachUnmoved(actor, counter, count, (from, size) => this[$.hide](actor, from, size))
   }
@@ -79,20 +76,20 @@ export abstract class Movable extends LocalMoves {
   #learn(move: Move): void {
     const { slot, element } = move
     if (this[$.moves].at(slot) !== undefined) return
-    // Hostile bytes may claim a move to an existing id, or a move of a slot.
+    // Ignore malicious input that moves an element to an existing id, or moves a slot.
     if (this[$.sequence].has(dotActor(slot), dotCounter(slot))) return
     if (this[$.moves].at(element) !== undefined || this[$.moves].isMoved(slot)) return
     const first = !this[$.moves].isMoved(element)
     this[$.moves].add(move)
     if (!first) return
-    // An element that was never moved and does not show was deleted.
+    // This is the element's first move, so if it is already invisible, it was deleted.
     const [actor, counter] = [dotActor(element), dotCounter(element)]
     const known = this[$.sequence].has(actor, counter)
     if (known ? !this[$.sequence].isVisible(actor, counter) : this[$.isEarly](element))
       this[$.moves].markDeleted(element)
   }
 
-  /** Puts slots after their parent and after their element. @internal */
+  /** Orders runs so that each slot follows both its parent and its element. @internal */
   protected override [$.arrange](entries: readonly Entry<readonly Item[]>[]): readonly Entry<readonly Item[]>[] {
     if (this[$.moves].size === 0) return entries
     const arranged = arrangeMoves(entries, this[$.moves])
@@ -110,8 +107,8 @@ export abstract class Movable extends LocalMoves {
   }
 
   /**
-   * Adds elements that a block has as moved. They are inserted at their own id first, with the content that the block has at their slot, and
-   * go to the slot as soon as that is here.
+   * Adds new elements that a block has already moved. Each is first inserted at its original id, with the content from
+   * its slot, and moves to the slot once that is integrated.
    */
   #putMoved(run: Run, carried: ReadonlyMap<number, Item>): void {
     let from = 0
@@ -129,7 +126,7 @@ export abstract class Movable extends LocalMoves {
   /** @internal */
   protected override [$.wait](entry: Entry<readonly Item[]>): void {
     const { run, content } = entry
-    // If a slot waits twice, the one with content is kept.
+    // If the slot is already waiting, keep the entry that has content.
     const moved = this[$.moves].at(packDot(run.actor, run.counter)) !== undefined
     if (moved && !run.deleted && !(content[run.offset] instanceof Moved)) {
       this[$.dropWaiting](run.actor, run.counter, run.count)
@@ -184,7 +181,7 @@ export abstract class Movable extends LocalMoves {
     }
   }
 
-  /** Takes over a move of a whole state. If it is the present or last one of its element, it also sets the slot. */
+  /** Adopts a move from a full state. Also sets the element's slot if this is its current or final move. */
   #adoptMove(move: Move, loaded: Sequence | undefined, isDeleted: boolean): void {
     this[$.moves].add(move)
     const [actor, counter] = [dotActor(move.slot), dotCounter(move.slot)]

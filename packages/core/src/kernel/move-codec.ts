@@ -1,11 +1,11 @@
-/** Moves, encoded: `count, (slot, element, time)…, deleted elements`, by slot. */
+/** Encodes moves, sorted by slot: `count, (slot, element, time)…, deleted elements`. */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 import type { Decoder, Encoder } from './codec.ts'
 import { Ascending, dotOrder, readDot, readDots, readOwnDot, writeDot, writeDots } from './dots.ts'
 import type { Move } from './moves.ts'
 
-/** Moves as they were read. */
+/** The decoded moves of a block, and the moved elements that were deleted. */
 export interface MoveBlock {
   readonly moves: readonly Move[]
   readonly deleted: readonly number[]
@@ -23,7 +23,7 @@ export function writeMoves(out: Encoder, moves: readonly Move[], deleted: readon
   writeDots(out, deleted)
 }
 
-/** Reads moves. Each has a slot of its own, and slots themselves are never moved. */
+/** Reads moves. Rejects duplicate slots and moves of a slot. */
 export function readMoves(input: Decoder): MoveBlock {
   const { reader } = input
   const moves: Move[] = []
@@ -42,8 +42,8 @@ export function readMoves(input: Decoder): MoveBlock {
 }
 
 /**
- * Checks that a whole state shows no element twice, and no deleted element. An element may show at an older slot while its present one is
- * hidden: a move is known to have lost before the winning one arrives.
+ * Checks that in a full state no element is visible twice and no deleted element is visible. An element may be visible
+ * at an older slot while a newer one is hidden, because a move can be known to have lost before the winner arrives.
  */
 export function checkMoves(input: Decoder, { moves, deleted }: MoveBlock, loaded: Sequence | undefined): void {
   const { reader } = input

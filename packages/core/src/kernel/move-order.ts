@@ -1,17 +1,17 @@
 /**
- * Orders runs with moves so that they can be joined one after the other: a slot comes after its parent and after its element. Retrying until
- * nothing waits would cost the square of the number of moves.
+ * Sorts runs with moves so that they can be merged in one pass: a slot follows its parent and its element. Retrying
+ * until no run is waiting would be quadratic in the number of moves.
  */
 import { dotCounter } from '../causality/dot.ts'
 import type { Moves } from './moves.ts'
 import { orderRuns, type Placed } from './run-order.ts'
 import { firstDot, sliceRun } from './runs.ts'
 
-/** @returns the same ids, with a run for each slot. O(n log n). */
+/** Returns the runs in dependency order, with each slot split into its own run. O(n log n). */
 export function arrangeMoves<R extends Placed>(runs: readonly R[], moves: Moves): readonly R[] {
   const parts = runs.flatMap((entry) => split(entry, moves))
   const { ordered, circular } = orderRuns(parts, (run) => moves.at(firstDot(run))?.element)
-  // Runs that need each other in a circle wait for ever, so their order does not matter.
+  // Runs in a dependency cycle are never applied, so their order does not matter.
   return [...ordered, ...circular]
 }
 

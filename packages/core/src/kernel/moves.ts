@@ -1,9 +1,9 @@
 /**
- * Moves of list elements. An element keeps the id it was created with. Each move gives it another id for its place, its slot, and the move
- * with the largest timestamp wins (Kleppmann, "Moving elements in list CRDTs", 2020). So concurrent moves end at one place, edits inside the
- * element move along, and a deleted element is deleted wherever it was moved.
+ * Moves of list elements. An element keeps the id it was created with. Each move creates a slot, an additional id for
+ * the new position, and the move with the largest timestamp wins (Kleppmann, "Moving elements in list CRDTs", 2020). So
+ * concurrent moves converge on one position, and edits and deletions follow the element wherever it moves.
  *
- * A slot that lost never shows again, as the timestamp of the winner only grows. Space: one entry per move.
+ * A losing slot never becomes visible again, because the winning timestamp only grows. Space: one entry per move.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { firstWhere } from '../search.ts'
@@ -11,7 +11,7 @@ import { Copies } from './copies.ts'
 import type { Site } from './site.ts'
 
 export interface Move {
-  /** The id that this move gives the element for its place. */
+  /** The id of the element's new position. */
   readonly slot: number
   /** The id that the element was created with. */
   readonly element: number
@@ -19,22 +19,22 @@ export interface Move {
   readonly time: number
 }
 
-/** Shared by the lists in which nothing was moved, which are most, and never written to. */
+/** Empty collections shared by all lists without moves. Never modified. */
 const NO_MOVES: Map<number, Move> = new Map()
 const NO_SLOTS: Map<number, number> = new Map()
 const NO_ELEMENTS: Set<number> = new Set()
 
-/** One alias stands for at most this many ids, whatever number it states. */
+/** Maximum number of ids that one alias covers. Larger counts are clamped. */
 export const ALIAS_IDS_MAX = 4096
 
 export class Moves {
-  /** What replaces ids of another list, of which this one is a copy (see `aliases.ts`). */
+  /** If this list is a copy, maps the original list's ids to their replacements (see `aliases.ts`). */
   aliases: Copies | undefined
   #bySlot: Map<number, Move> = NO_MOVES
-  /** Per moved element its present slot; its own id while none of its moves has taken effect. */
+  /** The current slot of each moved element, or its own id until one of its moves takes effect. */
   #slots: Map<number, number> = NO_SLOTS
   #deleted: Set<number> = NO_ELEMENTS
-  /** Slots, and elements, ascending. Built when they are searched, and again after the next move. */
+  /** Sorted slots and elements for range queries. Built on demand and invalidated by each move. */
   #sorted: readonly [slots: readonly number[], elements: readonly number[]] | undefined
 
   get size(): number {
@@ -54,7 +54,7 @@ export class Moves {
     return this.#bySlot.get(slot)
   }
 
-  /** The element at a slot; other ids are elements themselves. */
+  /** Returns the element that a slot belongs to, or `id` itself if it is not a slot. */
   elementOf(id: number): number {
     return this.#bySlot.get(id)?.element ?? id
   }
@@ -87,7 +87,7 @@ export class Moves {
     this.aliases.set(former.element, move.element, Math.min(move.time, ALIAS_IDS_MAX))
   }
 
-  /** Makes the slot of a move the present one of its element. */
+  /** Makes a move's slot the current slot of its element. */
   settle({ slot, element }: Move): void {
     this.#slots.set(element, slot)
   }
@@ -96,7 +96,7 @@ export class Moves {
     this.#deleted.add(element)
   }
 
-  /** Whether a move wins over the present one of its element. */
+  /** Whether a move wins over the element's current move. */
   wins(site: Site, { slot, element, time }: Move): boolean {
     const other = this.#bySlot.get(this.slotOf(element))
     if (other === undefined) return true
@@ -106,14 +106,14 @@ export class Moves {
     return slot > other.slot
   }
 
-  /** Slots among consecutive ids, ascending. O(log n + slots found). */
+  /** Returns the slots in a range of ids, ascending. O(log n + slots found). */
   slotsIn(actor: number, counter: number, count: number): readonly number[] {
     if (this.size === 0) return NONE
     const first = packDot(actor, counter)
     return count <= FEW ? these(first, count, this.#bySlot) : within(this.#index()[0], first, count)
   }
 
-  /** Moved elements among consecutive ids, ascending. O(log n + elements found). */
+  /** Returns the moved elements in a range of ids, ascending. O(log n + elements found). */
   elementsIn(actor: number, counter: number, count: number): readonly number[] {
     if (this.size === 0) return NONE
     const first = packDot(actor, counter)
@@ -126,7 +126,7 @@ export class Moves {
     return this.#sorted
   }
 
-  /** Visits the stretches of consecutive ids that are neither slots nor moved elements. */
+  /** Visits the subranges of ids that are neither slots nor moved elements. */
   forEachUnmoved(actor: number, counter: number, count: number, visit: (counter: number, count: number) => void): void {
     const moved = [...this.elementsIn(actor, counter, count), ...this.slotsIn(actor, counter, count)]
     let at = counter

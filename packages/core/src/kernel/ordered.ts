@@ -1,14 +1,14 @@
 /**
- * What lists and texts share: a sequence of ids (`sequence/`), content at the visible positions, and how blocks of them are read and joined.
+ * Base class of lists and texts: a sequence of ids (`sequence/`) and the content of the visible ones. Block format:
  *
  *     [visible ids + 1, content, columns of runs]  deleted ids  [the same for runs that wait for their parent]
  *
- * Without runs a bracket is one zero. The content of a whole state is in document order, so that it can be read without the runs; that of a
- * delta is in the order of the ids.
+ * A bracketed section without runs is a single zero. The content of a full state is in document order, so that it can
+ * be read without the runs. The content of a delta is in id order.
  *
- * Ids are never dropped, so a join needs no causal context: it is the union of the ids and of the deletions. The deltas of a stand-alone
- * value may arrive in any order, so a run waits for its parent, and the deletion of an unknown id waits for the id; both are part of the
- * state. A document applies changes in causal order, so nothing waits there.
+ * Ids are never dropped, so a join needs no causal context: it is the union of the ids and of the deletions. Deltas of
+ * a standalone value may arrive in any order, so a run waits for its parent, and the deletion of an unknown id waits
+ * for the id; both are part of the state. A document applies changes in causal order, so nothing waits there.
  */
 
 import type { Actor } from '../causality/actor.ts'
@@ -30,7 +30,7 @@ import { firstDot, type Ids, ROOT, type Run, readIds, readSingle, sliceRun, toId
 import { sees } from './seen.ts'
 import { openUnread, type Unread } from './unread.ts'
 
-/** A loaded sequence that was not needed yet. */
+/** A loaded sequence that has not been decoded yet. */
 interface UnreadIds extends Unread {
   /** Number of visible ids. */
   readonly shown: number
@@ -54,22 +54,19 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     return this.#readsContent
   }
 
-  /**
-   * The order of the ids. Reads it if that was left for later, and throws `CORE_DECODE_*` when it is damaged.
-   * @internal
-   */
+  /** The sequence of ids, decoded on first access. Throws `CORE_DECODE_*` if it is corrupt. @internal */
   protected get [$.sequence](): Sequence {
     if (this.#unread !== undefined) this.#open(this.#unread)
     return this.#sequence
   }
 
   /**
-   * Skips content and remembers where it is. Only for types whose encoding ends with what this class reads.
+   * Skips encoded content and records its location. Only for types that append nothing to this class's encoding.
    * @internal
    */
   protected [$.passContent]?(input: Decoder): void
   /**
-   * Reads moves, in types that have them. The function that it answers runs before anything else is applied.
+   * Reads moves, if the type has them. The returned function runs before the rest of the block is applied.
    * @internal
    */
   protected [$.readMoves]?(input: Decoder, loaded: Sequence | undefined): Apply
@@ -91,12 +88,12 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     this.#deleteEarly(actor, counter, counter + count - 1)
   }
 
-  /** Joins known ids that a block has as deleted. @internal */
+  /** Merges a block's tombstones for ids that are already known. @internal */
   protected [$.joinDeleted](actor: number, counter: number, count: number): void {
     this[$.hide](actor, counter, count)
   }
 
-  /** Called for all ids that a block has as deleted, before they are joined. @internal */
+  /** Called for each run of tombstones in a block, before it is merged. @internal */
   protected [$.arriveDeleted](_ids: Ids): void {}
 
   /** Whether the deletion of an id has arrived before the id. @internal */
@@ -118,7 +115,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     for (const dot of this[$.visibleDots]()) if (sees(site, dot)) this[$.removeElement](dot)
   }
 
-  /** A reset also deletes the runs that are still waiting. */
+  /** Deletes a run that is still waiting for its parent, as part of a reset. */
   #deleteWaiting({ actor, counter, count, deleted }: Run): void {
     if (deleted || this.#early?.covers(packDot(actor, counter), count)) return
     this[$.place].site.mark()
@@ -176,7 +173,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     )
   }
 
-  /** The early deletions whose ids have still not arrived; forgets the others. */
+  /** Returns the early deletions whose ids have still not arrived, and discards the rest. */
   #earlyIds(table: readonly number[]): Ids[] {
     const early = this.#early
     if (early === undefined) return []
@@ -201,17 +198,17 @@ export abstract class Ordered<C> extends PendingRuns<C> {
         this.#unread = unread
       }
     }
-    // Damage in the stored state must show now, not while this block is applied.
+    // Decode the stored state now, so that corruption is detected before the block is applied.
     if (this.#unread !== undefined) this.#open(this.#unread)
     return input.context === undefined ? this.#readDelta(input) : this.#readWhole(input)
   }
 
-  /** Number of zeros that a delta with nothing but runs ends with. @internal */
+  /** The number of trailing zero bytes in a delta that contains only insertions. @internal */
   protected get [$.emptyTail](): number {
     return 2
   }
 
-  /** Joins what `writeTyped` writes. Answers false for any other block. @internal */
+  /** Fast path: merges a single typed character from `writeTyped`. Returns false for any other block. @internal */
   protected [$.joinTyped]?(input: Decoder): boolean
 
   /** Joins a delta that has only deletions and at most one inserted run. @internal */
@@ -281,17 +278,17 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     if (sequence.length > 0) this[$.loadContent](content, sequence.length)
   }
 
-  /** Takes over the content of a block where there is none yet. @internal */
+  /** Loads a block's content into an empty container. @internal */
   protected [$.loadContent](content: C, count: number): void {
     this[$.insertContent](0, content, 0, count)
   }
 
-  /** Skips a whole state. Its content is read when it is first needed, its runs at the first edit. */
+  /** Skips a full state for lazy decoding: the content is decoded on first read, the runs on first edit. */
   #skip(input: Decoder): UnreadIds | undefined {
     const { reader } = input
     const { at } = reader
     const shown = this[$.passContent] ? reader.varint() : 0
-    // Without runs there may still be waiting ones.
+    // A state without integrated runs may still contain waiting ones, so decode it normally.
     if (shown === 0) {
       reader.at = at
       return
@@ -319,15 +316,12 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     })
   }
 
-  /**
-   * Orders runs, which come after their parents already, so that they also come after everything else they need.
-   * @internal
-   */
+  /** Hook to reorder runs, already sorted after their parents, by any further dependencies. @internal */
   protected [$.arrange](entries: readonly Entry<C>[]): readonly Entry<C>[] {
     return entries
   }
 
-  /** Keeps a run until everything it needs has arrived. @internal */
+  /** Buffers a run until its dependencies have arrived. @internal */
   protected [$.wait](entry: Entry<C>): void {
     this[$.place].site.mentioned.add(entry.run.actor)
     this.#waiting = added(this.#waiting, entry)
@@ -348,11 +342,11 @@ export abstract class Ordered<C> extends PendingRuns<C> {
   /** @deprecated Not part of the public API. */
   declare protected put: (entry: Entry<C>) => void
 
-  /** Takes in a run of new ids. @internal */
+  /** Integrates a run of new ids, or buffers it if its parent is missing. @internal */
   protected [$.put](entry: Entry<C>): void {
     const { run, content } = entry
     if (this[$.lacksParent](run)) {
-      // An actor whose counters are all used was retired with everything it wrote. Children of that become children of the root.
+      // A maximal counter means that the parent's actor was retired with all its content. Attach to the root instead.
       if (this[$.place].site.context?.prefix(run.placement.parentActor) === dotCounterMax) {
         this[$.put]({ run: { ...run, placement: ROOT }, content })
         return
@@ -373,7 +367,7 @@ export abstract class Ordered<C> extends PendingRuns<C> {
     }
   }
 
-  /** Tries the waiting runs again, with those that have just arrived. */
+  /** Retries the waiting runs, together with newly received ones. */
   #release(arrived: readonly Entry<C>[]): void {
     this.#arriveAll(arrived)
     const entries = withoutDuplicates([...this.#waiting, ...arrived], (run) =>

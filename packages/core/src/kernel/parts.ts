@@ -1,4 +1,4 @@
-/** Nested containers, each encoded as a part with its length, so that a build that does not know the type can skip it. */
+/** Encodes nested containers as length-prefixed parts, so that a build can skip types that it does not know. */
 import { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 import * as limits from '../limits.ts'
@@ -6,7 +6,7 @@ import { Decoder } from './codec.ts'
 import * as $ from './members.ts'
 import type { Site } from './site.ts'
 
-/** Begins a part; `endPart` inserts its length. Answers where it begins. */
+/** Starts a part and returns the offset of its body. `endPart` fills in the length. */
 export function beginPart(writer: Writer): number {
   writer.byte(0)
   return writer.length
@@ -16,7 +16,7 @@ export function endPart(writer: Writer, body: number): void {
   writer.prefix(body - 1, body, writer.length - body)
 }
 
-/** Reads a part, which must end where its length says. */
+/** Reads a part and checks that its content matches its length prefix. */
 export function readPart<T>(input: Decoder, content: { [$.read](input: Decoder): T }): T {
   const { reader } = input
   const size = reader.varint()
@@ -33,7 +33,7 @@ export function readPart<T>(input: Decoder, content: { [$.read](input: Decoder):
   return part
 }
 
-/** Checks the order of parts: each name and type at most once, in a whole state ascending by name in code units, then type. */
+/** Checks that each name and type occurs once and, in a full state, is sorted by name (code units), then type. */
 export class ListOrder {
   readonly #reader: Reader
   readonly #ascending: boolean
@@ -46,7 +46,7 @@ export class ListOrder {
     this.#ascending = ascending
   }
 
-  /** Refuses a part that is out of order or listed twice. */
+  /** Throws if a part is out of order or listed twice. */
   pass(name: string, tag: number): void {
     const last = this.#name
     const lastTag = this.#tag
@@ -72,8 +72,8 @@ export function skipPart(input: Decoder): void {
 }
 
 /**
- * A decoder at an empty part with the same frame: that is what a whole state says of containers that it does not list. Every type reads
- * zeros as its empty state.
+ * Returns a decoder for an empty part with the same frame, used for containers that a full state omits. Every type
+ * decodes zeros as its empty state.
  */
 export function emptyPart<S extends Site>(input: Decoder<S>): Decoder<S> {
   return new Decoder(new Reader(ZEROS), input.site, input)
@@ -83,5 +83,5 @@ function partKey(name: string, tag: number): string {
   return `${tag}/${name}`
 }
 
-/** More than the empty state of any type takes. */
+/** Enough zeros for the empty state of any type. */
 const ZEROS = new Uint8Array(16)

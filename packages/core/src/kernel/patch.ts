@@ -1,11 +1,11 @@
-/** Patches: what changed, for subscribers. One per visible effect, in the order of the effects. */
+/** Patches describe changes to subscribers: one patch per visible effect, in the order of the effects. */
 import type { JsonValue } from '../codec/json.ts'
 
-/** From the root: field names, map keys, and for elements of a list their index at that moment. */
+/** A path from the root: field names, map keys, and list indices as of the time of the patch. */
 export type Path = readonly (string | number)[]
 
 export type Patch =
-  /** A register, flag or counter has another value. */
+  /** The value of a register, flag or counter changed. */
   | { readonly type: 'set'; readonly path: Path; readonly value: JsonValue }
   /** A key was removed. */
   | { readonly type: 'unset'; readonly path: Path }
@@ -15,5 +15,5 @@ export type Patch =
   | { readonly type: 'remove'; readonly path: Path; readonly elem: JsonValue }
   /** Elements of a list, or text, were inserted at an index. */
   | { readonly type: 'insert'; readonly path: Path; readonly index: number; readonly value: JsonValue }
-  /** Elements of a list, or UTF-16 units of a text, were deleted from an index on. */
+  /** List elements, or UTF-16 units of a text, were deleted starting at an index. */
   | { readonly type: 'delete'; readonly path: Path; readonly index: number; readonly count: number }

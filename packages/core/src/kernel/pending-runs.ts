@@ -1,4 +1,4 @@
-/** What the next delta of a list or text says: the ids that the local actor inserted, and those that it deleted. */
+/** Encodes the next delta of a list or text: the ids that the local actor has inserted and deleted. */
 import { packDot } from '../causality/dot.ts'
 import { NOTHING_YET } from '../lists.ts'
 import { RunColumns } from '../sequence/run-columns.ts'
@@ -8,7 +8,7 @@ import { writeColumns, writeIds, writeSingle } from './runs.ts'
 import { SELF } from './site.ts'
 import { Undoable } from './undoable.ts'
 
-/** A stretch of content: of a block, or of this value where `content` is undefined. */
+/** A range in a received block's content or, if `content` is undefined, in this container's own content. */
 export interface Source<C> {
   readonly content: C | undefined
   readonly from: number
@@ -16,13 +16,12 @@ export interface Source<C> {
 }
 
 export abstract class PendingRuns<C> extends Undoable<C> {
-  /** Writes content of this value, by visible position. @internal */
+  /** Writes `count` visible items, starting at position `from`. @internal */
   protected abstract [$.writePlaced](out: Encoder, from: number, count: number): void
-  /** Writes stretches of content one after the other. @internal */
+  /** Writes several ranges of content in sequence. @internal */
   protected abstract [$.writeContent](out: Encoder, sources: readonly Source<C>[]): void
   /**
-   * Writes one id if it is an ASCII character typed after the previous id. Answers false, with nothing written, for any
-   * other.
+   * Fast path for one ASCII character typed after the previous id. Otherwise writes nothing and returns false.
    * @internal
    */
   protected [$.writeTyped]?(out: Encoder, counter: number): boolean
@@ -43,7 +42,7 @@ export abstract class PendingRuns<C> extends Undoable<C> {
     if (!this.#writeOne(out, first, last)) this.#writeOwn(out, first, last)
   }
 
-  /** Writes the inserted ids if they are one visible run, as nearly always. Answers false, with nothing written, if not. */
+  /** Fast path for inserted ids that form one visible run. Otherwise writes nothing and returns false. */
   #writeOne(out: Encoder, first: number, last: number): boolean {
     const run = this[$.sequence].runAt(SELF, first, last)
     if (run === undefined) return false
@@ -73,7 +72,7 @@ export abstract class PendingRuns<C> extends Undoable<C> {
     this[$.writeRuns](out, runs, sources)
   }
 
-  /** Adds ids that do not show where they were inserted: deleted ones, and those that others have moved, which this delta ignores. */
+  /** Adds inserted ids that are now hidden. Those that another replica has only moved are written as visible. */
   #writeHidden(
     runs: RunColumns,
     sources: Source<C>[],
@@ -90,7 +89,7 @@ export abstract class PendingRuns<C> extends Undoable<C> {
     }
   }
 
-  /** The position of an element of the change in progress that others have moved in the meantime. @internal */
+  /** Returns the position of a pending element that another replica has already moved. @internal */
   protected [$.showsElsewhere](_element: number): number | undefined {
     return undefined
   }

@@ -1,4 +1,4 @@
-/** The changes of a map's plain values that the next delta must list. */
+/** The changes to a map's plain values that go into the next delta. */
 import type { JsonValue } from '../codec/json.ts'
 import { pushTo } from '../lists.ts'
 import type { Encoder } from './codec.ts'
@@ -10,12 +10,12 @@ import { type WriteBlock, writeSingle, writeWrites } from './write-block.ts'
 import type { WriteTable } from './write-table.ts'
 
 export class PendingWrites {
-  /** Written keys, and the row of the write of each. */
+  /** Parallel arrays of the written keys and their table rows. */
   #keys: string[] = []
   #rows: number[] = []
-  /** Whether a key may be listed twice, or a write have another row by now. */
+  /** Whether `#keys` may contain duplicates or `#rows` may be stale. */
   repeats = false
-  /** Removed dots, and the key of each. */
+  /** Parallel arrays of the removed dots and their keys. */
   #removedDots: number[] = []
   #removedKeys: string[] = []
 
@@ -46,7 +46,7 @@ export class PendingWrites {
       return
     }
     const rows = this.#rows
-    // Writes leave out the time of their change; a stand-alone delta has none.
+    // Times are encoded relative to the change's time. A standalone delta has none, so it uses 0.
     const time = site.standalone ? 0 : site.time()
     const repeats = this.repeats || site.shown >= site.first
     this.repeats = false
@@ -54,7 +54,7 @@ export class PendingWrites {
       const row = rows[0] as number
       writeSingle(out, keys[0] as string, table.valueAt(row), table.stamps, table.stampAt(row), time)
       this.#writeRemoved(out, keys)
-      // An array that is emptied like this keeps its memory for the next change.
+      // Emptying the arrays with `pop` keeps their capacity for the next change.
       keys.pop()
       rows.pop()
       return
@@ -67,7 +67,7 @@ export class PendingWrites {
     this.#writeRemoved(out, block.keys)
   }
 
-  /** @param keys of the writes before it in the block, which removals refer to by position. */
+  /** @param keys the keys already written to the block, which removals refer to by position. */
   #writeRemoved(out: Encoder, keys: readonly string[]): void {
     const { writer } = out
     const dots = this.#removedDots
@@ -76,7 +76,7 @@ export class PendingWrites {
       return
     }
     if (dots.length === 1 && keys.length === 1 && keys[0] === this.#removedKeys[0]) {
-      // One key, which is that of the first write, and one dot.
+      // The three bytes mean: one key, the same key as the first write, one dot.
       writer.byte(1)
       writer.byte(1)
       writer.byte(1)

@@ -1,8 +1,8 @@
-/** Which ids of a run a sequence has. Works on runs, not on single ids, since a few bytes can announce billions of ids. */
+/** Finds which ids of a run are in a sequence. Works on ranges, because a few bytes can declare billions of ids. */
 import type { Sequence } from '../sequence/sequence.ts'
 import type { Ids } from './runs.ts'
 
-/** Visits the stretches of ids that are all known, or all unknown. */
+/** Splits a run into ranges of known and unknown ids and visits each. */
 export function piecesOf(
   sequence: Sequence,
   { actor, counter, count }: Ids,
@@ -20,7 +20,7 @@ export function piecesOf(
   if (at < count) visit(false, at, count)
 }
 
-/** Ids of an actor in a sequence, as `[first, last, …]`. */
+/** Returns the counter ranges of an actor that a sequence contains, as `[first, last, …]`. */
 export function knownIn(sequence: Sequence, actor: number, first: number, last: number): number[] {
   const known: number[] = []
   sequence.forEachRunOf(actor, first, last, (_, counter, count) => known.push(counter, counter + count - 1))

@@ -10,13 +10,13 @@ import type { Decoder, Encoder } from './codec.ts'
 import { Ascending, dotOrder, readDots, readOwnDot, writeDot, writeDots } from './dots.ts'
 import type { Write } from './writes.ts'
 
-/** A block that was read and checked. */
+/** A decoded and validated register block. */
 export interface RegisterDelta {
   readonly writes: readonly Write[]
   readonly removed: readonly number[]
 }
 
-/** @param time of the change, which writes of the same time leave out; undefined outside a change. */
+/** @param time the time of the change, omitted from writes that share it; undefined outside a change. */
 export function writeRegister(
   out: Encoder,
   writes: readonly Write[],
@@ -40,7 +40,7 @@ export function writeOne(out: Encoder, { dot, time, by, value }: Write, implied:
   writeJson(writer, value)
 }
 
-/** Reads and checks a block; touches nothing. */
+/** Decodes and validates a block without applying it. */
 export function readRegister(input: Decoder): RegisterDelta {
   const { reader } = input
   const head = reader.varint()

@@ -1,11 +1,11 @@
 /**
- * The state of every register: writes, each with a dot. A write replaces the writes that its author had seen; concurrent writes stay side
- * by side until a later write or removal has seen them. Which of them a register reads (the one with the largest timestamp, all of them,
- * any true one) is up to its type.
+ * Register state: a set of writes, each with a dot. A write replaces the writes that its author had seen. Concurrent
+ * writes coexist until a causally later write or removal replaces them. The register type decides which to read: the
+ * one with the largest timestamp, all of them, or any true one.
  *
- * At the root a last-writer-wins register keeps only the winning write. Below a removable key it keeps every write that is neither removed
- * nor overwritten: if losing writes were dropped, a replica that receives a removal of the winner would show nothing, and a replica that
- * received the losing write later would show that.
+ * At the root, a last-writer-wins register keeps only the winning write. Under a removable key it also keeps losing
+ * writes. Otherwise, after a removal of the winner, a replica that had dropped the loser would have no value, while a
+ * replica that received the loser later would show it.
  */
 
 import { dotActor } from '../causality/dot.ts'
@@ -20,10 +20,10 @@ import { SELF, type Site } from './site.ts'
 import { after, compareWrites, mentionsActor, type Stamp, type Write } from './writes.ts'
 
 /**
- * Which writes a register keeps when one is made:
+ * Which writes a register keeps after a new write:
  * - `winner`: only the one with the largest timestamp;
  * - `unseen`: the new one and those that its author had not seen;
- * - `younger`: the same and, where the write has a timestamp of its own, those with a larger one, since the largest is read.
+ * - `younger`: like `unseen`, plus writes with a larger timestamp if the new write has an explicit one.
  */
 export type Keep = 'winner' | 'unseen' | 'younger'
 
@@ -32,7 +32,7 @@ export interface RegisterState extends Write {
   /** All writes that were neither removed nor overwritten, the winner first. */
   live(): readonly Write[]
   set(site: Site, value: JsonValue, stamp: Stamp | undefined, keep: Keep): void
-  /** Adds a value beside the present ones, with a smaller timestamp. */
+  /** Adds a losing value: its timestamp is below those of the existing writes. */
   add(site: Site, value: JsonValue): void
   remove(site: Site): void
   isBottom(site: Site): boolean
@@ -46,7 +46,7 @@ export interface RegisterState extends Write {
 
 const BOTTOM: Write = { dot: 0, time: 0, by: undefined, value: null }
 
-/** The writes of one register. The winning write is stored in the object itself, because nearly always it is the only one. */
+/** The writes of one register. The winning write is stored inline, because it is nearly always the only one. */
 export class DotWrites implements RegisterState {
   /** The winning write; dot 0 when there is none. */
   dot = 0
@@ -55,11 +55,11 @@ export class DotWrites implements RegisterState {
   value: JsonValue = null
   /** Other live writes. */
   rest: Write[] | undefined = undefined
-  /** Removed dots that the next delta must list. */
+  /** Removed dots to include in the next delta. */
   gone: number[] | undefined = undefined
   /** Dots whose removal arrived before their write. */
   early: Set<number> | undefined = undefined
-  /** Whether the map that holds this has queued it for the next delta. */
+  /** Whether the parent map has queued this register for the next delta. */
   queued = false
 
   live(): readonly Write[] {
@@ -77,7 +77,7 @@ export class DotWrites implements RegisterState {
     if (this.#isReplaced(site, time > this.time || (isNow && keep !== 'winner'), keep)) {
       if (keep === 'winner') this.#lose(site)
       else if (this.dot !== 0) this.#forget(site, this.dot)
-      // Stored without a `Write` object, which would be garbage at once.
+      // Store the fields directly, to avoid allocating a temporary `Write`.
       this.#hold(dot, time, by, value)
       return
     }
@@ -93,15 +93,15 @@ export class DotWrites implements RegisterState {
       this.#forget(site, other.dot)
       return false
     })
-    // Where a write of the same change has a larger timestamp, it stands for this one too: they share a dot.
+    // Writes of one change share a dot, so one with a later timestamp supersedes the new write.
     const writes = kept.some(({ dot }) => dot === write.dot) ? kept : [...kept, write]
-    // The winning write is this object, which is about to be overwritten.
+    // Copy the writes, because one of them may be `this`, which `#put` overwrites.
     this.#put(site, writes.map(copyWrite))
   }
 
   /**
-   * Where only times decide, a write must win over the one it replaces, even if that came from a clock that is ahead,
-   * or has the same time, as all seeds and migrations do.
+   * Returns the timestamp for a new write. In `winner` mode it must beat the current write, even if that came from a
+   * clock that is ahead or has the same time, as all seeds and migrations do.
    */
   #timeNow(site: Site, keep: Keep): number {
     const time = site.time()
@@ -115,7 +115,7 @@ export class DotWrites implements RegisterState {
     this.#insert(site, { dot: site.dot(), time: Math.max(0, time - 1), by: undefined, value })
   }
 
-  /** Adds a concurrent write. By binary search, as thousands of replicas may write at once. */
+  /** Inserts a concurrent write. Uses binary search, because thousands of replicas may write concurrently. */
   #insert(site: Site, write: Write): void {
     this.rest ??= []
     const { rest } = this
@@ -141,20 +141,20 @@ export class DotWrites implements RegisterState {
   }
 
   #forget(site: Site, dot: number): void {
-    // Only here, as a removal that removes nothing is no change and needs no dot.
+    // Allocate the dot only here, because a removal that removes nothing is not a change.
     site.mark()
     if (!isPrivate(site, dot)) this.#gone(dot)
   }
 
   /**
-   * Called before the winning write is replaced without being removed. If a whole state has shown it before its delta was taken, that delta,
-   * which vouches for its dot, must list it as removed: replicas that join both must not depend on their order.
+   * Called before the winning write is superseded without a removal. If a full state has already exposed the pending
+   * write, the next delta must list it as removed, so that merging the two gives the same result in either order.
    */
   #lose(site: Site): void {
     if (this.dot !== 0 && isPending(site, this.dot) && !isPrivate(site, this.dot)) this.#gone(this.dot)
   }
 
-  /** The next delta must list this dot as removed. */
+  /** Queues the removal of a dot for the next delta. */
   #gone(dot: number): void {
     if (this.gone === undefined) this.gone = [dot]
     else this.gone.push(dot)
@@ -166,7 +166,7 @@ export class DotWrites implements RegisterState {
     this.rest = writes.length > 1 ? writes.slice(1) : undefined
   }
 
-  /** Whether a new write replaces all there is, as nearly always: then no list of writes is needed. */
+  /** Whether a new write replaces all existing ones. This common case needs no list of writes. */
   #isReplaced(site: Site, isLater: boolean, keep: Keep): boolean {
     if (!FAST_PATHS || (keep !== 'winner' && this.rest !== undefined)) return false
     return this.dot === 0 || (isLater && (keep === 'winner' || sees(site, this.dot)))
@@ -200,14 +200,14 @@ export class DotWrites implements RegisterState {
     const { site } = out
     const gone = this.gone ?? NONE
     this.gone = undefined
-    // Writes leave out the time of their change; a stand-alone delta has none.
+    // Writes omit a timestamp that equals the change's time. A standalone delta has no such time.
     const time = this.dot === 0 || site.standalone ? undefined : site.time()
     if (!FAST_PATHS || this.rest !== undefined) {
       const writes = this.live().filter((write) => isPending(site, write.dot))
       writeRegister(out, writes, gone, time)
       return
     }
-    // Only the winning write, as nearly always.
+    // Fast path: the register has no concurrent writes.
     const pending = this.dot !== 0 && isPending(site, this.dot)
     out.writer.varint((pending ? 2 : 0) + (gone.length > 0 ? 1 : 0))
     if (pending) writeOne(out, this, time)
@@ -231,7 +231,7 @@ export class DotWrites implements RegisterState {
     if (this.early.size === 0) this.early = undefined
   }
 
-  /** Joins a block. Answers whether anything changed. */
+  /** Merges a block. Returns whether anything changed. */
   join(input: Decoder, delta: RegisterDelta, keep: Keep): boolean {
     const { site, context } = input
     // Later local writes must have larger times.
@@ -253,7 +253,7 @@ export class DotWrites implements RegisterState {
     const shown = context === undefined ? undefined : new Set(delta.writes.map((write) => write.dot))
     const kept = this.live().filter(({ dot }) => {
       if (!removed.has(dot) && (shown === undefined || !context?.has(dot) || shown.has(dot))) return true
-      // Others saw this write in a whole state and removed it. The pending delta vouches for its dot, so it must list the removal.
+      // Another replica saw this pending write in a full state and removed it, so the next delta must list the removal.
       if (isPending(site, dot)) this.#gone(dot)
       return false
     })
@@ -268,8 +268,8 @@ export class DotWrites implements RegisterState {
   }
 
   /**
-   * Joins a delta that is one write, with the time of its change, in place of the only write here. Answers false for any other delta, and
-   * changes nothing.
+   * Fast path: merges a delta with a single write that uses the change's time and replaces the only existing write, if
+   * any. Otherwise changes nothing and returns false.
    */
   joinPlain(input: Decoder, keep: Keep): boolean {
     const { reader, site, time } = input
@@ -289,13 +289,13 @@ export class DotWrites implements RegisterState {
     return true
   }
 
-  /** Whether a delta is one write in place of the only write here, as nearly all are. */
+  /** Whether a delta is a single write that replaces the only existing write, which is the common case. */
   #isReplacedBy(site: Site, { writes, removed }: RegisterDelta, keep: Keep, context: Decoder['context']): boolean {
     const write = writes[0]
     if (!FAST_PATHS || write === undefined || writes.length > 1) return false
     if (this.rest !== undefined || this.early !== undefined) return false
     if (knows(site, write.dot)) return false
-    // The whole state may have removed the write that is here.
+    // A full state may have removed the current write, so use the general path.
     if (context !== undefined && this.dot !== 0) return false
     if (this.dot === 0 || keep === 'winner') {
       return removed.length === 0 && (this.dot === 0 || compareWrites(site, write, this) > 0)
@@ -303,7 +303,7 @@ export class DotWrites implements RegisterState {
     return removed.length === 1 && removed[0] === this.dot && !isPending(site, this.dot)
   }
 
-  /** Whether a delta is one more write beside the present ones. */
+  /** Whether a delta only adds one write that is concurrent with the existing ones. */
   #isBeside(site: Site, { writes, removed }: RegisterDelta, keep: Keep, context: Decoder['context']): boolean {
     if (writes.length > 1 || removed.length > 0 || context !== undefined || this.early !== undefined) return false
     return this.dot !== 0 && keep !== 'winner' && !knows(site, (writes[0] as Write).dot)

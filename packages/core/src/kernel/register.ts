@@ -1,4 +1,4 @@
-/** What the four registers share. They differ only in what they read from their state. */
+/** Base class of the four register types, which differ only in how they derive a value from their writes. */
 
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
@@ -24,8 +24,8 @@ import { isSelfIn, isSharedEdit, markSharedEdit, unmarkSharedEdit } from './shar
 import { after, checkStamp, RESTORED, repeatedTime, type Stamp, type Write } from './writes.ts'
 
 /**
- * A register that keeps only its winning write cannot lose that. To undo its first write, it gets null with this name
- * as the replica of the timestamp. Earlier versions read that as null.
+ * A register that keeps only its winning write cannot be emptied. Undoing its first write therefore writes null with
+ * this marker as the timestamp's replica. Earlier library versions read that as null.
  */
 export const UNWRITTEN = 'unwritten'
 
@@ -34,7 +34,7 @@ export function isUnwritten({ dot, by, value }: Write): boolean {
   return dot === 0 || (by === UNWRITTEN && value === null)
 }
 
-/** The values of concurrent writes, the winner first. Where a removal can race with a write, also the winner's time. */
+/** The values of concurrent writes, winner first. Includes the winner's time if a removal can race with a write. */
 export type CopiedWrites = readonly JsonValue[] | TimedValues
 type TimedValues = { readonly values: readonly JsonValue[]; readonly time?: number }
 
@@ -42,8 +42,8 @@ export const withTime = (copied: CopiedWrites): TimedValues =>
   Array.isArray(copied) ? { values: copied } : (copied as TimedValues)
 
 /**
- * How to undo a write: the values before it, whether others wrote any of them, how many values undo has restored beside
- * it, and the time of the former winner. Steps of formats 2 and 3 lack that time.
+ * The undo record of a write: the written value, the previous values, whether other users wrote any of those, how many
+ * concurrent values undo restored with it, and the previous winner's time (absent in undo formats 2 and 3).
  */
 type WriteNote = readonly [
   does: string,
@@ -92,7 +92,7 @@ export abstract class Register extends CausalContainer {
 
   /**
    * Records how to undo the write that is about to be made.
-   * @param beside how many values undo is about to restore beside this one.
+   * @param beside the number of concurrent values that undo is about to restore along with this one.
    * @internal
    */
   [$.noteWrite](written: JsonValue, beside = 0): void {
@@ -108,15 +108,15 @@ export abstract class Register extends CausalContainer {
     if (does === 'write') this.#takeBack(inverse as WriteNote)
     else if (does === 'rewrite') this[$.paste](value as JsonValue)
     else {
-      // Redo writes anew what had shown. Undo restores, and must not hide the write of another user.
+      // Redo gives a former winner a new time. Undo keeps the old time, so as not to hide another user's write.
       const time = this[$.place].site.joint?.isRedoing && !hadLost ? undefined : (former as number | undefined)
       this.#seeing(0, () => this[$.write](value as JsonValue, this.#stampBy(undefined, time)))
     }
   }
 
   /**
-   * Undoes a write that is still there. Values are compared, too, because an earlier undo may have restored, under this actor, what another
-   * user wrote. Concurrent writes of others stay; they had replaced the former values as well.
+   * Undoes a write if it is still live. Also compares values, because an earlier undo may have restored another user's
+   * value under the local actor. Concurrent writes by other users are kept, as they replaced the former values too.
    */
   #takeBack([, written, former, shared, beside = 0, time]: WriteNote): void {
     const live = this.#state.live()
@@ -130,7 +130,7 @@ export abstract class Register extends CausalContainer {
       this.#seeing(own.dot, () => this.#state.remove(this[$.place].site))
       this.#emitShown()
     } else if (live.length > 1 + beside) {
-      // Undo has restored concurrent writes as own ones. If it did so in this change, no removal could spare them.
+      // Rewrite the other values that undo restored. If it did so in this change, a removal would delete them too.
       this.#writeAll(live.filter((write) => write !== own).map(({ value }) => value))
       markSharedEdit(this)
     } else if (former.length > 0) {
@@ -151,13 +151,13 @@ export abstract class Register extends CausalContainer {
     return this.#keep === 'winner' ? after(time) : time
   }
 
-  /** Under a key, a value of another type may show in place of this one. */
+  /** Emits the visible value. Under a map key, that may be a value of another type instead of this register. */
   #emitShown(): void {
     const { parent, step } = this[$.place]
     emitValue(parent?.[$.showsChild](this) === false ? (parent[$.find]?.(step) ?? this) : this)
   }
 
-  /** Runs a task whose author has seen only one write. */
+  /** Runs a task as if its author had seen only the write with the given dot. */
   #seeing(dot: number, task: () => void): void {
     const { site } = this[$.place]
     const { observes } = site
@@ -166,7 +166,7 @@ export abstract class Register extends CausalContainer {
     site.observes = observes
   }
 
-  /** Makes the register as if never written. Below a key that removes the key, which the map can undo. */
+  /** Returns the register to its unwritten state. Under a map key this removes the key, which the map can undo. */
   #unwrite(): void {
     const { parent } = this[$.place]
     if (this.#keep === 'winner') {
@@ -177,23 +177,23 @@ export abstract class Register extends CausalContainer {
   }
 
   /**
-   * Writes values that were concurrent, the winner first.
-   * @param mayBeOthers whether another user may have written the winner, and may want to undo that.
-   * @param time of the winner, if it is not the present one.
+   * Restores values that were concurrent, winner first.
+   * @param mayBeOthers whether another user may have written the winner, and may want to undo that write.
+   * @param time the winner's timestamp. Default: now.
    */
   #writeAll([winner, ...others]: readonly JsonValue[], mayBeOthers = false, time?: number): void {
     if (winner === undefined) return
     this[$.touch]()
     const { site, parent } = this[$.place]
     if (site.inverses !== undefined) this[$.noteWrite](winner, others.length)
-    // A write with an earlier time would not replace the present ones.
+    // Remove the current writes first, because a write with an earlier time would not replace them.
     if (time !== undefined && this.#keep === 'younger') this.#state.remove(site)
     unrecorded(this, () => this[$.write](winner, this.#stampBy(mayBeOthers ? RESTORED : undefined, time)))
     for (const value of others) this.#state.add(site, value)
     if (others.length > 0 || parent?.[$.showsChild](this) === false) this.#emitShown()
   }
 
-  /** Among writes of one time the name of the replica decides, so one that follows in the same change is later. */
+  /** Returns the stamp for an undo write. Bumps the time on a tie, which the replica name would otherwise decide. */
   #stampBy(replica: string | undefined, former?: number): Stamp | undefined {
     const { time, by } = this.#state
     const now = this[$.place].site.time()
@@ -217,7 +217,7 @@ export abstract class Register extends CausalContainer {
     return this.#keep === 'younger' ? { values, time: this.#state.time } : values
   }
 
-  /** A value keeps its time, so that it loses to a write that has replaced it elsewhere and is yet to arrive. @internal */
+  /** Restores a value with its original time, so that it loses to a newer write that is still in transit. @internal */
   [$.paste](copied: JsonValue): void {
     const { actors, selves } = this[$.place].site
     const { values, time } = withTime(copied as CopiedWrites)

@@ -1,8 +1,8 @@
 /**
- * The state of a counter below a removable key. The entry of an actor is `(sum, first, cut)`: the sum that it has counted, the dot with which
- * it began the entry, and the part of the sum that was removed. A removal raises `cut` to the sum that its author had seen, so that only
- * concurrent increments survive it. An actor whose whole entry was removed begins a new one with a larger `first`. The sum of the old entry
- * can no longer grow, so the entry with the largest `first` replaces the others, and there is one entry per actor.
+ * The state of a counter under a removable key. Each actor has an entry `(sum, first, cut)`: its total, the dot that
+ * started the entry, and the removed part of the total. A removal raises `cut` to the sum that its author had seen, so
+ * only concurrent increments survive. An actor whose entry was removed completely starts a new one with a larger
+ * `first`. The old entry can no longer grow, so only the entry with the largest `first` is kept per actor.
  */
 
 import * as limits from '../limits.ts'
@@ -21,7 +21,7 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
   readonly #firsts = new Map<number, number>()
   readonly #cuts = new Map<number, number>()
   readonly #cutPending = new Set<number>()
-  /** The entry with which undo has restored a total here. */
+  /** The entry that a local undo created to restore a removed total. */
   #restored: (CutEntry & { readonly counter: Container }) | undefined
 
   #first(actor: number): number {
@@ -32,7 +32,7 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     return this.#cuts.get(actor) ?? 0
   }
 
-  /** 0 where the local actor must begin a new entry, because it has none or all of it was removed. */
+  /** Returns 0 if the local actor must start a new entry, because it has none or its entry was fully removed. */
   override own(): number {
     return this.counted(SELF) === 0 ? 0 : this.sum(SELF)
   }
@@ -44,7 +44,7 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     else this.#set({ actor: SELF, first: mark, sum: by, cut: 0 })
   }
 
-  /** Received bytes may claim that more was removed than was counted. */
+  /** Clamped to 0, because untrusted input may claim that more was removed than was counted. */
   protected override counted(actor: number): number {
     return Math.max(0, this.sum(actor) - this.#cut(actor))
   }
@@ -70,7 +70,7 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     this.#cutPending.add(actor)
   }
 
-  /** The sum that this state has of an entry of another state, which may belong to another document with other actor indices. */
+  /** Returns how much of an entry in `other` this state has seen. `other` may use different actor indices. */
   #shownOf(other: RemovableCounterState, actor: number): number {
     const here = other === this ? actor : this.site.actors.find(other.site.actors.id(actor))
     if (here === undefined || this.#first(here) !== other.#first(actor)) return 0
@@ -83,8 +83,8 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
   }
 
   /**
-   * Plans to remove one of two restorations of a total. Both users choose the same one, and cuts join by maximum, so it
-   * is removed once.
+   * Schedules a repair after two users restored the same total concurrently. Both remove the same duplicate, and cuts
+   * merge by maximum, so it is subtracted only once.
    */
   #planRepair(theirs: CutEntry): void {
     const own = this.#restored
@@ -126,7 +126,7 @@ export class RemovableCounterState extends CounterState<ContainerSite, CutEntry>
     const cut = reader.varint()
     if (first === 0) reader.invalid('not canonical')
     if (actor === author) checkMentioned(input, actor, first)
-    // Of the sums of other actors a change can only say that they are removed.
+    // A change may remove other actors' sums but not raise them.
     return { actor, first, sum: author === undefined || actor === author ? sum : 0, cut }
   }
 

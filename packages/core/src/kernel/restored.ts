@@ -1,20 +1,20 @@
 /**
- * The copies of deleted text or elements that undo has made in a sequence, known to every replica.
+ * Tracks the copies that undo has made of deleted text or elements. Every replica derives the same mapping.
  *
- * Deleted ids stay deleted: undo inserts a copy with new ids. If two users delete the same words and both undo that, one copy must remain. So
- * the document has to record which ids a copy replaces. It does so with additional ids that are deleted from the beginning. Example: actor `b`
- * restores the deleted ids `a5 a6 a7`, and its next counter is 20.
+ * Deleted ids stay deleted: undo inserts a copy with new ids. If two users delete the same words and both undo, only
+ * one copy must remain, so the document has to record which ids a copy replaces. It does so with a marker: extra ids
+ * that are created as tombstones. Example: actor `b` restores the deleted ids `a5 a6 a7`, and its next counter is 20.
  *
  *     b20            deleted, right child of a7
  *     b21 b22 b23    deleted, a run that begins as right child of a7: as many ids as are copied
  *     b24 b25 b26    the copy
  *
- * Two right children of one actor mark a copy, because ordinary insertions never make them. Their parent is the last copied id, and the length
- * of the run says how many ids are copied. Versions that do not know this rule just see deleted ids.
+ * Two right children by the same actor mark a copy, because ordinary insertions never produce them. Their parent is the
+ * last copied id, and the run's length is the number of copied ids. Older library versions just see tombstones.
  *
- * Of several copies of one id the one in the longest run remains, so that the order of the text is kept; among equals the one with the
- * smallest id. The others are deleted wherever both are known, with all copies of them. As the set of deleted ids only grows, replicas
- * agree in whatever order they learn of the copies.
+ * If an id has several copies, the one in the longest run wins, which preserves the order of the text; ties go to the
+ * smallest id. A replica that knows both deletes the loser and all its copies. The set of deleted ids only grows, so
+ * replicas converge regardless of the order in which they receive the copies.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import * as limits from '../limits.ts'
@@ -27,15 +27,15 @@ import { SELF, type Site } from './site.ts'
 export class Restored {
   readonly #compare: Site['actors']['compare']
   readonly #drop: (ids: Ids) => void
-  /** The copies that remain. */
+  /** Maps elements to their winning copies. */
   readonly copies: Copies = new Copies()
-  /** Copies that were deleted, and the elements that lead to the remaining ones. */
+  /** Maps losing copies to ids from which the winning copy can be reached. */
   readonly dropped: Copies = new Copies()
 
-  /** Per actor the first copy and the length of each run, alternating and ascending. */
+  /** The runs of copies per actor, as `[first id, length, …]`, ascending. */
   readonly #stretches = new Map<number, number[]>()
 
-  /** @param drop deletes a copy where it is still here. */
+  /** @param drop deletes a losing copy if it is still present. */
   constructor(site: Site, drop: (ids: Ids) => void) {
     this.#compare = site.actors.compare
     this.#drop = drop
@@ -46,7 +46,7 @@ export class Restored {
     return this.dropped.get(element) ?? this.copies.get(element)
   }
 
-  /** Visits what stands for consecutive elements now, in runs: the elements themselves, or their last copies. */
+  /** Resolves a range of elements to their latest copies, or to themselves, and visits the resulting runs. */
   trace(first: number, count: number, visit: (at: number, offset: number, count: number) => void, offset = 0): void {
     for (const { first: at, copy, count: size } of this.#next(first, count)) {
       const from = offset + at - first
@@ -61,7 +61,7 @@ export class Restored {
     )
   }
 
-  /** Records the copy that a run of deleted ids announces. */
+  /** Records the copy that a marker run describes. */
   learn(sequence: Sequence, { actor, counter, count }: Ids): void {
     const { parentActor, parentCounter } = sequence.placementOf(actor, counter)
     if (counter + 2 * count - 1 > limits.dotCounterMax) return
@@ -70,9 +70,9 @@ export class Restored {
     this.link(first, packDot(actor, counter + 2 * count - copied), copied)
   }
 
-  /** Records that elements have copies. */
+  /** Records that `count` ids starting at `copy` are copies of the ids starting at `first`. */
   link(first: number, copy: number, count: number): void {
-    // A copy of a later copy cannot exist, but damaged or hostile bytes may claim it.
+    // Ignore links that would form a cycle. Only corrupt or malicious input contains them.
     if (this.#leadsTo(copy, first, count)) return
     const stretches = this.#stretches.get(dotActor(copy)) ?? []
     this.#stretches.set(dotActor(copy), stretches)
@@ -129,12 +129,12 @@ function hasSameParentAsFormer(sequence: Sequence, actor: number, counter: numbe
   return isSame && here.side === 1 && before.side === 1 && here.parentActor >= 0
 }
 
-/** Whether a run of deleted ids announces that the ids after it are a copy. Of several such siblings in a row it is the last. */
+/** Whether a run of tombstones marks the following ids as a copy. Only the last of consecutive siblings does. */
 export function isMark(sequence: Sequence, { actor, counter, count }: Ids): boolean {
   return hasSameParentAsFormer(sequence, actor, counter) && !hasSameParentAsFormer(sequence, actor, counter + count)
 }
 
-/** All runs of deleted ids that announce copies. O(runs). */
+/** Returns all copy markers in a sequence. O(runs). */
 export function marksIn(sequence: Sequence): Ids[] {
   const marks: Ids[] = []
   for (const actor of sequence.actors()) {
@@ -147,7 +147,7 @@ export function marksIn(sequence: Sequence): Ids[] {
   return marks
 }
 
-/** Announces that the next ids are a copy of the `count` ids that end with `last`. Answers the first id that the copy must have. */
+/** Inserts a marker for a copy of the `count` ids that end at `last`. Returns the id at which the copy must start. */
 export function announceCopy(site: Site, sequence: Sequence, last: number, count: number): number {
   const placement = { parentActor: dotActor(last), parentCounter: dotCounter(last), side: 1 } as const
   const first = site.dots(1 + count)

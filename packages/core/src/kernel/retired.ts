@@ -1,14 +1,14 @@
 /**
- * Names under which earlier releases exposed members of the engine. Calling one changed a single replica. They still
- * exist on every container, where they refuse, so that a program which calls one learns why.
+ * Stubs for internal methods that earlier releases exposed. Calling those changed only the local replica. The names
+ * still exist on every container, but now throw an error that explains the removal.
  */
 import { refuse } from '../errors.ts'
 import { Handle } from './handle.ts'
 
-/** The refusing methods. `Container` inherits from it, so that a type can give such a name to a public member. */
+/** Holds the throwing stubs. It is a base class of `Container`, so a type can override one with a public member. */
 export abstract class RetiredMembers extends Handle {}
 
-/** Makes a name refuse, and returns the key under which the engine has that member. */
+/** Installs a throwing stub under `name` and returns the symbol key of the internal member. */
 export function retired(name: string): never {
   const value = (): never => refuse('CORE_PRECONDITION_FAILED', `${name}() is internal: see docs/reference/types.md`)
   Object.defineProperty(RetiredMembers.prototype, name, { value, writable: true, configurable: true })

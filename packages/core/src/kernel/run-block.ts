@@ -1,4 +1,4 @@
-/** Reading of runs with their content. */
+/** Decodes sequence runs and their content. */
 
 import { FAST_PATHS } from '../fast-paths.ts'
 import type { RunColumns } from '../sequence/run-columns.ts'
@@ -38,7 +38,7 @@ export function readDelta<C>(input: Decoder, readContent: ReadContent<C>): reado
   return ordered
 }
 
-/** Reads runs whose content is in their own order. */
+/** Reads runs whose content is stored in run order rather than document order. */
 export function readEntries<C>(input: Decoder, readContent: ReadContent<C>): readonly Entry<C>[] {
   const part = readPart(input, readContent)
   return part === undefined ? NO_ENTRIES : toRuns(part.runs).map((run) => ({ run, content: part.content }))
@@ -53,7 +53,7 @@ export function readPart<C>(input: Decoder, readContent: ReadContent<C>): Part<C
   return { runs, content }
 }
 
-/** The sequence of a whole state's runs. Throws `CORE_DECODE_INVALID` when they are no tree. */
+/** Builds a sequence from a full state's runs. Throws `CORE_DECODE_INVALID` if they do not form a tree. */
 export function loadRuns(input: Decoder, runs: RunColumns): Sequence {
   try {
     return Sequence.load(runs, input.site.actors.compare)

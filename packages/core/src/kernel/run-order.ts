@@ -1,21 +1,20 @@
 /**
- * Orders runs so that each comes after its parent. Blocks have them in document order, with left children first, and waiting runs are in any
- * order. Retrying in rounds instead would cost the square of their number for a list that was always written at the front.
+ * Sorts runs so that each follows its parent. Blocks list runs in document order, left children first, and waiting runs
+ * are unordered. Retrying in rounds instead would take quadratic time for a list built by prepending.
  */
 import { packDot } from '../causality/dot.ts'
 import { pushTo } from '../lists.ts'
 import { firstWhere } from '../search.ts'
 import { firstDot, type Ids, type Run, sliceRun } from './runs.ts'
 
-/** Anything with a run. */
 export interface Placed {
   readonly run: Run
 }
 
 export interface RunOrder<R> {
-  /** Each after the runs that it needs, as far as those are among the given ones. */
+  /** The runs in dependency order. Dependencies outside the input are ignored. */
   readonly ordered: readonly R[]
-  /** Runs that need each other in a circle, and runs that need those. */
+  /** Runs that are part of a dependency cycle or depend on one. */
   readonly circular: readonly R[]
 }
 
@@ -29,7 +28,7 @@ function overlap(before: Ids, { actor, counter, count }: Ids): number {
   return before.actor === actor ? Math.max(0, Math.min(count, before.counter + before.count - counter)) : 0
 }
 
-/** The same ids without repetitions. `onDeleted` gets the ids that one run has as visible and another as deleted. */
+/** Removes duplicate ids from runs. Calls `onDeleted` for ids that are visible in one run and deleted in another. */
 export function withoutDuplicates<R extends Placed>(runs: readonly R[], onDeleted: (run: Run) => void): R[] {
   const kept: R[] = []
   let before: Run | undefined
@@ -46,8 +45,8 @@ export function withoutDuplicates<R extends Placed>(runs: readonly R[], onDelete
 }
 
 /**
- * Orders runs that have no ids in common. O(n log n).
- * @param other another id that a run needs besides its parent.
+ * Sorts disjoint runs topologically. O(n log n).
+ * @param other returns an id that a run depends on in addition to its parent.
  */
 export function orderRuns<R extends Placed>(runs: readonly R[], other?: (run: Run) => number | undefined): RunOrder<R> {
   const sorted = byId(runs)
@@ -67,7 +66,7 @@ export function orderRuns<R extends Placed>(runs: readonly R[], other?: (run: Ru
     if (id !== undefined) need(i, id)
   }
   const order = [...sorted.keys()].filter((i) => lacking[i] === 0)
-  // The list grows while it is walked: a run is added once everything it needs is in the list.
+  // `order` grows during iteration: a run is appended once all its dependencies are in it.
   for (const i of order) {
     for (const next of waiting.get(i) ?? []) {
       lacking[next] = (lacking[next] as number) - 1
@@ -77,7 +76,7 @@ export function orderRuns<R extends Placed>(runs: readonly R[], other?: (run: Ru
   return { ordered: order.map((i) => sorted[i] as R), circular: sorted.filter((_, i) => (lacking[i] as number) > 0) }
 }
 
-/** Whether sorted runs are of one actor, and none needs a later one. */
+/** Whether all sorted runs belong to one actor and none depends on a later run. */
 function isOfOneActor<R extends Placed>(sorted: readonly R[]): boolean {
   const actor = sorted[0]?.run.actor
   return sorted.every(({ run: { actor: author, counter, placement } }) => {

@@ -3,8 +3,8 @@
  *
  *     groups: count, (actor, runs)…   gaps   counts   parents   stretches: count, lengths
  *
- * `gaps` are the counters between a run and the one before it of its actor; `counts` are one less; a parent is
- * `distance << 2 | other << 1 | side` within an actor (0 for the root), or `actor << 2 | …, counter` of another.
+ * `gaps` are the counters skipped since the actor's previous run. `counts` are run lengths minus one. A parent by the
+ * same actor is `distance << 2 | other << 1 | side` (distance 0 for the root), otherwise `actor << 2 | …, counter`.
  */
 
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
@@ -25,18 +25,18 @@ export interface Ids {
   readonly count: number
 }
 
-/** Ids with their placement: that of the first. Each other id is the right child of the one before. */
+/** Consecutive ids. `placement` applies to the first; each later id is the right child of its predecessor. */
 export interface Run extends Ids {
   readonly deleted: boolean
   readonly placement: Placement
-  /** Offset of its content in the content of its block. */
+  /** The offset of this run's content within the block's content. */
   readonly offset: number
 }
 
 /** An id and its parent. */
 type PlacedId = Pick<VisibleRun, 'actor' | 'counter' | 'parentActor' | 'parentCounter' | 'side'>
 
-/** The size of what `writeTyped` writes, without the counter. */
+/** The number of bytes that `writeTyped` writes, excluding the counter. */
 const TYPED_BYTES = 9
 
 export const ROOT: Placement = { parentActor: -1, parentCounter: 0, side: 1 }
@@ -45,7 +45,7 @@ export function firstDot({ actor, counter }: Ids): number {
   return packDot(actor, counter)
 }
 
-/** Part of a run, from its `from`-th id to before its `to`-th. */
+/** Returns the part of a run from offset `from` up to but excluding `to`. */
 export function sliceRun(run: Run, from: number, to: number): Run {
   if (from === 0 && to === run.count) return run
   const counter = run.counter + from
@@ -112,10 +112,7 @@ export function writeSingle(out: Encoder, run: VisibleRun): void {
   writer.byte(0)
 }
 
-/**
- * Writes an ASCII unit with the columns of its id, which is the right child of the author's previous id, as when text
- * is typed.
- */
+/** Fast path for typing: writes one ASCII character whose id is the right child of the author's previous id. */
 export function writeTyped({ writer }: Encoder, unit: number, counter: number): void {
   writer.reserve(TYPED_BYTES + 8)
   const { bytes, length: at } = writer
@@ -132,7 +129,7 @@ export function writeTyped({ writer }: Encoder, unit: number, counter: number): 
   writer.length = end + 3
 }
 
-/** Returns the unit of a block that has only what `writeTyped` writes for a counter; -1 for any other block. */
+/** Returns the character code if the block is exactly the output of `writeTyped` for `counter`, otherwise -1. */
 export function readTyped(reader: Reader, counter: number): number {
   const { bytes, at, end } = reader
   if (end - at <= TYPED_BYTES + 2 || bytes[at] !== 2 || bytes[at + 1] !== 1) return -1
@@ -143,7 +140,7 @@ export function readTyped(reader: Reader, counter: number): number {
   return bytes[end - 2] === 0 && bytes[end - 1] === 0 ? (bytes[at + 2] as number) : -1
 }
 
-/** Reads the columns of one visible run with `shown` ids; answers undefined, with nothing read, for any others. */
+/** Fast path: reads a single visible run of `shown` ids. Otherwise consumes nothing and returns undefined. */
 export function readSingle(input: Decoder, shown: number): Run | undefined {
   const { reader } = input
   const from = reader.at
@@ -163,7 +160,7 @@ export function readSingle(input: Decoder, shown: number): Run | undefined {
   return undefined
 }
 
-/** Reads columns and checks that ids are in range, in order and vouched for, and that placements are well-formed. */
+/** Reads run columns. Checks that ids are in range, sorted and claimed by the block, and placements are valid. */
 export function readColumns(input: Decoder): RunColumns {
   const { reader } = input
   const runs = new RunColumns()
@@ -255,7 +252,7 @@ function readStretches(input: Decoder, runs: RunColumns, ids: number): void {
   runs.shown = ids - deleted
 }
 
-/** Splits columns into runs that are all visible or all deleted, with the offsets of their content in the order of the ids. */
+/** Splits columns into runs that are entirely visible or entirely deleted. Content offsets follow id order. */
 export function toRuns(columns: RunColumns): Run[] {
   const { actors, counters, counts, parentActors, parentCounters, sides, stretches } = columns
   const runs: Run[] = []

@@ -1,4 +1,4 @@
-/** Questions about dots: whether they are pending, known, or were seen by the author of the change in progress. */
+/** Predicates on dots: pending, known, or seen by the author of the current change. */
 import * as limits from '../limits.ts'
 import type { Site } from './site.ts'
 

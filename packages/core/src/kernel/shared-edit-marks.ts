@@ -1,4 +1,4 @@
-/** Where containers stand, and which of them have a shared-edit marker (see `shared-edits.ts`). */
+/** Container addresses and their shared-edit markers (see `shared-edits.ts`). */
 
 import { isMigrationActor } from '../causality/reserved-actors.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -16,17 +16,17 @@ export function addressOf(container: Container): Address {
 }
 
 /**
- * The migrations that arrived at an item while it showed only this user's writes. They cannot have overwritten an edit
- * by anyone else, so what they wrote in it counts as this user's.
+ * Per item, the migrations that were applied while it contained only the local user's writes. They cannot have
+ * overwritten anyone else's edit, so undo adopts their writes as the local user's.
  */
 const adopted = /* @__PURE__ */ new WeakMap<Container, number[]>()
 
-/** The marker that stores an adoption. It is not below the item, which would mark that as shared. */
+/** Returns the marker address for an adopted migration: outside the item, so the item is not marked as shared. */
 function adoptionMarker(item: Container, migration: number): Address {
   return [item[$.place].site.actors.id(migration), 0, ...addressOf(item), '', 0]
 }
 
-/** Whether an actor is this user, or a migration that was adopted for a container or for one around it. */
+/** Whether an actor is the local user, or a migration adopted for this container or one of its ancestors. */
 export function isSelfIn(container: Container, actor: number): boolean {
   const { site, parent } = container[$.place]
   if (site.selves.has(actor) || adopted.get(container)?.includes(actor)) return true
@@ -34,7 +34,7 @@ export function isSelfIn(container: Container, actor: number): boolean {
   return site.joint?.has(adoptionMarker(container, actor)) || isSelfIn(parent, actor)
 }
 
-/** To be called before a change is applied to an item of this user. Returns whether it counts as their own. */
+/** Call before applying a change to the local user's item. Returns true for a migration that counts as their edit. */
 export function adoptMigration(item: Container, author: number): boolean {
   if (!isMigrationActor(item[$.place].site.actors.id(author)) || isShared(item)) return false
   settleOthersEdit(item)
@@ -48,15 +48,15 @@ function piecesByAuthor(container: Container): [actor: number, count: number][] 
   return [...counts]
 }
 
-/** Whether other users wrote any of what a container shows. */
+/** Whether other users wrote any of a container's visible content. */
 export function isShared(container: Container, isIgnored?: (actor: number) => boolean | undefined): boolean {
   return piecesByAuthor(container).some(([actor]) => !isSelfIn(container, actor) && !isIgnored?.(actor))
 }
 
 /**
- * Elements, values of keys and nodes that another user has edited, with how many pieces this user had in them before.
- * Deleting or restoring leaves no author in the content, but another number. Infinity stands for an unknown one.
- * Markers cost an address each, so only the containers that a stored step needs get one.
+ * For each element, map value or node that another user has edited: how many pieces of it the local user had authored
+ * before (Infinity if unknown). A deletion or restoration leaves no author in the content, but changes this count. Each
+ * marker stores a full address, so only containers needed by a stored undo step get one.
  */
 const piecesBefore = /* @__PURE__ */ new WeakMap<Container, number>()
 
@@ -69,15 +69,15 @@ function hasOtherPieces(container: Container): boolean {
   return before === Number.POSITIVE_INFINITY || (before !== undefined && ownPieces(container) !== before)
 }
 
-/** @param counts whether the edit is yet to be applied, and counting is worth reading all of the container once. */
+/** Records another user's edit. @param counts whether to count local pieces: O(size), valid only before the edit. */
 export function noteOthersEdit(container: Container, counts = false): void {
   if (!piecesBefore.has(container))
     piecesBefore.set(container, counts ? ownPieces(container) : Number.POSITIVE_INFINITY)
 }
 
 /**
- * To be called before a local edit changes the number of pieces. What two users edit in turn is not counted again.
- * @returns whether there was a count.
+ * Call before a local edit changes the piece count. A container that both users have edited is not counted again.
+ * @returns whether a count was recorded.
  */
 export function settleOthersEdit(container: Container): boolean {
   if (!Number.isFinite(piecesBefore.get(container))) return false
@@ -86,21 +86,21 @@ export function settleOthersEdit(container: Container): boolean {
   return true
 }
 
-/** Marks what the content would not tell after a restart: deletions by other users, and adopted migrations. */
+/** Adds markers for facts that a restart would otherwise lose: deletions by other users, and adopted migrations. */
 export function persistOthersEdit(container: Container | undefined): void {
   if (container === undefined) return
   for (const actor of adopted.get(container) ?? []) container[$.place].site.joint?.add(adoptionMarker(container, actor))
   if (hasOtherPieces(container) && !isShared(container)) markSharedEdit(container)
 }
 
-/** Whether a container, or an element of a set, has an edit by another user that its content does not show. */
+/** Whether another user has edited a container or set element without leaving authored content in it. */
 export function isSharedEdit(container: Container, ...element: string[]): boolean {
   if (element.length === 0 && hasOtherPieces(container)) return true
   const { joint } = container[$.place].site
   return joint?.isEmpty === false && joint.has([...addressOf(container), ...element])
 }
 
-/** Whether undo must keep what it would otherwise delete, because of a shared edit in it. */
+/** Whether undo must keep a container or set element because another user has edited it. */
 export function isKeptByUndo(container: Container, ...element: string[]): boolean {
   return container[$.place].site.joint?.isRedoing !== true && isSharedEdit(container, ...element)
 }
@@ -110,14 +110,14 @@ export function markSharedEdit(container: Container, ...element: string[]): void
   container[$.place].site.joint?.add([...addressOf(container), ...element])
 }
 
-/** Removes the marker of a container or element that is deleted or made anew: what stands there from now on is something else. */
+/** Removes the marker of a deleted or recreated container or element, so that its successor does not inherit it. */
 export function unmarkSharedEdit(container: Container, ...element: string[]): void {
   if (element.length === 0) piecesBefore.delete(container)
   const { joint } = container[$.place].site
   if (joint?.isEmpty === false) joint.delete([...addressOf(container), ...element])
 }
 
-/** A copy of a container, from which `paste` makes it again, and whether others had edited the original. */
+/** A container's type tag, its content for `paste`, and whether other users had edited it. */
 export type ContainerCopy = [tag: number, copied: JsonValue, shared: boolean]
 
 export function copyOf(container: Container): ContainerCopy {

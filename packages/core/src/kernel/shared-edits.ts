@@ -1,17 +1,17 @@
 /**
- * Shared-edit markers. What undo brings back is a copy, written by the user who undid. Where other users had edited the original, a later
- * undo must not delete the copy with what surrounds it. So the address of such a copy is marked, and with it every container around it.
+ * Shared-edit markers. Undo restores content as a copy authored by the undoing user. If other users had edited the
+ * original, a later undo must not delete that copy or its ancestors, so their addresses are marked.
  */
-/** Steps and types that lead from the root to a container, elements of lists by their ids. */
+/** The path from the root to a container, as alternating keys and type tags. List elements are given by id. */
 export type Address = readonly (string | number)[]
 
-/** The markers below an address, by the next step. */
+/** A trie of marked addresses. */
 interface Marks extends Map<string | number, Marks> {}
 
 /** The markers of a document. */
 export class SharedEdits {
   #root: Marks = new Map()
-  /** What the change in progress replaced, to be restored when it fails. */
+  /** The trie entries that the current change replaced, kept for rollback. */
   #replaced: { readonly at: Marks; readonly step: string | number; readonly former: Marks | undefined }[] = []
   /** True while redo runs, which deletes exactly what undo has restored. */
   isRedoing = false
@@ -19,9 +19,9 @@ export class SharedEdits {
   isProvisional: ((timeMicros: number) => boolean) | undefined
   /** The values of keys that other users have restored: see `map/restorations.ts`. @internal */
   readonly restored: Set<string> = new Set()
-  /** True while such a value is being joined. @internal */
+  /** True while a value that another user restored is being merged. @internal */
   isRestorationArriving = false
-  /** Edits that remove totals which two users have restored concurrently. @internal */
+  /** Queued edits that remove the duplicate when two users restored a counter total concurrently. @internal */
   readonly repairs: (() => void)[] = []
 
   get isEmpty(): boolean {
@@ -57,7 +57,7 @@ export class SharedEdits {
     this.#replaced = []
   }
 
-  /** The marked addresses that have no marker below them, the youngest first. */
+  /** Yields the marked addresses that have no marked descendants, newest first. */
   *addresses(): Generator<Address> {
     const waiting: [Address, Marks][] = [...this.#root].map(([step, marks]) => [[step], marks])
     for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
@@ -67,12 +67,12 @@ export class SharedEdits {
     }
   }
 
-  /** Keeps what the change in progress did. */
+  /** Commits the marker updates of the current change. */
   settle(): void {
     if (this.#replaced.length > 0) this.#replaced = []
   }
 
-  /** Undoes what the change in progress did. */
+  /** Rolls back the marker updates of the current change. */
   abandon(): void {
     for (const { at, step, former } of this.#replaced.reverse()) set(at, step, former)
     this.#replaced = []

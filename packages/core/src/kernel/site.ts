@@ -1,8 +1,8 @@
 /**
- * What the containers of one document, or of one stand-alone value, share: the table of actors, the dots that are known, the clock, and the
- * change in progress. Containers have no identity and no causality of their own; they ask their site.
+ * The state shared by all containers of one document or standalone value: the actor table, the known dots, the clock
+ * and the current change. Containers get their identity and causal context from their site.
  *
- * The names of its members are part of released types and stay.
+ * The member names are published API and must not change.
  */
 
 import { type Actor, ActorTable } from '../causality/actor.ts'
@@ -24,13 +24,13 @@ export class Site {
   readonly actors: ActorTable = new ActorTable()
   declare readonly clock: HybridClock
   /**
-   * The dots that are known; absent where no container merges by causality. Of the local actor it has the dots of finished changes;
-   * `settle` adds those of the change in progress.
+   * The known dots; undefined if no container merges by causality. For the local actor it covers only finished changes,
+   * until `settle` adds the current one.
    */
   declare context: CausalContext | undefined
   /**
-   * Actors that a state may refer to although none of their dots is known, as in early removals and transfers. The encoded table of actors
-   * needs them, too.
+   * Actors that the state may refer to although none of their dots is known, as in early removals and transfers. The
+   * encoded actor table must include them.
    */
   get mentioned(): Set<number> {
     this.#mentioned ??= new Set()
@@ -47,32 +47,32 @@ export class Site {
   /** Whether mutators may run: in a document only during `change`. */
   declare open: boolean
   declare readonly standalone: boolean
-  /** The latest time that is accepted in what is read. */
+  /** The latest timestamp accepted in decoded input. */
   timeMax: number = Number.POSITIVE_INFINITY
-  /** How many containers were made so far. */
+  /** The number of containers created so far. */
   made = 0
-  /** During a roll-back: how many containers there were before the changes that are undone. */
+  /** During a rollback: the number of containers that existed before the changes being rolled back. */
   madeMax: number = Number.POSITIVE_INFINITY
-  /** True while a state is loaded that the local actor has written. */
+  /** True while loading a state that the local actor wrote. */
   resuming = false
-  /** Whether the author of the change in progress had seen a dot; absent where it had seen all. */
+  /** Tests whether the author of the current change had seen a dot. Undefined if the author had seen all dots. */
   observes: ((dot: number) => boolean) | undefined
-  /** The local actor, and those under which this user wrote before, as far as undo knows. */
+  /** The local actor and the same user's earlier actors, as far as the undo manager knows them. */
   get selves(): Set<number> {
     this.#selves ??= new Set([SELF])
     return this.#selves
   }
-  /** Copies of list elements that undo has made, by the elements that they stand for. */
+  /** Maps list elements to the copies that undo has created for them. */
   copies: Copies | undefined
-  /** Shared-edit markers, where there is an undo manager. See `shared-edits.ts`. */
+  /** Shared-edit markers. Only set if there is an undo manager. See `shared-edits.ts`. */
   joint: SharedEdits | undefined
-  /** Patches of the change in progress, where there are subscribers. */
+  /** The patches of the current change. Only set if there are subscribers. */
   patches: Patch[] | undefined
   /** Set while a selector runs. @internal */
   onRead: OnRead | undefined
   #mentioned: Set<number> | undefined
   #selves: Set<number> | undefined
-  /** Time of the change in progress, once it was needed. */
+  /** The timestamp of the current change, assigned on first use. */
   #time = UNKNOWN
 
   constructor(actor: Actor, standalone: boolean, context?: CausalContext) {
@@ -83,12 +83,12 @@ export class Site {
     this.open = standalone
   }
 
-  /** A new dot of the local actor. */
+  /** Allocates a dot of the local actor. */
   dot(): number {
     return this.dots(1)
   }
 
-  /** `count` consecutive new dots; answers the first. */
+  /** Allocates `count` consecutive dots and returns the first. */
   dots(count: number): number {
     if (this.last + count > limits.dotCounterMax) refuse('CORE_LIMIT_EXCEEDED', 'above limits.dotCounterMax')
     const first = this.last + 1
@@ -97,15 +97,15 @@ export class Site {
   }
 
   /**
-   * The dot that operations of the change in progress share: removals, increments, and writes to different registers need a dot, but not
-   * one each.
+   * Returns the shared dot of the current change, allocating it if needed. Removals, increments and writes to different
+   * registers can all use the same dot.
    */
   mark(): number {
     const own = this.shown < this.first ? this.first : this.shown + 1
     return this.last < own ? this.dot() : own
   }
 
-  /** Time of the change in progress in microseconds. A document's change has one, a stand-alone value one per write. */
+  /** Returns the time for a write in microseconds: one per change in a document, a new one each call if standalone. */
   time(): number {
     if (this.standalone) return this.clock.now()
     if (this.#time === UNKNOWN) this.#time = this.clock.now()
@@ -117,13 +117,13 @@ export class Site {
     this.#time = micros
   }
 
-  /** Refuses a time later than `timeMax`, and answers any other. */
+  /** Returns `time`, or throws if it is later than `timeMax`. */
   believed(time: number): number {
     if (time > this.timeMax) refuse('CORE_TIME_AHEAD', 'a time is later than accepted here')
     return time
   }
 
-  /** Called before a whole state is encoded: others may see what is pending from then on. */
+  /** Called before a full state is encoded, which may expose pending writes to other replicas. */
   show(): void {
     this.settle()
     this.shown = this.last
@@ -135,7 +135,7 @@ export class Site {
     if (this.last > 0) this.context?.advance(SELF, this.last)
   }
 
-  /** Reads a part of the stored state that was left unread: against an empty context, and without patches. */
+  /** Runs the deferred decoding of stored state, with an empty context and without emitting patches. */
   load(read: () => void): void {
     const { context, patches, resuming } = this
     this.context = undefined
@@ -165,7 +165,7 @@ export class Site {
     this.stamp += 1
     this.#time = UNKNOWN
     this.joint?.abandon()
-    // Their ids are used again.
+    // Drop the copies made by the abandoned change, because their ids will be reused.
     this.copies?.dropFrom(this.first)
   }
 

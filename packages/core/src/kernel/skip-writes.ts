@@ -1,14 +1,11 @@
-/**
- * Skips the plain values of a map in a loaded document, of which nothing is needed but where they end. The encoding is that of `write-block.ts`, and of
- * the columns that it names.
- */
+/** Skips a map's encoded plain values without decoding them. See `write-block.ts` for the format. */
 import * as JsonKind from '../codec/json-kinds.ts'
 import type { Reader } from '../codec/reader.ts'
 import * as limits from '../limits.ts'
 
 const skipText = (reader: Reader): void => reader.skip(reader.varint())
 
-/** Skips what `readWrites` reads. Answers false, with nothing skipped, where there are more than `max` writes. */
+/** Skips a block in the format of `readWrites`. Stops and returns false if it has more than `max` writes. */
 export function skipWrites(reader: Reader, max: number): boolean {
   const count = reader.count()
   if (count > max) return false
@@ -45,15 +42,15 @@ function skipColumns(reader: Reader, count: number): void {
   for (let left = count; left > 0; ) left -= skipValues(reader, left)
 }
 
-/** Skips numbers that say with their lowest bit whether a count follows. */
+/** Skips varints whose lowest bit indicates that a repeat count follows. */
 function skipStretches(reader: Reader, count: number): void {
   for (let left = count; left > 0; left -= 1) if (reader.varint() % 2 === 1) reader.varint()
 }
 
-/** Answers how many writes have the time. */
+/** Skips a timestamp and returns the number of writes that share it. */
 function skipTime(reader: Reader): number {
   const head = reader.varint()
-  // The time itself follows a step of "backward by 0".
+  // "Backward by 0" is the escape code for an absolute time (see `times.ts`).
   if (head === 2 || head === 3) reader.varint()
   return head % 2 === 1 ? reader.varint() + 2 : 1
 }
@@ -63,7 +60,7 @@ function skipTexts(reader: Reader, count: number): void {
   for (let left = count; left > 0; ) left -= reader.varint() % 2 === 1 ? reader.varint() + 2 : 1
 }
 
-/** Skips a stretch of values of one kind, and answers how many there are. Some take no bytes, so only `max` says how many there can be. */
+/** Skips a run of values of one kind and returns its length. `max` bounds it, as some values take no bytes. */
 function skipValues(reader: Reader, max: number): number {
   const kind = reader.byte()
   const count = reader.varint(max - 1) + 1

@@ -1,4 +1,4 @@
-/** Specifications of types: what a schema says of a field, how to make its container, and which handle the application gets. */
+/** A spec describes a schema field: its type, how to create its container, and the handle that applications get. */
 import type { JsonValue } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Anchoring, Container, Place, TypeTable } from './container.ts'
@@ -7,27 +7,27 @@ import * as $ from './members.ts'
 /** @typeParam H the handle that the application gets: the container itself, or the fields of a struct. */
 export interface Spec<H = unknown> {
   readonly tag: number
-  /** False for types that cannot stand below a removable key. */
+  /** False for types that cannot be nested under a removable key. */
   readonly resettable: boolean
-  /** The types of what its containers hold, where they are specified. */
+  /** The specs of nested values, if the schema declares them. */
   readonly inner?: readonly Spec[]
-  /** Of a struct: its fields. */
+  /** The fields, if this is a struct. */
   readonly fields?: Readonly<Record<string, Spec>>
   create(place: Place): Container
-  /** The handle of a container of this type, created here or elsewhere. */
+  /** Returns the handle for a container of this type, whether created locally or received. */
   handle(container: Container): H
-  /** The value of a container of this type as plain JSON, where that depends on the specification of what it holds. */
+  /** Converts a container to plain JSON. Only needed if the result depends on nested specs. */
   json?(container: Container): JsonValue
 }
 
-/** A specification that writes initial values itself. Not in `Spec`, since released programs compare that type. */
+/** A spec that writes its own initial values. Separate from `Spec`, whose published type must stay compatible. */
 export interface FillingSpec<H> extends Spec<H> {
   fill(container: Container, value: JsonValue): void
-  /** Writes the difference to the present content. Without it, `fill` must do that. */
+  /** Writes the difference between the current content and `value`. If absent, `fill` must do so. */
   rewrite?(container: Container, present: JsonValue, value: JsonValue): void
 }
 
-/** A specification of records that are only whole with some of their fields. Apart for the same reason. */
+/** A spec for records with required fields. Separate from `Spec`, whose published type must stay compatible. */
 export interface RequiringSpec extends Spec {
   readonly required: readonly string[]
 }
@@ -35,18 +35,18 @@ export interface RequiringSpec extends Spec {
 /** Writes the difference between the `present` data of a container and a value. */
 export type Rewrite = (container: Container, spec: Spec, present: JsonValue | undefined, value: JsonValue) => void
 
-/** A specification of trees. It brings the functions that write nodes from plain data, so that bundles without trees do not hold them. */
+/** A tree spec. Carries the functions that write nodes from plain data, so bundles without trees omit them. */
 export interface TreeSpec<H = unknown> extends Spec<H> {
   fillNodes(tree: unknown, type: Spec, nodes: unknown): void
   rewriteNodes(tree: unknown, type: Spec, nodes: unknown, rewrite: Rewrite): void
 }
 
-/** A specification of values that name units of a text. Apart for the same reason. @internal */
+/** A spec for values that refer to text characters by id. Separate to keep `Spec` compatible. @internal */
 export interface AnchoredSpec extends Spec {
   readonly anchoring: Anchoring
 }
 
-/** What undo needs to know of the types in a schema, if anything. */
+/** Returns the first `Anchoring` undo hooks found in a spec or its nested specs. */
 export function anchoringIn(spec: Spec | undefined): Anchoring | undefined {
   return (spec as Partial<AnchoredSpec> | undefined)?.anchoring ?? spec?.inner?.map(anchoringIn).find(Boolean)
 }
@@ -58,20 +58,20 @@ export function isRest(record: Container | undefined, spec: Spec): boolean {
   return required.some((name) => record[$.find]?.(name, spec.fields?.[name]?.tag)?.isBottom() !== false)
 }
 
-/** The value of a container as plain JSON, by the specification that a schema has for its place. */
+/** Converts a container to plain JSON, using the spec's own conversion if it has one for this type. */
 export function jsonBy(spec: Spec | undefined, container: Container): JsonValue {
   return spec?.json === undefined || spec.tag !== container[$.tag] ? container.toJSON() : spec.json(container)
 }
 
-/** A table of one type, or of none. */
+/** Returns a type table that contains only the given spec, if any. */
 export function typesOf(spec: Spec | undefined): TypeTable {
   return (tag, place) => (tag === spec?.tag ? spec.create(place) : undefined)
 }
 
-/** The handle of a specification. */
+/** The handle type of a spec. */
 export type HandleOf<S> = S extends Spec<infer H> ? H : never
 
-/** Refuses a type that cannot be reset, and so cannot be removed with its key. */
+/** Throws for a type that cannot be reset, and so cannot be removed with its key. */
 export function requireResettable({ resettable }: Pick<Spec, 'resettable'>): void {
   if (!resettable) refuse('CORE_SCHEMA_INVALID', 'not below a removable key: use orSet or pnCounter')
 }

@@ -1,6 +1,6 @@
 /**
- * The dots and timestamps of the writes in a table: dot, time, and the replica of the timestamp where it is not that of the actor. All writes
- * of a change share one stamp, so the rows of the table refer to stamps by number.
+ * The stamps of the writes in a table: dot, time, and the timestamp's replica if it differs from the actor's. All
+ * writes of a change share one stamp, so table rows refer to stamps by index.
  */
 
 import type { Site } from './site.ts'
@@ -15,17 +15,17 @@ export class Stamps {
     return this.dots.length
   }
 
-  /** Whether any stamp names a replica. */
+  /** Whether any stamp has an explicit replica id. */
   get named(): boolean {
     return this.#by !== undefined
   }
 
-  /** Replica of the timestamp where it is not the actor's own. */
+  /** Returns the timestamp's replica id if it differs from the actor's. */
   by(stamp: number): string | undefined {
     return this.#by?.get(stamp)
   }
 
-  /** The number of a stamp. Writes of one change get the same. */
+  /** Adds a stamp and returns its index. Reuses the last stamp if equal, as for writes of one change. */
   add(dot: number, time: number, by: string | undefined): number {
     const last = this.dots.length - 1
     if (last >= 0 && this.dots[last] === dot && this.times[last] === time && this.by(last) === by) return last
@@ -40,7 +40,7 @@ export class Stamps {
     this.#by.set(stamp, by)
   }
 
-  /** Order of timestamps. */
+  /** Compares two stamps in last-writer-wins order. */
   compare(site: Site, a: number, b: number): number {
     const apart = (this.times[a] as number) - (this.times[b] as number)
     if (apart !== 0 || a === b) return apart

@@ -1,16 +1,16 @@
 /**
- * Times as a column of differences, which are small and nearly always positive:
+ * Encodes timestamps as a column of differences (steps), which are small and nearly always positive:
  *
- *     per stretch of equal times: 4 × step + 2 × backward + more, [the time itself], [how many more - 1]
+ *     per run of equal times: 4 × step + 2 × backward + more, [absolute time], [how many more - 1]
  *
- * "Backward by 0" means that the difference is too large, and the time itself follows.
+ * "Backward by 0" means that the difference is too large, and the absolute time follows.
  */
 import type { Reader } from '../codec/reader.ts'
 import type { Writer } from '../codec/writer.ts'
 
 const MORE = 1
 const BACKWARD = 2
-/** Four times a step must be a safe integer. */
+/** Steps are multiplied by 4 when encoded, and the result must be a safe integer. */
 const STEP_LIMIT = 2 ** 51
 
 /** Writes a time that `count` writes share, relative to the time before. */
@@ -33,7 +33,7 @@ export function readTime(reader: Reader, before: number): number {
   return follow(reader, head, before)
 }
 
-/** Times that were read, and how many writes have each. */
+/** Decoded timestamps, and the number of writes that share each. */
 export interface TimeColumn {
   readonly times: readonly number[]
   readonly counts: readonly number[]

@@ -4,7 +4,7 @@ import type { Container } from './container.ts'
 import * as $ from './members.ts'
 import { SELF } from './self.ts'
 
-/** The author of a stand-alone value in which a write is tried before it replaces anything. */
+/** Returns an actor for a scratch value, used to validate a write before it replaces real content. */
 export function trialActor(container: Container): Actor {
   return { id: container[$.place].site.actors.id(SELF), clock: new HybridClock(() => 0) }
 }

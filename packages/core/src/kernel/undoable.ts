@@ -1,4 +1,4 @@
-/** Undo of edits of a list or text: deletes what was inserted, and inserts copies of what was deleted (see `restored.ts`). */
+/** Undo for lists and texts: deletes inserted content and inserts copies of deleted content (see `restored.ts`). */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { added, NOTHING_YET } from '../lists.ts'
@@ -12,12 +12,12 @@ import { announceCopy, isMark, marksIn, Restored } from './restored.ts'
 import { firstDot, type Ids } from './runs.ts'
 import { isSelfIn, markSharedEdit } from './shared-edit-marks.ts'
 
-/** Ids in the copy of a sequence. */
+/** A run of original ids in the result of `copy`. */
 type CopiedRun = [first: string, size: number, isDeleted?: true]
 
 export abstract class Undoable<C> extends LocalEdits<C> {
   #restored: Restored | undefined
-  /** Runs of deleted ids in the block being joined that announce copies. */
+  /** The copy markers (see `restored.ts`) found in the block being merged. */
   #marks: Ids[] = NOTHING_YET
 
   /** Applies a deletion of known ids. @internal */
@@ -25,7 +25,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
 
   /** The copies that undo has made in this sequence, on any replica. @internal */
   protected get [$.restored](): Restored {
-    // First, as reading a loaded sequence forgets the copies.
+    // Get the sequence first, because decoding it lazily resets `#restored`.
     const sequence = this[$.sequence]
     if (this.#restored === undefined) {
       this.#restored = new Restored(this[$.place].site, (ids) => this.#drop(ids))
@@ -34,26 +34,26 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     return this.#restored
   }
 
-  /** Called for each run of deleted ids that arrives: it may announce a copy. @internal */
+  /** Called for each received run of tombstones, to check whether it is a copy marker. @internal */
   protected [$.arriveHidden](ids: Ids): void {
     if (!this[$.place].site.standalone && isMark(this[$.sequence], ids)) this.#marks = added(this.#marks, ids)
   }
 
-  /** Records the copies that were announced, after the whole block was joined. @internal */
+  /** Records the copies for the collected markers, once the whole block has been merged. @internal */
   protected [$.learnRestored](): void {
     if (this.#marks.length === 0) return
-    // A whole state has them in any order, and `Restored` needs them ascending.
+    // A full state lists markers in any order, but `Restored` needs them ascending.
     const marks = this.#marks.sort((a, b) => firstDot(a) - firstDot(b))
     this.#marks = NOTHING_YET
-    // Later runs may show that one was no announcement.
+    // Check again, because later runs may reveal that a candidate is not a marker.
     for (const mark of marks) if (isMark(this[$.sequence], mark)) this[$.restored].learn(this[$.sequence], mark)
     this[$.copiesChanged]()
   }
 
-  /** Called when elements have got copies. @internal */
+  /** Called after new copies of elements were recorded. @internal */
   protected [$.copiesChanged](): void {}
 
-  /** Deletes a superfluous copy. The next change lists the deletion for versions that do not know copies. */
+  /** Deletes a duplicate copy. The next change includes the deletion, for older versions that ignore copy markers. */
   #drop(ids: Ids): void {
     const { actor, counter } = ids
     piecesOf(this[$.sequence], ids, (known, from, to) => {
@@ -82,10 +82,10 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     if (first !== undefined) this.#deleteInserted(first, count)
   }
 
-  /** Undoes an insertion: deletes the elements that still show, except those that others have edited. */
+  /** Undoes an insertion: deletes the elements that are still visible, except those that other users have edited. */
   #deleteInserted(first: number, count: number): void {
     for (let i = count - 1; i >= 0; i -= 1) {
-      // In stretches, as elements that were inserted together are mostly still together.
+      // Delete whole ranges, because elements that were inserted together are usually still adjacent.
       const end = this.#ownAt(first + i)
       if (end === undefined) continue
       let from = end
@@ -107,7 +107,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     return this[$.restored].get(element) ?? this[$.place].site.copies?.get(element)
   }
 
-  /** Whether undo must keep the element at a position, where elements can be edited. @internal */
+  /** Whether undo must keep the element at a position because others edited it. Lists only. @internal */
   protected [$.isOthersAt]?(position: number, inserted?: number): boolean
 
   /** @internal */
@@ -123,7 +123,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     return { ids, content: this[$.copyContent](0, this.length) } as unknown as JsonValue
   }
 
-  /** Skips what was restored already, perhaps by another user. @internal */
+  /** Restores copied content, skipping elements that any user has already restored. @internal */
   [$.paste](copied: JsonValue): void {
     const { site } = this[$.place]
     const { ids, content } = copied as unknown as { readonly ids: readonly CopiedRun[]; readonly content: Content }
@@ -140,7 +140,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     if (at !== undefined && site.anchoring?.isAnchored(this)) site.anchoring.copied(this)
   }
 
-  /** Inserts a copy of ids that this sequence does not have: deleted ones if there is no content. Returns the first. */
+  /** Inserts copies of ids from another sequence, as tombstones if `content` is empty. Returns the first new id. */
   #pasteRun(first: number | undefined, size: number, content: Content, behind: number | undefined): number {
     if (content.length > 0) {
       const copy = this[$.pasteContent](content, behind)
@@ -151,14 +151,14 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     this[$.touch]()
     const copy = site.dots(size)
     this[$.sequence].delete(this[$.insertSlotsBehind](behind, copy, size), size, () => {})
-    // Those that were restored keep leading to their copies.
+    // Ids that were already restored keep their existing copies.
     for (const piece of first === undefined ? [] : Copies.pieces(site.copies ?? new Copies(), first, size)) {
       if (piece.copy === undefined) this[$.isCopy](piece.first, copy + piece.first - (first as number), piece.count)
     }
     return copy
   }
 
-  /** Records that elements have copies, for older undo steps. @internal */
+  /** Records that elements were copied, so that older undo steps can find the copies. @internal */
   protected [$.isCopy](first: number | undefined, copy: number, size: number): void {
     if (first === undefined) return
     const { site } = this[$.place]
@@ -182,12 +182,12 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     const element = findElementId(this[$.place].site, moved)
     const here = element === undefined ? undefined : this.#runHere(element, size)
     if (here !== undefined) this.#bringBack(here, size, copied as Content)
-    // If the list itself was copied since, it has other ids, and only the index is left.
+    // If the list itself has been copied since, its ids differ, so fall back to the index.
     else this[$.isCopy](element, this[$.pasteContent](copied, this.#idBefore(Math.min(at, this.length))), size)
     if (here !== element) this.#markOthers(element)
   }
 
-  /** The first id that consecutive elements have in this sequence, which may be a copy of theirs. */
+  /** Returns the first id that a run, or its copy, has in this sequence. Undefined if it is missing or split. */
   #runHere(first: number, size: number): number | undefined {
     const [from, to] = [first, first + size - 1].map((element) => {
       let at: number | undefined = element
@@ -206,7 +206,7 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     return this[$.sequence].has(actor, dotCounter(first)) && this[$.sequence].has(actor, dotCounter(first) + size - 1)
   }
 
-  /** Inserts copies of deleted elements where they were, except of those that were restored already. */
+  /** Inserts copies of deleted elements at their old positions, skipping those that were already restored. */
   #bringBack(first: number, size: number, content: Content): void {
     const missing: (readonly [element: number, offset: number, count: number])[] = []
     this[$.restored].trace(first, size, (at, offset, count) => {
@@ -228,12 +228,12 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     this[$.copiesChanged]()
   }
 
-  /** The copied content of deleted elements, updated with what others have written in them since. @internal */
+  /** Returns the saved content of deleted elements, updated with later edits by other users. @internal */
   protected [$.latest](_first: number, copied: Content): JsonValue {
     return copied
   }
 
-  /** Visits the elements that do not show, in stretches. */
+  /** Visits the ranges of elements that are not visible. */
   #forEachHidden(first: number, size: number, visit: (element: number, count: number) => void): void {
     const [actor, counter] = [dotActor(first), dotCounter(first)]
     this[$.sequence].forEachRunOf(actor, counter, counter + size - 1, (_, from, count, deleted) => {
@@ -250,6 +250,6 @@ export abstract class Undoable<C> extends LocalEdits<C> {
     return packDot(actor, counter)
   }
 
-  /** Inserts copied content after an id, or at the start. Answers the first of the new ids. @internal */
+  /** Inserts copied content after an id, or at the start. Returns the first new id. @internal */
   protected abstract [$.pasteContent](copied: JsonValue, behind: number | undefined): number
 }

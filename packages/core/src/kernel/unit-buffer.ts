@@ -1,6 +1,6 @@
 /**
- * The UTF-16 units of a text that is being edited. While all of them are ASCII, as in most texts, a unit takes one byte, which is also its
- * encoded form. From the first other unit on, all take two.
+ * The UTF-16 code units of an editable text. While the text is pure ASCII, each unit takes one byte, which is also its
+ * encoded form. The first non-ASCII unit widens the whole buffer to two bytes per unit.
  */
 import { readUtf8, writeAscii } from '../codec/utf8.ts'
 import { textOfUnits } from '../codec/utf16.ts'
@@ -9,12 +9,12 @@ import { ChunkedBuffer } from './chunked-buffer.ts'
 
 type Units = Uint8Array | Uint16Array
 
-/** Units of a chunk: moving that much text takes as long as a few edits. */
+/** Code units per chunk. Moving this much text takes about as long as a few edits. */
 const CHUNK_UNITS = 65_536
 
 const bytesOf = (length: number): Units => new Uint8Array(length)
 
-/** From this length on the platform copies faster than a loop. */
+/** The minimum length at which a native copy is faster than a loop. */
 const COPIED_MIN = 128
 
 export class UnitBuffer {
@@ -26,7 +26,7 @@ export class UnitBuffer {
     this.insert(0, text, 0, text.length)
   }
 
-  /** Inserts a part of a text. */
+  /** Inserts `count` code units of `text`, starting at offset `from`. */
   insert(position: number, text: string, from: number, count: number): void {
     const unit = text.charCodeAt(from)
     if (count === 1 && (unit < 128 || !this.ascii)) {
@@ -34,7 +34,7 @@ export class UnitBuffer {
     } else this.#insertAll(position, text, from, count)
   }
 
-  /** Apart, as a function that makes a closure allocates an object for its variables on every call. */
+  /** Separate from `insert`, because a function that contains a closure allocates a context on every call. */
   #insertAll(position: number, text: string, from: number, count: number): void {
     let fits = true
     this.#units.insert(position, count, (units, at, first, size) => {
@@ -82,7 +82,7 @@ export class UnitBuffer {
     return text
   }
 
-  /** Writes a part like a string, if its bytes can be copied. Answers false, with nothing written, if not. */
+  /** Writes a range as a length-prefixed string. Writes nothing and returns false unless the buffer is ASCII. */
   write(writer: Writer, from: number, count: number): boolean {
     if (!this.ascii) return false
     writer.varint(count)

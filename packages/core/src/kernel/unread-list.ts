@@ -1,4 +1,4 @@
-/** Lists in a loaded document that were not needed yet: skipped, or read as plain JSON. */
+/** Skips the encoded lists of a loaded document, or decodes them directly to JSON. */
 import { packDot } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { Sequence } from '../sequence/sequence.ts'
@@ -12,10 +12,10 @@ import { readPart } from './parts.ts'
 import { loadRuns, readEntries } from './run-block.ts'
 import { readColumns, readIds } from './runs.ts'
 
-/** Skips the block of a list. Answers false where that may not stay unread. */
+/** Skips an encoded list. Returns false if it cannot be decoded lazily. */
 export function passList(input: Decoder, list: Container): boolean {
   const { reader } = input
-  // Without containers no type can be unknown.
+  // A list of plain values cannot contain unknown types.
   if (!readShown(input).some(isNested)) {
     reader.at = input.partEnd
     return true
@@ -29,7 +29,7 @@ export function passList(input: Decoder, list: Container): boolean {
   return true
 }
 
-/** The elements in the block of a list as plain JSON; undefined where some were moved. */
+/** Decodes a list directly to JSON. Returns undefined if it has both containers and moves. */
 export function listJson(input: Decoder, list: Container): JsonValue | undefined {
   const { reader } = input
   const items = readShown(input)
@@ -45,7 +45,7 @@ export function listJson(input: Decoder, list: Container): JsonValue | undefined
     const tag = reader.byte()
     values.set(dot, readPart(input, { [$.read]: () => childJson(input, list, tag, false) }))
   }
-  // Empty containers are not listed.
+  // Empty containers are omitted from the encoding.
   return items.map((item, i) =>
     isNested(item) ? (values.get(ids[i] as number) ?? emptyJson(list, item.tag)) : (item as JsonValue),
   )
@@ -59,7 +59,7 @@ function readShown({ reader }: Decoder): readonly Item[] {
   return shown === 0 ? [] : readItems(reader, shown - 1)
 }
 
-/** Reads what stands between the ids and the containers. Answers the number of moves. */
+/** Reads the deletions, waiting runs and moves that precede the containers. Returns the number of moves. */
 function readRest(input: Decoder): number {
   readIds(input)
   readEntries(input, ({ reader }, count) => readItems(reader, count))

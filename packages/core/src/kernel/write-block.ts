@@ -1,9 +1,9 @@
 /**
- * Writes of many keys, as encoded. In columns, since all writes of a change have one dot and one time, and keys are alike:
+ * Encodes the writes of many keys. Uses columns, because a change's writes share a dot and time, and keys are similar:
  *
  *     count  dots  keys: texts  times  replicas  values
  *
- * A single write, as most changes have, needs no columns: `1  key  actor  counter  time  replica  value`.
+ * The common case of a single write needs no columns: `1  key  actor  counter  time  replica  value`.
  */
 import { type JsonValue, readJson, writeJson } from '../codec/json.ts'
 import type { Reader } from '../codec/reader.ts'
@@ -17,18 +17,18 @@ import { readOwnDot, writeDot } from './dots.ts'
 import { Stamps } from './stamps.ts'
 import { readTime, readTimes, type TimeColumn, writeTime } from './times.ts'
 
-/** Writes in columns, row by row. */
+/** Writes as parallel columns, one row per write. */
 export interface WriteBlock {
   readonly keys: string[]
-  /** Stamp of each write, in the table. */
+  /** The index of each write's stamp in `table`. */
   readonly stamps: Int32Array
   readonly table: Stamps
   readonly values: JsonValue[]
 }
 
 /**
- * Writes a block. Rows ascend by dot and, in a whole state, by key under one dot.
- * @param time of the change, which the first time is relative to.
+ * Writes a block. Rows must be sorted by dot and, in a full state, then by key.
+ * @param time the time of the change. The first timestamp is encoded relative to it.
  */
 export function writeWrites(out: Encoder, { keys, stamps, table, values }: WriteBlock, time: number): void {
   const { writer } = out
@@ -100,7 +100,7 @@ function writeTimesOf(writer: Writer, stamps: Int32Array, table: Stamps, count: 
   }
 }
 
-/** `count of stretches`, per stretch `replica  length - 1`. The empty string is the replica of the actor; no stretches if all are. */
+/** Writes `run count, (replica  length - 1)…`. '' means the actor's own replica; if all are '', there are no runs. */
 function writeReplicas(writer: Writer, stamps: Int32Array, table: Stamps, count: number): void {
   const names: string[] = []
   const ends: number[] = []
@@ -122,7 +122,7 @@ function writeReplicas(writer: Writer, stamps: Int32Array, table: Stamps, count:
   }
 }
 
-/** A single write that was read. */
+/** A single decoded write. */
 export interface SingleWrite {
   readonly key: string
   readonly dot: number
@@ -142,8 +142,8 @@ export function readSingle(input: Decoder): SingleWrite {
 }
 
 /**
- * Reads the rest of a block with several writes. Dots ascend, and no key is listed twice under one dot. In a whole state the keys of a dot
- * ascend, too, so that equal states have equal bytes.
+ * Reads the rest of a block with several writes. Dots must ascend, and keys must be unique per dot. In a full state the
+ * keys of each dot must also ascend, so that equal states have equal bytes.
  */
 export function readColumns(input: Decoder, count: number): WriteBlock {
   const { reader } = input
@@ -193,7 +193,7 @@ function readReplicas(reader: Reader, count: number): Replicas {
   return { names, counts }
 }
 
-/** Makes a stamp for each stretch of rows with the same dot, time and replica. */
+/** Creates one stamp for each run of rows with the same dot, time and replica. */
 function combine(
   { dots, counts: dotCounts }: DotColumn,
   { times, counts: timeCounts }: TimeColumn,
@@ -218,11 +218,11 @@ function combine(
   return { stamps, table }
 }
 
-/** A position in a column of stretches. */
+/** A cursor over a run-length encoded column. */
 class Stretches {
-  /** Number of the present stretch. */
+  /** The index of the current run. */
   index = 0
-  /** Rows left in it. */
+  /** The number of rows left in the current run. */
   left: number
   readonly #counts: readonly number[]
 

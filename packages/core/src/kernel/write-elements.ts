@@ -1,4 +1,4 @@
-/** Writes an array into a list, as the difference to what the list holds. */
+/** Updates a list to match an array by applying only the differences. */
 import { isSameJson } from '../codec/difference.ts'
 import type { JsonValue } from '../codec/json.ts'
 import type { JsonArray } from '../codec/json-shapes.ts'
@@ -8,13 +8,13 @@ import * as $ from './members.ts'
 
 type List = ArrayMethods<unknown, JsonValue, JsonValue>
 
-/** How the elements of one list are written. */
+/** The operations that `writeElements` uses to edit a list. */
 export interface ElementWriter {
-  /** Whether the element at an index may be changed. Others are left alone, as concurrent insertions are. */
+  /** Whether the element at an index may be changed. If not, it is left alone, like a concurrent insertion. */
   mayChange(index: number): boolean
-  /** Writes a new value of the same element. */
+  /** Updates the element at an index, keeping its identity. */
   edit(index: number, value: JsonValue): void
-  /** Puts another element in its place. */
+  /** Replaces the element at an index with a new one. */
   assign(index: number, value: JsonValue): void
   insert(index: number, values: JsonArray): void
 }
@@ -38,7 +38,7 @@ export function writeElements(into: List, values: JsonArray, writer: ElementWrit
   arrange(into, values, origins, ({ from }) => ids[seen[from] as number] as string, writer)
 }
 
-/** Puts each element that is new or out of order behind the one that precedes it in `values`. */
+/** Inserts or moves each new or out-of-order element to just after its predecessor in `values`. */
 function arrange(
   into: List,
   values: JsonArray,

@@ -1,6 +1,6 @@
 /**
- * The canonical order of writes in a table: by the id of their actor, then counter, then key. Rows are mostly in this order already, and compared as
- * numbers: engines sort those several times as fast as by a function.
+ * Sorts table rows into canonical order: by actor id, then counter, then key. Rows are usually almost sorted. They are
+ * packed into numbers, which engines sort several times faster than with a comparator.
  */
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
 import { firstWhere } from '../search.ts'
@@ -16,10 +16,10 @@ export interface WriteRows {
   readonly keys: readonly string[]
 }
 
-/** Of so many rows one may be out of order before it pays to move all of them. */
+/** Rebuilding the table in order pays off when more than one in this many rows is out of order. */
 const IN_ORDER_MIN = 8
 
-/** Whether rows that are asked for in this order again and again had better be there in it. */
+/** Whether enough rows are out of order that the table should be rebuilt in sorted order. */
 export function isFarFromOrder(rows: Int32Array): boolean {
   let jumps = 0
   for (let i = 1; i < rows.length; i += 1) if ((rows[i] as number) < (rows[i - 1] as number)) jumps += 1
@@ -29,7 +29,7 @@ export function isFarFromOrder(rows: Int32Array): boolean {
 /** The rows in use, in canonical order. */
 export function rowsInOrder(site: Site, { count, dots, stampOf, keys }: WriteRows): Int32Array {
   const ranks = ranksOf(places(site, dots))
-  // The rank of the dot and the row in one number.
+  // Each sort key packs the dot's rank and the row into one number.
   const order = new Float64Array(count)
   let used = 0
   let isAscending = true
@@ -58,11 +58,11 @@ export function rowsInOrder(site: Site, { count, dots, stampOf, keys }: WriteRow
 }
 
 function sortByKey(rows: Int32Array, keys: readonly string[]): void {
-  // Faster than sorting the typed array by a function.
+  // This is faster than sorting the typed array with a comparator.
   rows.set(Array.from(rows).sort((a, b) => ((keys[a] as string) < (keys[b] as string) ? -1 : 1)))
 }
 
-/** Per dot a number that ascends by actor id, then counter. */
+/** Returns a numeric sort key for each dot, ordered by actor id, then counter. */
 function places(site: Site, dots: readonly number[]): Float64Array {
   const ranks: number[] = []
   const actors: number[] = []
@@ -76,7 +76,7 @@ function places(site: Site, dots: readonly number[]): Float64Array {
   return Float64Array.from(dots, (dot) => packDot(ranks[dotActor(dot)] as number, dotCounter(dot)))
 }
 
-/** Per place the number of smaller ones, so that a row can be added to it without loss. */
+/** Replaces each sort key with its rank, which is small enough to be packed with a row number. */
 function ranksOf(all: Float64Array): Int32Array {
   const sorted = all.slice().sort()
   return Int32Array.from(all, (place, i) =>

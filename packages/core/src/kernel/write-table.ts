@@ -1,6 +1,6 @@
 /**
- * Writes by key, in columns. A row is a write: the number of its stamp, and its value. A key leads to the row of its winning write; concurrent
- * writes follow through `#next`, in any order.
+ * A columnar table of writes by key. Each row holds a stamp index and a value. A key maps to the row of its winning
+ * write; concurrent writes are chained through `#next`, in any order.
  */
 import type { JsonValue } from '../codec/json.ts'
 import { KeyRows, NONE } from './key-rows.ts'
@@ -10,7 +10,7 @@ import type { WriteBlock } from './write-block.ts'
 import { isFarFromOrder, rowsInOrder } from './write-order.ts'
 import type { Write } from './writes.ts'
 
-/** Unused stamps are kept until there are this many more stamps than twice the rows. */
+/** Unused stamps are dropped once the stamp count exceeds twice the row count plus this number. */
 const STALE_STAMPS_MAX = 1024
 
 export class WriteTable {
@@ -18,18 +18,18 @@ export class WriteTable {
   /** Stamp of each row; -1 for a free row. */
   #stampOf: Int32Array = new Int32Array(0)
   #values: JsonValue[] = []
-  /** Per row the next one of the same key, plus 1; 0 for none. Absent until there are concurrent writes. */
+  /** For each row, the next row with the same key plus 1, or 0. Allocated on the first concurrent write. */
   #next: Int32Array | undefined
   #free: number[] = []
-  /** Rows in use and free ones. */
+  /** The number of rows, including free ones. */
   #count = 0
   stamps: Stamps = new Stamps()
   /** Whether rows ascend by dot, then key, and none is free. */
   #ordered = true
 
   /**
-   * A table of the writes of a block. The table keeps the arrays of the block.
-   * @param ordered whether the writes are in canonical order, as those of a whole state are.
+   * Creates a table from a block, taking ownership of the block's arrays.
+   * @param ordered whether the writes are in canonical order, as in a full state.
    */
   static of(site: Site, { keys, stamps, table, values }: WriteBlock, ordered: boolean): WriteTable {
     const made = new WriteTable()
@@ -55,7 +55,7 @@ export class WriteTable {
     return this.#rows.size
   }
 
-  /** Rows in use and free ones. */
+  /** The number of rows, including free ones. */
   get rowCount(): number {
     return this.#count
   }
@@ -70,7 +70,7 @@ export class WriteTable {
     return this.#next === undefined ? NONE : (this.#next[row] as number) - 1
   }
 
-  /** Keys with more than the winning write. */
+  /** Returns the keys that have concurrent writes. */
   contested(): string[] {
     if (this.#next === undefined) return []
     return this.#rows.keys.filter((key, row) => key !== undefined && this.after(row) !== NONE) as string[]
@@ -116,14 +116,14 @@ export class WriteTable {
     this.#values[row] = value
   }
 
-  /** Adds the first write of a key; answers its row. */
+  /** Adds the first write of a key and returns its row. */
   insert(key: string, stamp: number, value: JsonValue): number {
     const row = this.#take(stamp, value)
     this.#rows.set(key, row)
     return row
   }
 
-  /** Adds a concurrent write of a key. It is only compared with the winner, so that thousands of concurrent writes cost no square. */
+  /** Adds a possibly concurrent write. Compares it only with the winner, to avoid quadratic cost for many writes. */
   add(site: Site, key: string, stamp: number, value: JsonValue): void {
     const head = this.head(key)
     const row = this.#take(stamp, value)
@@ -155,7 +155,7 @@ export class WriteTable {
     return row
   }
 
-  /** Makes room for more rows in the columns of numbers. */
+  /** Grows the typed-array columns to fit `count` more rows. */
   reserve(count: number): void {
     const needed = this.#count + count
     const present = this.#stampOf.length
@@ -165,7 +165,7 @@ export class WriteTable {
     if (this.#next !== undefined) this.#next = grown(this.#next, room)
   }
 
-  /** Makes room for rows that are about to be added. Arrays that grow in steps are copied at each step. */
+  /** Preallocates all columns for `count` more rows, to avoid copying them repeatedly as they grow. */
   expect(count: number): void {
     this.reserve(count)
     for (const column of [this.#rows.keys, this.#values]) {
@@ -175,7 +175,7 @@ export class WriteTable {
     }
   }
 
-  /** Removes the writes of a key for which `keeps` answers false. */
+  /** Removes the writes of a key for which `keeps` returns false. */
   retain(site: Site, key: string, keeps: (row: number) => boolean): void {
     const head = this.head(key)
     let first = NONE
@@ -196,7 +196,7 @@ export class WriteTable {
     else this.#rows.move(head, this.#crown(site, first))
   }
 
-  /** Finds the new winner of a key that has lost the former one, moves it to the front, and answers its row. */
+  /** Finds a key's new winning write after the old one was removed, moves it to the front and returns its row. */
   #crown(site: Site, first: number): number {
     let winner = first
     let before = NONE
@@ -220,7 +220,7 @@ export class WriteTable {
     this.#ordered = false
   }
 
-  /** Drops unused stamps once there are many. Numbers of stamps are not valid after this. */
+  /** Drops unused stamps once there are many. Invalidates stamp indices. */
   tidy(): void {
     if (this.stamps.length > 2 * this.#count + STALE_STAMPS_MAX) this.#renumberStamps()
   }
@@ -251,7 +251,7 @@ export class WriteTable {
     return all as string[]
   }
 
-  /** All writes in canonical order, valid until the next change, and the table to go on with. */
+  /** Returns all writes in canonical order (valid until the next change), and the table to use from now on. */
   inOrder(site: Site): { readonly block: WriteBlock; readonly table: WriteTable } {
     const count = this.#count
     const keys = this.#keysByRow()
@@ -268,7 +268,7 @@ export class WriteTable {
   #moved(site: Site, rows: Int32Array, keys: readonly string[]): ReturnType<WriteTable['inOrder']> {
     const stamps = new Int32Array(rows.length)
     const block: WriteBlock = { keys: [], stamps, table: this.stamps, values: [] }
-    // A document often comes here for the first time when it is large, so this is fast before it is compiled.
+    // Use locals: this often first runs on a large document, before the JIT has optimised it.
     const [stampOf, values, keysMoved, valuesMoved] = [this.#stampOf, this.#values, block.keys, block.values]
     for (let i = 0; i < rows.length; i += 1) {
       const row = rows[i] as number

@@ -1,4 +1,4 @@
-/** Blocks of the plain values of a map: read and checked, but not applied yet. */
+/** Decodes and validates the plain values in a map's block, without applying them. */
 import type { JsonValue } from '../codec/json.ts'
 import * as limits from '../limits.ts'
 import type { Decoder } from './codec.ts'
@@ -19,7 +19,7 @@ export interface WritesDelta {
   readonly removed: readonly Removal[]
 }
 
-/** Reads and checks a block of `KeyedWrites`, pending or whole. */
+/** Decodes and validates a delta or full state of `KeyedWrites`. */
 export function readWrites(input: Decoder): WritesDelta {
   const count = input.reader.count()
   const single = count === 1 ? readSingle(input) : undefined
@@ -30,14 +30,14 @@ export function readWrites(input: Decoder): WritesDelta {
   return { single, block, removed: readRemovals(input, removals, keys) }
 }
 
-/** Whether undo has made any of the writes. */
+/** Whether any of the writes was restored by undo. */
 export function namesRestored({ single, block }: WritesDelta): boolean {
   if (block === undefined) return single?.by === RESTORED
   for (let i = 0; i < block.table.dots.length; i += 1) if (block.table.by(i) === RESTORED) return true
   return false
 }
 
-/** The writes one by one. */
+/** Returns the writes as a flat list. */
 export function writesOf({ single, block }: WritesDelta): { readonly key: string; readonly write: Write }[] {
   if (single !== undefined) return [{ key: single.key, write: single }]
   if (block === undefined) return []
@@ -49,7 +49,7 @@ export function writesOf({ single, block }: WritesDelta): { readonly key: string
   })
 }
 
-/** Reads the end of a delta of one write that removes one dot of the same key, and answers that dot; 0 for any other end. */
+/** Reads the tail of a single-write delta. Returns the dot if it only removes one dot of the same key, else 0. */
 export function readReplaced(input: Decoder): number {
   const { reader } = input
   if (reader.byte() !== 1 || reader.byte() !== 1 || reader.byte() !== 1) return 0

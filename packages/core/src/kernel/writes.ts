@@ -7,11 +7,11 @@ import { refuse } from '../errors.ts'
 import * as limits from '../limits.ts'
 import type { Site } from './site.ts'
 
-/** The timestamp of a write, where it is not the present time of the local replica. */
+/** An explicit timestamp for a write. Defaults to the current time and the local replica. */
 export interface Stamp {
   /** Microseconds since 1970. */
   readonly timeMicros?: number
-  /** Orders this write among writes of the same time. */
+  /** Breaks ties between writes with the same time. */
   readonly replica?: string
 }
 
@@ -19,35 +19,35 @@ export interface Stamp {
 export interface Write {
   readonly dot: number
   readonly time: number
-  /** The replica of the timestamp, where it is not that of the actor. */
+  /** The timestamp's replica id, if it differs from the actor's. */
   readonly by: string | undefined
   readonly value: JsonValue
 }
 
-/** Refuses a time so late that no write could follow it. Throws `CORE_VALUE_INVALID`. */
+/** Throws `CORE_VALUE_INVALID` unless a time is a non-negative integer that leaves room for later writes. */
 export function checkMicros(micros: number): void {
   if (!Number.isInteger(micros) || micros < 0 || micros > limits.timeMicrosMax) {
     refuse('CORE_VALUE_INVALID', 'not a time in microseconds')
   }
 }
 
-/** The next microsecond, for a write that must follow one from a clock that is ahead. A received time may be the largest there is. */
+/** Returns the next microsecond, capped because a received time may already be the largest safe integer. */
 export function after(micros: number): number {
   return Math.min(micros + 1, Number.MAX_SAFE_INTEGER)
 }
 
-/** A former time for a new write. Correcting a wrong clock shifts it with the change, which must not make it negative. */
+/** Clamps a reused timestamp to `now / 2..now`, so that a later clock correction cannot shift it below zero. */
 export function repeatedTime(former: number, now: number): number {
   return Math.min(now, Math.max(former, Math.floor(now / 2)))
 }
 
-/** Refuses a timestamp that could not be encoded. Throws `CORE_VALUE_INVALID`, `CORE_ID_INVALID`. */
+/** Validates an explicit timestamp. Throws `CORE_VALUE_INVALID` or `CORE_ID_INVALID`. */
 export function checkStamp({ timeMicros, replica }: Stamp): void {
   if (timeMicros !== undefined) checkMicros(timeMicros)
   if (replica !== undefined) replicaId(replica)
 }
 
-/** Order of timestamps: time, replica id, epoch, counter. */
+/** Compares writes by time, then replica id, epoch and counter. */
 export function compareWrites(site: Site, a: Omit<Write, 'value'>, b: Omit<Write, 'value'>): number {
   if (a.time !== b.time) return a.time - b.time
   const { actors } = site
@@ -61,13 +61,13 @@ export function compareWrites(site: Site, a: Omit<Write, 'value'>, b: Omit<Write
   return actors.compare(actorA, actorB) || dotCounter(a.dot) - dotCounter(b.dot)
 }
 
-/** Whether one of these dots is of this actor. */
+/** Whether any of the dots belongs to an actor. */
 export function mentionsActor(dots: Iterable<number>, actor: number): boolean {
   for (const dot of dots) if (dotActor(dot) === actor) return true
   return false
 }
 
-/** Names the replica in the timestamp of a value that undo has written again, so that its first author can undo it. */
+/** The replica id in the timestamp of a value restored by undo. It lets the original author still undo the value. */
 export const RESTORED = 'restored'
 
 /** The replica that applications see as the author of a write. */

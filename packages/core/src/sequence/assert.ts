@@ -1,4 +1,4 @@
-/** Throws when a module breaks the contract of another. Messages are constants, so that a check that holds costs one comparison. */
+/** Throws if an internal invariant is violated. Use constant messages, so a passing check costs one comparison. */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new Error(`sequence: ${message}`)
 }

@@ -1,16 +1,16 @@
 /**
- * Builds a Fugue tree from all its ids at once. The runs are not trusted: if they do not form a tree they are refused. Spans are cut where a run
- * has children in its middle, and where deletion begins or ends; then the traversal of the tree is the document.
+ * Builds a Fugue tree from all its ids at once. The runs are untrusted and are rejected unless they form a tree. Runs
+ * are split into spans wherever an inner id has children and wherever a deletion begins or ends.
  *
- * Cost: O(n log n) in the number of runs, without the tree search per run that single insertions need. The work per run or span is in functions
- * of their own: documents are loaded by code that has hardly run before, and one long loop would end before an engine has compiled it.
+ * Cost: O(n log n) in the number of runs, without the tree search that each single insertion needs. The per-run work is
+ * in separate functions, because loading runs cold code and one long loop would end before the JIT has compiled it.
  */
 import { assert } from './assert.ts'
 import { type CompareActors, FugueTree } from './fugue-tree.ts'
 import type { RunColumns } from './run-columns.ts'
 import { CHILDREN, LEFT, RIGHT, ROOT, type Spans, WEIGHT } from './spans.ts'
 
-/** @param runs of actors that ascend by `compareActors`, each at most once. Throws when they are no tree. */
+/** Builds a tree from runs grouped by actor, in `compareActors` order. Throws if they do not form a tree. */
 export function loadTree(runs: RunColumns, compareActors: CompareActors): FugueTree {
   const tree = new FugueTree(compareActors)
   const groups = groupsOf(runs)
@@ -22,7 +22,7 @@ export function loadTree(runs: RunColumns, compareActors: CompareActors): FugueT
   return tree
 }
 
-/** Index of the first run of each actor, and at the end the number of runs. */
+/** Returns the index of each actor's first run, followed by the total number of runs. */
 function groupsOf({ actors }: RunColumns): number[] {
   const groups: number[] = []
   for (let i = 0; i < actors.length; i += 1) if (i === 0 || actors[i] !== actors[i - 1]) groups.push(i)
@@ -30,11 +30,11 @@ function groupsOf({ actors }: RunColumns): number[] {
   return groups
 }
 
-/** The parents of the runs, as offsets: an id is numbered by its place in the columns. */
+/** The parent of each run. An id's offset is its index among all ids, in column order. */
 interface Parents {
   /** Offset of each parent; -1 for the root. */
   readonly offsets: Float64Array
-  /** The run that has each parent. */
+  /** The index of the run that contains each parent. */
   readonly holders: Int32Array
 }
 
@@ -80,7 +80,7 @@ function lastAtMost(numbers: ArrayLike<number>, from: number, to: number, value:
   return low
 }
 
-/** Offsets at which spans must begin because of children, ascending, with repetitions. */
+/** Returns the sorted offsets at which runs must be split to attach children. May contain duplicates. */
 function cuts({ length, sides }: RunColumns, { offsets }: Parents): Float64Array {
   const found = new Float64Array(length)
   let count = 0
@@ -96,11 +96,11 @@ interface Created {
   readonly handles: Int32Array
   /** Offset of the first id of each span. */
   readonly starts: Float64Array
-  /** Index of the first span of each run, and at the end the number of spans. */
+  /** The index of each run's first span, followed by the total number of spans. */
   readonly firsts: Int32Array
 }
 
-/** Makes the spans with their weights. */
+/** Splits the runs into spans and sets their weights. */
 function createSpans({ spans }: FugueTree, runs: RunColumns, cut: Float64Array): Created {
   const { counters, counts, stretches, length } = runs
   const most = length + cut.length + stretches.length
@@ -138,7 +138,7 @@ function createSpans({ spans }: FugueTree, runs: RunColumns, cut: Float64Array):
   return { handles: handles.subarray(0, created), starts, firsts }
 }
 
-/** Makes a span of a part of a run. Only the first part has the placement of the run. */
+/** Creates a span for part of a run. Only the first part has the run's placement. */
 function createSpan(spans: Spans, runs: RunColumns, run: number, counter: number, count: number): number {
   const actor = runs.actors[run] as number
   if (counter > (runs.counters[run] as number)) return spans.create(actor, counter, count, actor, counter - 1, RIGHT)
@@ -159,12 +159,12 @@ function sum(numbers: readonly number[]): number {
   return total
 }
 
-/** The span of a run that has the id at an offset. */
+/** Returns the index of the span within a run that contains an offset. */
 function spanAt({ starts, firsts }: Created, run: number, offset: number): number {
   return lastAtMost(starts, firsts[run] as number, (firsts[run + 1] as number) - 1, offset)
 }
 
-/** Registers every span of a run with its parent. Siblings are registered in their order, because runs ascend. */
+/** Registers each span of a run with its parent. Runs are sorted, so siblings are registered in order. */
 function registerRun(tree: FugueTree, run: number, runs: RunColumns, parents: Parents, created: Created): void {
   const { handles, firsts } = created
   const first = firsts[run] as number
@@ -175,11 +175,11 @@ function registerRun(tree: FugueTree, run: number, runs: RunColumns, parents: Pa
   for (let i = first + 1; i < behind; i += 1) tree.register(handles[i] as number, handles[i - 1] as number, RIGHT)
 }
 
-/** Puts the spans in the order of the traversal, which does not reach runs that are their own ancestors. */
+/** Links the spans in traversal order. Throws if some are unreachable, which means that runs form a cycle. */
 function linkInOrder(tree: FugueTree, count: number): void {
   const rows = new Int32Array(count)
   let linked = 0
-  // A span on the stack means its whole subtree; its complement means the span itself and its right children.
+  // On the stack, `row` stands for a whole subtree, and `~row` for only the span and its right children.
   const stack: number[] = [ROOT]
   for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
     const row = unfold(tree, top, stack)
@@ -189,7 +189,7 @@ function linkInOrder(tree: FugueTree, count: number): void {
   tree.order.load(rows)
 }
 
-/** Answers the next span, or the root if left children come first, and puts what follows on the stack. */
+/** Performs one traversal step. Returns the next span, or `ROOT` if its left children must be visited first. */
 function unfold(tree: FugueTree, top: number, stack: number[]): number {
   const { cells } = tree.spans
   const row = top < 0 ? ~top : top
@@ -201,7 +201,7 @@ function unfold(tree: FugueTree, top: number, stack: number[]): number {
   return side === LEFT ? ROOT : row
 }
 
-/** The spans by actor, whatever the order of the actors in the runs. */
+/** Returns the spans sorted by actor index. */
 function byActor({ actors }: RunColumns, groups: readonly number[], { handles, firsts }: Created): Int32Array {
   const parts: { actor: number; part: Int32Array }[] = []
   for (let i = 1; i < groups.length; i += 1) {

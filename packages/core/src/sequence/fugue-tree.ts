@@ -1,19 +1,19 @@
 /**
- * The tree of Fugue (Weidner & Kleppmann, "The Art of the Fugue", 2023) over spans.
+ * The Fugue tree (Weidner & Kleppmann, "The Art of the Fugue", 2023), stored as spans.
  *
- * Every id has a parent and a side. The document is the traversal: left children, the id, right children; siblings on
- * one side ascend by actor, then counter. The traversal is what Spans lists. Of the tree itself, a span refers to the
- * children on the left of its first id and on the right of its last:
+ * Every id has a parent and a side. Document order is the in-order traversal: left children, the id, right children.
+ * Siblings on one side ascend by actor, then counter. `Spans` links the spans in that order. Each span also refers to
+ * the left children of its first id and the right children of its last id:
  *
  *   ROOT (none) | handle of the only child | -1 - number of a group
  *
- * A group is a sorted array of the children on one side of one id. It only exists for two children or more, that is, after concurrent inserts
- * at one place. References stay valid: a span only disappears by merging into the one before it, which is its parent and takes over its
- * children.
+ * A group is a sorted array of two or more children on one side of an id, which results from concurrent inserts at one
+ * position. References stay valid, because a span only disappears by merging into its predecessor, which is its parent
+ * and takes over its children.
  *
- * To place a new sibling, the tree must find where the subtree of a neighbouring sibling ends. Subtrees can be deep (a thousand insertions at the
- * front make a path of a thousand), so the end is searched from both sides at once, see `#beyond`. Cost of an insertion: O(log n) amortised
- * for any shape of the tree, plus the shift of a group's array.
+ * Placing a new sibling requires finding the end of a neighbouring sibling's subtree. Subtrees can be deep (n prepends
+ * create a path of length n), so `#beyond` searches from both sides at once. An insertion costs O(log n) amortised for
+ * any tree shape, plus shifting the group's array.
  */
 import { assert } from './assert.ts'
 import { IdIndex } from './id-index.ts'
@@ -30,7 +30,7 @@ export class FugueTree {
   declare readonly ids: IdIndex
   readonly #compareActors: CompareActors
   readonly #groups: number[][] = []
-  /** The index among siblings that `place` has found, for the `register` that follows. */
+  /** The sibling index found by `place`, cached for the following `register` call. */
   #slot = NO_SLOT
 
   constructor(compareActors: CompareActors) {
@@ -40,7 +40,7 @@ export class FugueTree {
     this.ids = new IdIndex(this.spans)
   }
 
-  /** Cuts a span so that an id is its first (left) or last (right), which it must be to get a child on that side. Returns the span. */
+  /** Splits a span so that the id at offset `at` is on its edge and can take a child on `side`. Returns its span. */
   expose(row: number, at: number, side: number): number {
     if (side === RIGHT) {
       if (at + 1 < this.spans.count(row)) this.#cut(row, at + 1)
@@ -75,7 +75,7 @@ export class FugueTree {
     const { spans } = this
     const parentCounter = spans.counter(parent) + (side === RIGHT ? spans.count(parent) - 1 : 0)
     const row = spans.create(actor, counter, count, spans.actor(parent), parentCounter, side)
-    // First, as it throws for known ids, and then nothing has changed.
+    // Index the span first: this throws on duplicate ids before the tree is modified.
     this.ids.add(row)
     this.order.insert(after, row, deleted ? 0 : count)
     this.register(row, parent, side)
@@ -83,8 +83,8 @@ export class FugueTree {
   }
 
   /**
-   * Deletes visible ids of a span, and merges deleted neighbours. Returns a span with as many visible ids before it as the given one had, which
-   * may have disappeared.
+   * Deletes visible ids of a span and merges adjacent tombstones. Because `row` may be merged away, returns a span that
+   * starts at the same visible position.
    */
   erase(row: number, from: number, count: number): number {
     const { spans, order } = this
@@ -112,7 +112,7 @@ export class FugueTree {
     return reference < 0 ? this.#groups[-1 - reference]! : reference === ROOT ? [] : [reference]
   }
 
-  /** Cuts a span before its element `at`. The span keeps the first part and its handle; the result is the second. */
+  /** Splits a span before offset `at` and returns the second part. The first part keeps the handle. */
   #cut(row: number, at: number): number {
     const { spans, order } = this
     const actor = spans.actor(row)
@@ -152,7 +152,7 @@ export class FugueTree {
     this.order.remove(following)
   }
 
-  /** Moves the border between two neighbours by some ids. The order of the index stays as it is. */
+  /** Shifts the boundary between two adjacent spans by `by` ids. The id index needs no update. */
   #slide(row: number, following: number, by: number): void {
     const { cells } = this.spans
     cells[row + COUNT]! += by
@@ -161,7 +161,7 @@ export class FugueTree {
     cells[following + COUNT]! -= by
   }
 
-  /** Whether ids can move between two neighbours: the second continues the first and has no siblings, and `other` is deleted. */
+  /** Whether two spans can exchange ids: `following` continues `row` as its only child, and `other` is deleted. */
   #joins(row: number, following: number, other: number): boolean {
     const { spans } = this
     const isOnlyChild = spans.cells[row + CHILDREN + RIGHT] === following
@@ -185,12 +185,12 @@ export class FugueTree {
   }
 
   /**
-   * The last span of a child's subtree (side right), or the span before its first (side left).
+   * Returns the last span of a child's subtree (right side), or the span before its first (left side).
    *
-   * Two walkers search for the same gap in lockstep. The inner one goes down the outermost children of the child. The outer one goes to the next
-   * sibling beyond, or up until there is one, and then down its innermost children. The first to arrive has found it, so a call costs twice the
-   * shorter path. That is O(log n) amortised: the new sibling in the gap has no subtree and separates the two paths, so another walk of that
-   * length needs as many new ids first.
+   * Two walkers search for the same gap in lockstep. The inner one descends through the child's outermost children. The
+   * outer one climbs until there is a next sibling, then descends through that sibling's innermost children. The first
+   * to arrive ends the search, so a call costs twice the shorter path. This is O(log n) amortised: the new sibling has
+   * no subtree and separates the two paths, so another walk of that length first needs as many new ids.
    */
   #beyond(child: number, side: number): number {
     const { spans } = this
@@ -215,19 +215,19 @@ export class FugueTree {
         outer = sibling
         rising = false
       } else if (cells[outer + SIDE] !== side || parent === ROOT) {
-        // After the last child of the root the list ends, and returns to the root.
+        // The span list is circular, so the root also follows its own last child.
         return outside(parent)
       } else outer = parent
     }
   }
 
-  /** The outermost child on a side of a span: the last right one of its last id, the first left one of its first. */
+  /** Returns a span's last right child or first left child, depending on `side`. */
   #outermost(row: number, side: number): number {
     const reference = this.spans.cells[row + CHILDREN + side]!
     return reference < 0 ? this.#groups[-1 - reference]!.at(-side)! : reference
   }
 
-  /** The next sibling of a span towards a side. */
+  /** Returns a span's adjacent sibling in the given direction, or `ROOT` if there is none. */
   #sibling(parent: number, row: number, towards: number): number {
     const { spans } = this
     const siblings = this.children(parent, spans.cells[row + SIDE]!)

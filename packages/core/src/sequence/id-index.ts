@@ -1,10 +1,10 @@
 /**
- * From an id to the span that holds it: the spans sorted by (actor, counter of the first id), in chunks.
+ * Finds the span that contains an id. Spans are stored in chunks, sorted by the actor and counter of their first id.
  *
- * A chunk only has handles and compares the rows, so a span may change its first id (when it exchanges ids with a deleted neighbour) without an
- * update of the index, as the order of spans stays the same. Two levels are enough: with 10 million spans the upper one has 100,000 entries, and
- * only one insertion in 64 moves part of them. So a cut in the oldest text costs the same as one in the newest, unlike in a flat sorted
- * array.
+ * Chunks store only handles and read keys from the rows. So a span can exchange ids with a deleted neighbour without an
+ * index update, since the order stays the same. Two levels are enough: with 10 million spans the upper level has
+ * 100,000 entries, and only one insertion in 64 shifts them. Unlike in a flat sorted array, splitting the oldest span
+ * costs the same as splitting the newest.
  */
 import { FAST_PATHS } from '../fast-paths.ts'
 import { assert } from './assert.ts'
@@ -16,13 +16,13 @@ const COUNTERS = 2 ** 32
 
 export class IdIndex {
   readonly #spans: Spans
-  /** None is empty; the first begins with the root. */
+  /** Chunks are never empty. The first starts with the root span. */
   readonly #chunks: number[][] = [[ROOT]]
-  /** Where the last search ended. It is always the place of a span. */
+  /** The position of the last search result. Always points to an existing span. */
   #chunk = 0
   #slot = 0
 
-  /** An index that holds the root span. */
+  /** Creates an index that contains only the root span. */
   constructor(spans: Spans) {
     this.#spans = spans
   }
@@ -32,10 +32,10 @@ export class IdIndex {
     for (let i = 0; i < rows.length; i += CHUNK) this.#chunks.push([...rows.subarray(i, i + CHUNK)])
   }
 
-  /** The span with the largest first id that is not above the given one: the one that holds it, if any does. */
+  /** Returns the last span that starts at or before an id. If any span contains the id, it is this one. */
   floor(actor: number, counter: number): number {
     const key = actor * COUNTERS + counter
-    // Most edits look up one span several times, or add a span behind it.
+    // Try the last result first: most edits look up the same span repeatedly, or add a span right after it.
     const last = this.#chunks[this.#chunk]![this.#slot]!
     if (FAST_PATHS && this.#key(last) <= key && key < this.#followingKey()) return last
     return this.#search(key)
@@ -69,7 +69,7 @@ export class IdIndex {
     return this.#spans.holds(row, actor, counter) ? row : this.next()
   }
 
-  /** The span after the one of the last search or step; the root after the last span. */
+  /** Advances from the last result to the next span and returns it. Returns the root at the end. */
   next(): number {
     this.#slot += 1
     if (this.#slot === this.#chunks[this.#chunk]!.length) {
@@ -91,20 +91,19 @@ export class IdIndex {
     assert(this.#key(before) + spans.count(before) <= key, 'id inserted twice')
     assert(key + spans.count(row) <= this.#followingKey(), 'id inserted twice')
     const chunk = this.#chunks[this.#chunk]!
-    // Growing arrays get room for 16 more, which short lists and texts do not need.
+    // Copy small chunks. Growing an array in place reserves 16 more entries, which short sequences do not need.
     if (chunk.length < FEW) {
       this.#chunks[this.#chunk] = [...chunk.slice(0, this.#slot + 1), row, ...chunk.slice(this.#slot + 1)]
       return
     }
     chunk.splice(this.#slot + 1, 0, row)
     if (chunk.length <= CHUNK) return
-    // As in OrderTree: growth at the end leaves full chunks behind.
+    // As in OrderTree, an append keeps the old chunk full instead of splitting it in half.
     const kept = this.#slot + 1 === CHUNK ? CHUNK : CHUNK / 2
     this.#chunks.splice(this.#chunk + 1, 0, chunk.splice(kept))
     this.#slot = 0
   }
 
-  /** Removes a span. */
   remove(row: number): void {
     assert(this.floor(this.#spans.actor(row), this.#spans.counter(row)) === row, 'removed span is not indexed')
     const chunk = this.#chunks[this.#chunk]!
@@ -117,7 +116,7 @@ export class IdIndex {
     return this.#spans.actor(row) * COUNTERS + this.#spans.counter(row)
   }
 
-  /** The key of the span after the one of the last search. */
+  /** Returns the key of the span that follows the last search result. */
   #followingKey(): number {
     const row = this.#chunks[this.#chunk]![this.#slot + 1] ?? this.#chunks[this.#chunk + 1]?.[0]
     return row === undefined ? Number.POSITIVE_INFINITY : this.#key(row)

@@ -1,15 +1,15 @@
 /** The layout of the nodes of `order-tree.ts`. */
 
-/** Kids per node: 128 bytes, two cache lines to scan. */
+/** Children per node: 128 bytes, or two cache lines to scan. */
 export const WIDTH = 32
 
-/** The numbers of a node before its kids. */
+/** Offsets within a node: child count, parent, number of visible ids, then the children. */
 export const FILL = 0
 export const UP = 1
 export const SUM = 2
 export const KIDS = 3
 export const NODE: number = KIDS + WIDTH
-/** Kids that the first node has room for: engines keep arrays of 64 bytes with their object. */
+/** Initial child capacity of the first node. Engines store typed arrays of up to 64 bytes inline. */
 export const FEW = 13
 
 /** The parent of the topmost node. */

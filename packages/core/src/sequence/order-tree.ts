@@ -1,13 +1,13 @@
 /**
- * A counted B-tree over the spans in document order: from a visible index to its span, and from a span to the number
- * of visible ids before it, both in O(log n).
+ * A counted B-tree over the spans in document order. Maps a visible index to its span, and a span to the number of
+ * visible ids before it, both in O(log n).
  *
- * Like the spans, nodes are in one array of numbers, and a node is named by its first index. The kids of a leaf are spans, those of an inner node
- * are nodes. Each node has the number of visible ids below it. A change of one span's weight costs one addition per level, so a cursor need not
- * delay it. Neighbours are found through the linked list in `Spans`, which the tree also maintains.
+ * Like spans, nodes live in one integer array and are identified by their offset. The children of a leaf are spans.
+ * Each node stores the number of visible ids below it. Changing a span's weight costs one addition per level, so
+ * updates need not be deferred. Neighbours are found through the linked list in `Spans`, which this tree maintains.
  *
- * Left out: refilling nodes after removals. Spans only disappear when deleted neighbours merge, an empty node disappears with its last kid, and
- * the height is limited by the largest number of spans there ever was.
+ * Nodes are not rebalanced after removals. Spans only disappear when adjacent tombstones merge, a node is freed with
+ * its last child, and the height is bounded by the peak number of spans.
  */
 import { added, NOTHING_YET } from '../lists.ts'
 import { FEW, FILL, KIDS, NODE, NOTHING, SUM, UP, WIDTH } from './order-nodes.ts'
@@ -18,7 +18,7 @@ export class OrderTree {
   before = 0
 
   readonly #spans: Spans
-  /** Shorter than a node while that is all there is, and has few kids. */
+  /** Node storage. Starts smaller than one full node, to save memory in short sequences. */
   #nodes = new Int32Array(KIDS + FEW)
   #free: number[] = NOTHING_YET
   #used = NODE
@@ -26,7 +26,7 @@ export class OrderTree {
   /** Levels above the leaves. */
   #height = 0
 
-  /** A tree that holds the root span. */
+  /** Creates a tree that contains only the root span. */
   constructor(spans: Spans) {
     this.#spans = spans
     this.#nodes[FILL] = 1
@@ -53,7 +53,7 @@ export class OrderTree {
     if (weight > 0) this.add(row, weight)
   }
 
-  /** Adds spans, which have their weights already, in this order to a tree that only has the root span. O(n). */
+  /** Bulk-loads spans, in order and with their weights set, into a tree that has only the root span. O(n). */
   load(rows: Int32Array): void {
     const { cells } = this.#spans
     if (rows.length >= FEW) this.#complete()
@@ -75,7 +75,7 @@ export class OrderTree {
     this.#nodes[this.#top + UP] = NOTHING
   }
 
-  /** Makes a node of kids from the level below. */
+  /** Creates a node at the current height with the given children. */
   #nodeOf(kids: Int32Array): number {
     const level = this.#height
     const node = level === 0 && kids[0] === ROOT ? this.#top : this.#create()
@@ -114,7 +114,7 @@ export class OrderTree {
     }
   }
 
-  /** The span with a visible index, which must be below `total`. Sets `before`. */
+  /** Returns the span that contains a visible index, which must be less than `total`. Sets `before`. */
   find(index: number): number {
     const nodes = this.#nodes
     let rest = index
@@ -159,13 +159,13 @@ export class OrderTree {
     for (let node = from; node !== NOTHING; node = nodes[node + UP]!) nodes[node + SUM]! += delta
   }
 
-  /** Inserts a kid after another kid of the node. The caller updates the sums. */
+  /** Inserts a child into a node after another child. The caller updates the sums. */
   #insertKid(node: number, level: number, after: number, kid: number): void {
     let target = node
     const fill = this.#nodes[node + FILL]!
     let index = this.#nodes[node + KIDS + fill - 1] === after ? fill : this.#slotOf(node, after) + 1 - node - KIDS
     if (this.#nodes[node + FILL] === WIDTH) {
-      // At the end of the document nodes stay full: text is mostly typed, and loaded, from front to back.
+      // When appending, keep the old node full, because text is mostly typed and loaded from front to back.
       const kept = index === WIDTH ? WIDTH : WIDTH / 2
       const sibling = this.#split(node, level, kept)
       if (index > kept || kept === WIDTH) {
@@ -186,7 +186,7 @@ export class OrderTree {
     else this.#spans.cells[kid + LEAF] = node
   }
 
-  /** Moves all but the first kids to a new right sibling. */
+  /** Moves all but the first `kept` children to a new right sibling. */
   #split(node: number, level: number, kept: number): number {
     const sibling = this.#create()
     const nodes = this.#nodes
@@ -220,14 +220,14 @@ export class OrderTree {
     this.#height++
   }
 
-  /** Gives the first node its full size. */
+  /** Grows the initial, undersized node to full size. */
   #complete(): void {
     const nodes = new Int32Array(NODE)
     nodes.set(this.#nodes)
     this.#nodes = nodes
   }
 
-  /** An empty node. */
+  /** Allocates an empty node. */
   #create(): number {
     let node = this.#free.pop()
     if (node === undefined) {

@@ -1,7 +1,7 @@
 /**
- * The ids of a sequence by actor and counter, in columns. This is what is encoded, and what a sequence is loaded from. Runs are as long as
- * possible: consecutive counters of one actor, each id the right child of the one before, with anything between them in the document, deleted or
- * not. So there is one run per stretch of writing, and equal states have equal columns.
+ * The ids of a sequence in columns, sorted by actor and counter: the form used for encoding and loading. A run is a
+ * maximal range of one actor's consecutive counters in which each id is the right child of the previous one, regardless
+ * of deletions or of ids inserted in between. So continuous typing gives one run, and equal states have equal columns.
  */
 export class RunColumns {
   readonly actors: number[] = []
@@ -12,7 +12,7 @@ export class RunColumns {
   readonly parentActors: number[] = []
   readonly parentCounters: number[] = []
   readonly sides: (0 | 1)[] = []
-  /** Alternating lengths of visible and deleted stretches through all runs. A last visible stretch is left out. */
+  /** Alternating lengths of visible and deleted ranges across all runs. A final visible range is omitted. */
   readonly stretches: number[] = []
   /** Number of visible ids. */
   shown = 0
@@ -23,7 +23,7 @@ export class RunColumns {
     return this.actors.length
   }
 
-  /** Appends ids, ascending by counter within an actor. The placement is that of the first. */
+  /** Appends a range of ids. Counters must ascend per actor. The placement applies to the first id. */
   add(
     actor: number,
     counter: number,
@@ -68,7 +68,7 @@ export class RunColumns {
 }
 
 /**
- * Empty columns. They must stay in memory: engines drop compiled code for a kind of object when the last object of that kind is collected, and
- * other columns only live while a document is loaded or written.
+ * A permanent empty instance. It keeps the hidden class alive: engines discard optimised code when the last object of a
+ * class is collected, and other instances exist only while a document is loaded or written.
  */
 export const NO_RUNS: RunColumns = new RunColumns()

@@ -1,10 +1,10 @@
 /**
- * Maximal runs from spans. Spans may be shorter than runs: an id with several right children ends its span, and neighbours that fit together
- * later are not always merged. Callers only see runs, which depend on the state alone, so that equal states have equal bytes.
+ * Combines spans into maximal runs. Spans can be shorter: an id with several right children ends its span, and adjacent
+ * spans are not always merged. Runs depend only on the state, so equal states have equal bytes.
  */
 import { PARENT_ACTOR, RIGHT, SIDE, type Spans } from './spans.ts'
 
-/** Ids counter..counter+count-1 of one actor; the first has the placement, each other is right child of its former. */
+/** Receives a run of ids. The placement applies to the first; each later id is its predecessor's right child. */
 export type RunVisitor = (
   actor: number,
   counter: number,
@@ -15,9 +15,7 @@ export type RunVisitor = (
   side: 0 | 1,
 ) => void
 
-/**
- * Visits the run that begins with the `from`-th id of a span, up to counter `last`. Returns the last span with ids of the run.
- */
+/** Visits the run that starts at offset `from` in a span, up to counter `last`. Returns the run's last span. */
 export function visitRun(spans: Spans, row: number, from: number, last: number, visit: RunVisitor): number {
   const { cells } = spans
   const actor = spans.actor(row)

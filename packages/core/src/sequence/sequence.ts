@@ -1,22 +1,22 @@
 /**
- * The order of a list or text: which ids there are, in what order, and which of them show. Content lives elsewhere, at
- * the visible position of its id.
+ * The order and visibility of the ids in a list or text. Content is stored elsewhere, by visible position.
  *
- * For users: plain Fugue (Weidner & Kleppmann, "The Art of the Fugue", 2023). Concurrent runs at one place stay whole, whether written forwards
- * or backwards; an insert into a stretch that another replica deletes survives. The state is a set of (id, placement, deleted): equal sets have
- * equal orders and equal runs, whatever the order of integration. Ties are decided by `compareActors`, never by the numbers of actors.
+ * The algorithm is plain Fugue (Weidner & Kleppmann, "The Art of the Fugue", 2023). Concurrent runs at one position do
+ * not interleave, whether written forwards or backwards, and an insert into a concurrently deleted range survives. The
+ * state is a set of (id, placement, deleted): equal sets give the same order and runs, regardless of the order of
+ * integration. Ties are broken by `compareActors`, never by actor index.
  *
- * Cost: O(log n) per operation in the number of spans (stretches of consecutive ids, see spans.ts), O(1) where editing
- * goes on at the same place; about 65 bytes per span. A recording of 260,000 keystrokes makes 12,400 of them.
+ * Cost: O(log n) per operation in the number of spans (ranges of consecutive ids, see spans.ts), O(1) for repeated
+ * edits at one position, and about 65 bytes per span. An editing trace of 260,000 keystrokes produces 12,400 spans.
  *
- * A cursor remembers the last span and the number of visible ids before it. In recordings 96 % of the edits extend a run, and nine of ten are
- * within 64 characters of the one before, so most calls find their span at the cursor or a few steps away.
+ * A cursor caches the last span and the number of visible ids before it. In editing traces, 96% of edits extend a run
+ * and 90% are within 64 characters of the previous edit, so most calls find their span at or near the cursor.
  *
- * Left out: FugueMax (its stronger guarantee costs one more origin per run), moves (see `kernel/moves.ts`), and purging of ids (unsound while
- * another replica may still insert beside one; a deleted run costs O(1)).
+ * Not implemented here: FugueMax (its stronger guarantee costs another origin per run), moves (see `kernel/moves.ts`),
+ * and purging tombstones (unsound while another replica may still insert next to one; a deleted run costs O(1)).
  *
- * Arguments must be well-formed: known parents, unknown ids. Violations throw where that is cheap to detect. Visitors must not call back into the
- * sequence.
+ * Callers must pass known parents and new ids; violations throw where they are cheap to detect. Visitors must not call
+ * back into the sequence.
  */
 import { FAST_PATHS } from '../fast-paths.ts'
 import { assert } from './assert.ts'
@@ -26,7 +26,7 @@ import type { RunColumns } from './run-columns.ts'
 import { type RunVisitor, visitRun } from './runs.ts'
 import { CHILDREN, COUNT, LEFT, NEXT, PARENT_ACTOR, PREV, RIGHT, ROOT, SIDE, type Spans, WEIGHT } from './spans.ts'
 
-/** The parent of an id, and on which of its sides the id is. The root is (-1, 0) and only has right children. */
+/** The parent of an id and the side it is attached to. The root is (-1, 0) and has only right children. */
 export interface Placement {
   readonly parentActor: number
   readonly parentCounter: number
@@ -34,13 +34,13 @@ export interface Placement {
   readonly side: 0 | 1
 }
 
-/** An id. In a hot loop the caller can pass the same object to be filled again. */
+/** An element id. Mutable, so that hot loops can reuse one object. */
 export interface SequenceId {
   actor: number
   counter: number
 }
 
-/** A visible stretch of consecutive ids. */
+/** A range of consecutive visible ids. */
 export interface VisibleRun {
   readonly actor: number
   readonly counter: number
@@ -54,7 +54,7 @@ export interface VisibleRun {
 const COUNTER_MAX = 2 ** 32 - 1
 const LENGTH_MAX = 2 ** 31 - 1
 
-/** Steps from the cursor before the tree is searched. */
+/** Maximum number of spans to walk from the cursor before searching the tree instead. */
 const STEPS_MAX = 8
 
 export class Sequence {
@@ -62,18 +62,18 @@ export class Sequence {
   #tree: FugueTree
   #spans: Spans
   #idCount = 0
-  /** Cursor: a span, and the visible ids before it. */
+  /** The cursor: a span, and the number of visible ids before it. */
   #row = ROOT
   #start = 0
 
-  /** `compareActors` orders the numbers of actors by their ids, always in the same way. */
+  /** `compareActors` must order actor indices consistently by their actor ids. */
   constructor(compareActors: CompareActors, tree: FugueTree = new FugueTree(compareActors)) {
     this.#compareActors = compareActors
     this.#tree = tree
     this.#spans = tree.spans
   }
 
-  /** Loads a sequence from unchecked runs. Throws when they are no tree. O(n log n) in the runs. */
+  /** Builds a sequence from untrusted runs. Throws if they do not form a tree. O(n log n) in the number of runs. */
   static load(runs: RunColumns, compareActors: CompareActors): Sequence {
     const sequence = new Sequence(compareActors, loadTree(runs, compareActors))
     for (const count of runs.counts) sequence.#idCount += count
@@ -103,7 +103,7 @@ export class Sequence {
     return this.#locate(actor, counter) >= 0
   }
 
-  /** Local insert: the ids counter..counter+count-1 get the positions from `position` on. */
+  /** Inserts `count` local ids, starting with `counter`, at a visible position. */
   insert(position: number, actor: number, counter: number, count: number): void {
     if (position === this.#start + this.#spans.weight(this.#row) && this.extend(actor, counter, count) >= 0) return
     this.#checkRange(position, 0)
@@ -129,8 +129,8 @@ export class Sequence {
   }
 
   /**
-   * Adds a run from another replica: the placement is that of the first id, each other id is the right child of the one before. Returns its
-   * visible position, which has no meaning for a deleted run.
+   * Integrates a run from another replica. The placement applies to the first id; each later id is the right child of
+   * its predecessor. Returns the run's visible position, which is meaningless for a deleted run.
    */
   integrate(actor: number, counter: number, count: number, placement: Placement, deleted: boolean): number {
     const { parentActor, parentCounter, side } = placement
@@ -147,8 +147,8 @@ export class Sequence {
   }
 
   /**
-   * Adds ids if they continue the span at the cursor, as when text is typed. Returns their position; -1, with nothing
-   * changed, for any other ids.
+   * Fast path for typing: appends ids that continue the span at the cursor, and returns their position. Otherwise
+   * changes nothing and returns -1.
    */
   extend(actor: number, counter: number, count = 1): number {
     const spans = this.#spans
@@ -163,7 +163,7 @@ export class Sequence {
     return this.#start + weight
   }
 
-  /** The position of an id if it is the last one of the span at the cursor, and not the first; -1 for any other. */
+  /** Returns the position of an id if it is the last, but not the only, id of the span at the cursor. Otherwise -1. */
   typedAt(actor: number, counter: number): number {
     const spans = this.#spans
     const row = this.#row
@@ -172,7 +172,7 @@ export class Sequence {
     return FAST_PATHS && isLast ? this.#start + weight - 1 : -1
   }
 
-  /** Local delete of `count` visible positions. Visits the runs of their ids. */
+  /** Deletes `count` visible ids at a position and reports each deleted run to `visit`. */
   delete(position: number, count: number, visit: (actor: number, counter: number, count: number) => void): void {
     this.#checkRange(position, count)
     const spans = this.#spans
@@ -190,8 +190,8 @@ export class Sequence {
   }
 
   /**
-   * Deletes by id, and skips ids that are deleted already. Visits the visible ranges to be cut from the content; each position assumes that the
-   * ranges before were cut.
+   * Deletes a range of ids, skipping tombstones. Reports the visible ranges to remove from the content; each position
+   * assumes that the earlier ranges have been removed.
    */
   remove(actor: number, counter: number, count: number, visit: (position: number, count: number) => void): void {
     const spans = this.#spans
@@ -216,7 +216,7 @@ export class Sequence {
     return id
   }
 
-  /** How many visible ids from a position on are consecutive, without even deleted ids between them. */
+  /** Returns the number of ids from a position to the end of its span. They are consecutive and adjacent. */
   stretchAt(position: number): number {
     this.#checkRange(position, 1)
     this.#seek(position)
@@ -244,20 +244,20 @@ export class Sequence {
     }
   }
 
-  /** The first of consecutive ids that has an id: each other one is the right child of the one before. */
+  /** Returns the first counter of the span that contains an id. */
   firstOf(actor: number, counter: number): number {
     return this.#spans.counter(this.#find(actor, counter))
   }
 
-  /** Visits maximal runs in document order: neighbours that do not continue each other, or differ in deletion. */
+  /** Visits the maximal runs in document order. Each run is entirely visible or entirely deleted. */
   forEachRun(visit: RunVisitor): void {
     const spans = this.#spans
     for (let row = spans.next(ROOT); row !== ROOT; ) row = spans.next(visitRun(spans, row, 0, COUNTER_MAX, visit))
   }
 
   /**
-   * Visits the runs of one actor's ids from `first` to `last`, ascending by counter: the runs of the document, clipped.
-   * The content of a visible one is therefore one stretch from its `positionOf` on.
+   * Visits one actor's runs, clipped to the counters `first..last`, in counter order. The content of each visible run
+   * is contiguous and starts at its `positionOf`.
    */
   forEachRunOf(actor: number, first: number, last: number, visit: RunVisitor): void {
     const spans = this.#spans
@@ -276,7 +276,7 @@ export class Sequence {
     return row >= 0 && counter + count <= this.#spans.counter(row) + this.#spans.count(row)
   }
 
-  /** The ids of an actor in a range, if they are one visible stretch of the span at the cursor. */
+  /** Returns an actor's ids in `first..last` if they form one visible run in the span at the cursor. */
   runAt(actor: number, first: number, last: number): VisibleRun | undefined {
     const spans = this.#spans
     const row = this.#row
@@ -301,7 +301,7 @@ export class Sequence {
     }
   }
 
-  /** The actors that have ids here, ascending by number. O(actors log n). */
+  /** Returns the indices of all actors with ids in this sequence, ascending. O(actors log n). */
   actors(): number[] {
     const spans = this.#spans
     const { ids } = this.#tree
@@ -310,7 +310,7 @@ export class Sequence {
     return actors
   }
 
-  /** Adds one actor's ids from `first` to `last`, ascending by counter. */
+  /** Appends an actor's ids in `first..last` to `runs`, in counter order. */
   collect(runs: RunColumns, actor: number, first = 1, last: number = COUNTER_MAX): void {
     const spans = this.#spans
     const { ids } = this.#tree
@@ -329,7 +329,7 @@ export class Sequence {
     }
   }
 
-  /** The internal state, for tests and for readers of deleted ids. */
+  /** Exposes the internal state to tests and to code that reads tombstones. */
   inspect(): { tree: FugueTree; idCount: number; row: number; start: number } {
     return { tree: this.#tree, idCount: this.#idCount, row: this.#row, start: this.#start }
   }
@@ -340,15 +340,15 @@ export class Sequence {
     const spans = this.#spans
     const row = this.#row
     this.#tree.expose(row, offset, RIGHT)
-    // Where the left origin has right children, the id that follows it is the first of them or the leftmost below that
-    // one: it is the right origin, and gets its first left child.
+    // Fugue's rule: become the right child of the left origin if it has none. Otherwise become the left child of the
+    // next id (the right origin), which has no left children yet.
     const side = spans.cells[row + CHILDREN + RIGHT] === ROOT ? RIGHT : LEFT
     const end = this.#start + spans.weight(row)
     const created = this.#put(row, side === RIGHT ? row : spans.next(row), side, actor, counter, count, false)
     if (created !== row) this.#moveTo(created, end)
   }
 
-  /** Adds a run after the span `after`, or extends the parent if the run continues it. Returns the span that has the run. */
+  /** Adds a run after the span `after`, or extends the parent if the run continues it. Returns the run's span. */
   #put(
     after: number,
     parent: number,
@@ -408,7 +408,7 @@ export class Sequence {
     this.#start = start
   }
 
-  /** Moves the cursor to the span that shows a visible position. */
+  /** Moves the cursor to the span that contains a visible position. */
   #seek(position: number): void {
     const { cells } = this.#spans
     let row = this.#row

@@ -1,17 +1,16 @@
 /**
- * The rows of a sequence, one per span. A span is a stretch of ids that are neighbours in the document.
+ * Storage for the spans of a sequence, one row per span. A span is a range of ids that are adjacent in the document.
  *
- * A span holds ids of one actor with consecutive counters, each the right child of the one before, all visible or all
- * deleted. Two further rules keep every tree walk at the level of spans:
- * - only the first id of a span may have left children (they would lie between two ids of the span);
- * - only the last id of a span may have right children other than the id that follows it in the span.
+ * A span holds ids of one actor with consecutive counters, each the right child of the previous one, all visible or all
+ * deleted. Two further rules let tree walks operate on whole spans:
+ * - only the first id of a span may have left children (others would lie between two ids of the span);
+ * - only the last id of a span may have right children other than its successor in the span.
  *
- * All rows are in one array of 32-bit cells. The handle of a row is the index of its first cell; after a cut the first part keeps the handle. The
- * row at 0 is the root: one deleted id (-1, 0) at the start of the document, from which all others descend, so that the start is no special
- * case.
+ * All rows are in one array of 32-bit cells. A row's handle is the index of its first cell; after a split the first
+ * part keeps the handle. Row 0 is the root: a deleted sentinel id (-1, 0) that precedes and is an ancestor of all ids.
  *
- * Cost: 48 bytes per span, one array per sequence. Rows rather than columns, as an edit uses most cells of few spans, and a row is one cache line
- * where columns are ten; a dozen arrays would also cost a short text 4 kB.
+ * Cost: 48 bytes per span, one array per sequence. Rows beat columns here, because an edit uses most cells of a few
+ * spans: one cache line instead of ten. A dozen arrays would also cost a short text 4 kB.
  */
 
 /** Handle of the root span. As a reference to a child it means "no child", since the root is never one. */
@@ -21,7 +20,7 @@ export const ROOT = 0
 export const LEFT = 0
 export const RIGHT = 1
 
-/** The cells of a row. Counters use all 32 bits and are read through the methods below. */
+/** Cell offsets within a row. Counters are unsigned 32-bit values, so read them through the methods below. */
 const ACTOR = 0
 export const COUNTER = 1
 export const COUNT = 2
@@ -29,12 +28,12 @@ export const COUNT = 2
 export const PARENT_ACTOR = 3
 export const PARENT_COUNTER = 4
 export const SIDE = 5
-/** Left children of the first id; in the next cell right children of the last. References as FugueTree explains. */
+/** Two cells: the first id's left children and the last id's right children. See `FugueTree` for the encoding. */
 export const CHILDREN = 6
-/** Neighbours in document order; the list is a ring through the root. */
+/** Neighbours in document order, as a circular list through the root. */
 export const NEXT = 8
 export const PREV = 9
-/** Number of visible ids: all of the span, or 0 when it is deleted. Set by OrderTree, like its leaf. */
+/** The number of visible ids: the span's length, or 0 if it is deleted. `OrderTree` maintains this and `LEAF`. */
 export const WEIGHT = 10
 export const LEAF = 11
 /** Number of cells of a row. */
@@ -101,7 +100,7 @@ export class Spans {
     return this.actor(row) === this.actor(former) && this.counter(row) === this.counter(former) + this.count(former)
   }
 
-  /** Whether the first id is the right child of the previous id of its actor, which runs leave out. */
+  /** Whether a span's first id is the right child of its actor's previous id, the placement implied within a run. */
   isImplied(row: number): boolean {
     const { cells } = this
     return (
@@ -111,7 +110,7 @@ export class Spans {
     )
   }
 
-  /** A row without neighbours, children or weight. */
+  /** Allocates a row without neighbours, children or weight. */
   create(
     actor: number,
     counter: number,
@@ -141,7 +140,7 @@ export class Spans {
   reserve(rows: number): void {
     const needed = this.#used + rows * ROW
     if (needed <= this.cells.length) return
-    // Room for edits as well: a document is loaded to be edited.
+    // Leave spare capacity, because a loaded document is likely to be edited.
     const cells = new Int32Array((needed / ROW + ROWS_MIN + (rows >>> 3)) * ROW)
     cells.set(this.cells)
     this.cells = cells

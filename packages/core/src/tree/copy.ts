@@ -1,4 +1,4 @@
-/** Copies of nodes, from which undo makes them again: with deleted nodes and former slots, which older steps need. */
+/** Copies tree nodes for undo. Includes deleted nodes and former slots, which older undo steps refer to. */
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
 import { type Container, noteInverse, unrecorded } from '../kernel/container.ts'
@@ -11,7 +11,7 @@ import { slotName } from '../types/sibling-order.ts'
 import { ROOT, type TreeNode } from '../types/tree-shape.ts'
 import type { TreeNodes } from './nodes.ts'
 
-/** Steps of format 2 have only the nodes that showed, in order, and end with the content. */
+/** A copied node. Undo format 2 lists only visible nodes, in order, and has no fields after `content`. */
 type CopiedNode = readonly [
   id: string,
   parent: string,
@@ -37,7 +37,7 @@ export function copyNodes(tree: TreeNodes, site: Site, copied: Iterable<TreeNode
   return { slots: slots.map((slot) => slotName(site, slot)), nodes } as unknown as JsonValue
 }
 
-/** Removes nodes and all below them, so that undo can paste them again. Their slots stay: moves refer to them. */
+/** Removes nodes and their descendants, recording a copy for undo. Keeps their slots, which moves refer to. */
 export function eraseNodes(container: Container, tree: TreeNodes, ids: readonly string[]): void {
   const { shape } = tree
   const nodes = new Set(ids.flatMap((id) => shape.get(id) ?? []))
@@ -48,7 +48,7 @@ export function eraseNodes(container: Container, tree: TreeNodes, ids: readonly 
   unrecorded(container, () => tree.erase(Array.from(nodes, ({ id }) => id)))
 }
 
-/** Replaces deleted nodes with the same ids. Nodes that show, as others have written in them since, stay in place. */
+/** Restores copied nodes over deleted ones with the same ids. Nodes revived by other users' edits stay in place. */
 export function pasteNodes(container: Container, tree: TreeNodes, copied: JsonValue): void {
   const { slots, nodes } = (Array.isArray(copied) ? { slots: [], nodes: copied } : copied) as unknown as CopiedTree
   const { order } = tree
@@ -59,7 +59,7 @@ export function pasteNodes(container: Container, tree: TreeNodes, copied: JsonVa
     tree,
     ids.filter((id) => tree.shown(id) === undefined),
   )
-  // The copy of a list element is a new tree, which has none of the slots.
+  // If the enclosing list element was copied, this is a new tree and the slots must be recreated.
   for (const slot of slots.map((name) => order.named(name))) if (!order.has(slot)) order.replace(slot)
   unrecorded(container, () =>
     tree.layout.settling(() => {

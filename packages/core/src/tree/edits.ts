@@ -1,8 +1,8 @@
 /**
- * Edits of a tree, and how each is undone. Their arguments were checked.
+ * Tree edits and their undo. Callers validate the arguments.
  *
- * An edit records how many deleted nodes stand directly above what its undo may bring back. If there are more by then,
- * somebody has deleted a folder since, and undo does not revive it by putting a node into it.
+ * Each edit records the number of consecutive deleted ancestors of the node that its undo may restore. If there are
+ * more at undo time, someone has deleted an ancestor since, and undo does not revive it by putting a node under it.
  */
 import {
   type Container,
@@ -28,19 +28,19 @@ import { ROOT, type TreeNode } from '../types/tree-shape.ts'
 import type { TreeNodes } from './nodes.ts'
 import { subtree } from './walks.ts'
 
-/** Whether a node is present, and whether it was deleted itself and not only with a node above it. */
+/** Whether a node is present, and whether it was deleted directly rather than along with an ancestor. */
 export type Showing = readonly [id: string, isPresent: boolean, mark: Mark]
 
 /**
- * A node, the slot that it was moved to, and the parent and slot that it left. Steps of format 2 end there, and those
- * of format 3 lack the new parent.
+ * The undo record of a move: the node, its new slot, and its old parent and slot. Undo format 2 has only these fields,
+ * and format 3 lacks `to`, the new parent.
  */
 type MoveNote = readonly [id: string, put: string, parent: string, left: string, deletedAbove?: number, to?: string]
 
-/** The other one of two nodes with the same id: a deleted node, and the new one that has replaced it. */
+/** When a new node reuses a deleted node's id: the saved state of the one that undo or redo swaps back in. */
 type Replaced = readonly [mark: Mark, parent: string, slot: string, content: ContainerCopy]
 
-/** A node whose creation is undone or redone. Steps of format 2 have only the id. */
+/** The undo or redo record of a node's creation. Undo format 2 has only the id. */
 type CreationNote = readonly [id: string, deletedAbove?: number, replaced?: Replaced]
 
 /** The `stamp` of the change that recorded a state. States from an earlier session have none. */
@@ -50,7 +50,7 @@ export class TreeEdits {
   readonly #tree: Container
   readonly #nodes: TreeNodes
   readonly #site: ContainerSite
-  /** Moves that the undo in progress cannot take back before others, as they would close a circle. */
+  /** Moves that the current undo must revert later, because reverting them now would create a cycle. */
   #postponed: { readonly stamp: number; readonly moves: Set<MoveNote> } | undefined
 
   constructor(tree: Container, nodes: TreeNodes) {
@@ -59,18 +59,18 @@ export class TreeEdits {
     this.#site = tree[$.place].site
   }
 
-  /** Makes a node, in place of a deleted one with the same id. `fill` writes its content. */
+  /** Creates a node, replacing any deleted node with the same id. `fill` writes its content. */
   create(id: string, parent: TreeNode, before: TreeNode | undefined, fill: (record: Container) => void): Container {
     const nodes = this.#nodes
     this.#tree[$.touch]()
     const record = nodes.recordFor(id)
     const deleted = nodes.shape.get(id)
-    // The children of a deleted node are listed as deleted by themselves from now on.
+    // Mark the replaced node's children as directly deleted.
     if (deleted !== undefined) this.show(nodes.shape.allChildren(deleted).map((child) => [child.id, false, true]))
     const replaced = deleted === undefined || this.#site.inverses === undefined ? [] : [this.#saved(deleted)]
     unmarkSharedEdit(record)
     this.#site.migration?.deleted.delete(record)
-    // Undo takes away the node as a whole.
+    // Undo removes the whole node, so the individual writes need no undo records.
     unrecorded(this.#tree, () =>
       nodes.make(id, parent, before, () => {
         record.observedReset()
@@ -78,7 +78,7 @@ export class TreeEdits {
         try {
           fill(record)
         } catch (error) {
-          // If the application catches this within the change, nothing of the node remains.
+          // Erase the partial node, in case the application catches the error and continues the change.
           nodes.erase([id])
           throw error
         }
@@ -93,14 +93,14 @@ export class TreeEdits {
     return [nodes.places.markOf(id), parent?.id ?? ROOT, slotName(this.#site, slot), copyOf(nodes.recordFor(id))]
   }
 
-  /** @param former a slot that the node had, and returns to. */
+  /** @param former an earlier slot of the node to move it back to. */
   move(node: TreeNode, parent: TreeNode, before?: TreeNode, former?: number): void {
     const site = this.#site
     this.#nodes.confirmPlaces()
     const from = node.parent as TreeNode
     const left = node.slot
     const isRecorded = this.#site.inverses !== undefined
-    // The new place hides who wrote this one.
+    // The move overwrites the evidence that another user placed the node, so record a shared edit.
     if (isRecorded && this.#isPlacedByOthers(node.id)) markSharedEdit(this.#nodes.recordFor(node.id))
     this.#nodes.move(node, parent, before, former)
     if (!isRecorded) return
@@ -108,7 +108,7 @@ export class TreeEdits {
     noteInverse(this.#tree, 'move', node.id, put, from.id, was, deletedFrom(from), parent.id)
   }
 
-  /** Deletes or restores nodes. @param states each node after its parent. */
+  /** Deletes or restores nodes. @param states the target states, parents before children. */
   show(states: readonly Showing[]): void {
     const nodes = this.#nodes
     if (states.length === 0) return
@@ -128,8 +128,8 @@ export class TreeEdits {
   }
 
   /**
-   * A deleted node may show because of a child or a concurrent edit. Whoever deletes it again takes over its mark, and
-   * their undo gives the mark back.
+   * Whether `mark` replaces a node's deletion mark. A child or a concurrent edit can keep a deleted node visible. A
+   * user who deletes it again takes over the mark, and their undo restores the previous one.
    */
   #replacesMark(id: string, mark: Mark): boolean {
     if (!mark) return false
@@ -146,13 +146,13 @@ export class TreeEdits {
   noteRevived(record: Container): void {
     const { inverses } = this.#site
     if (inverses === undefined) return
-    // The edit may have recorded keys on its way up already. Undo removes those while the node is present.
+    // Insert this record before the edit's own inverses, so that undo removes its keys while the node is present.
     const inner = inverses.splice(inverses.findLastIndex(([container]) => !isWithin(container, record)) + 1)
     this.#noteShowing([record[$.place].step as string])
     inverses.push(...inner)
   }
 
-  /** Records whether nodes are present, before that changes. @param ids each node after its parent. */
+  /** Records the nodes' current presence for undo. @param ids parents before children. */
   #noteShowing(ids: readonly string[]): void {
     if (this.#site.inverses === undefined) return
     const { layout, places, shape } = this.#nodes
@@ -166,13 +166,13 @@ export class TreeEdits {
     else if (does === 'move') this.#moveBack(needs as unknown as MoveNote)
     else if (does === 'unmake' || does === 'remake') this.#toggle(does === 'remake', needs as unknown as CreationNote)
     else {
-      // `bring` and `take`, in steps of format 2.
+      // The `bring` and `take` operations of undo format 2.
       const isPresent = does === 'bring'
       this.#showAgain((needs[0] as string[]).map((id, i) => [id, isPresent, !isPresent && i === 0]))
     }
   }
 
-  /** Leaves alone nodes that were purged, and those that others have edited, restored or deleted since. */
+  /** Restores recorded presence, except for nodes that were purged or that others have edited, restored or deleted. */
   #showAgain(states: readonly Showing[], deletedAbove = Number.POSITIVE_INFINITY): void {
     const { shape } = this.#nodes
     const staysDeleted = new Set<TreeNode | undefined>()
@@ -184,24 +184,24 @@ export class TreeEdits {
       if (staysDeleted.has(node.parent) || (!mark && this.#isDeletedByOthers(id))) staysDeleted.add(node)
       return !staysDeleted.has(node)
     })
-    // Below a deleted node they stay hidden, and return when that is restored.
+    // If an ancestor has been deleted since, the nodes stay hidden until it is restored.
     const mayShow = hiddenFrom(shape.get(states[0]?.[0] as string)?.parent) <= deletedAbove
     this.show(left.map(([id, isPresent, mark]) => [id, isPresent && mayShow, mark]))
   }
 
-  /** Whether another user has edited a node since it was absent, and a local change has hidden that fact. */
+  /** Whether another user edited a node after it was recorded as absent, and a local change overwrote the evidence. */
   #isTakenOver(state: Showing): boolean {
     const [id, isPresent] = state
     return !isPresent && (this.#nodes.takenOver.get(id) ?? 0) > (recordedAt.get(state) ?? 0)
   }
 
-  /** A `show` inverse without the nodes that it must keep, which a later session could not tell. */
+  /** Removes the nodes that `#isTakenOver` protects from a `show` inverse, as a later session cannot detect them. */
   withoutTakenOver([does, states, ...rest]: Inverse): Inverse {
     return [does, (states as unknown as Showing[]).filter((state) => !this.#isTakenOver(state)), ...rest]
   }
 
   #isDeletedByOthers(id: string): boolean {
-    // Redo takes away the marks that undo has restored, whoever they name.
+    // Redo removes the marks that undo restored, even those attributed to other users.
     return typeof this.#nodes.places.markOf(id, this.#site.joint?.isRedoing) === 'string'
   }
 
@@ -230,7 +230,7 @@ export class TreeEdits {
     this.#tryMoveBack([id, slotName(this.#site, slot), parent, left])
   }
 
-  /** Whether undo keeps a node that it would delete, because others have edited or moved it or one below it. */
+  /** Whether undo must keep a node because other users have edited or moved it or a descendant. */
   isKept(id: string): boolean {
     const top = this.#nodes.shown(id)
     if (top === undefined) return false
@@ -247,7 +247,7 @@ export class TreeEdits {
     return last !== undefined && !isOwn(this.#tree, last.write.dot)
   }
 
-  /** Puts a node back where it stood, unless it was moved again. */
+  /** Moves a node back to its previous position, unless it has been moved again. */
   #moveBack(note: MoveNote): void {
     const { stamp } = this.#site
     if (this.#postponed?.stamp !== stamp) this.#postponed = { stamp, moves: new Set() }
@@ -259,7 +259,7 @@ export class TreeEdits {
     }
   }
 
-  /** Returns false if the former parent is now below the node. */
+  /** Reverts a move if it still applies. Returns false if the former parent is now a descendant of the node. */
   #tryMoveBack([id, put, parent, left, deletedAbove = Number.POSITIVE_INFINITY, to]: MoveNote): boolean {
     const { shape, order } = this.#nodes
     const [node, above] = [shape.get(id), shape.get(parent)]
@@ -270,7 +270,7 @@ export class TreeEdits {
     return true
   }
 
-  /** Whether a node is at a slot, or is the next sibling behind it, which is where undo by another user returns it. */
+  /** Whether a node is at a slot or is the next sibling after it, which is where another user's undo puts it. */
   #standsAt(node: TreeNode, slot: number, parent: string | undefined): boolean {
     if (node.slot === slot) return true
     const { order } = this.#nodes
@@ -284,10 +284,10 @@ function isWithin(container: Container | undefined, outer: Container): boolean {
   return container === outer || (container !== undefined && isWithin(container[$.place].parent, outer))
 }
 
-/** The number of nodes in a row, from one upwards, that are not present. */
+/** Counts the consecutive nodes that are not present, from `node` towards the root. */
 const deletedFrom = (node: TreeNode | undefined): number => countUp(node, ({ isPresent }) => !isPresent)
 
-/** The same for nodes that do not show. */
+/** Counts the consecutive hidden nodes, from `node` towards the root. */
 const hiddenFrom = (node: TreeNode | undefined): number => countUp(node, ({ shows }) => !shows)
 
 function countUp(from: TreeNode | undefined, holds: (node: TreeNode) => boolean): number {

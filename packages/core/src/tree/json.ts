@@ -1,9 +1,9 @@
 /**
- * A tree as plain data: its JSON, and the paths and patches that refer to that.
+ * The JSON form of a tree, and the paths and patches that refer to it.
  *
- * Moves can make a tree of any depth, but code that reads JSON recurses. So JSON has at most
- * `limits.treeLevelsMax` levels, including those of the trees around this one. Its last level lists all deeper nodes
- * as siblings, each before those below it.
+ * Moves can make a tree arbitrarily deep, but code that reads JSON is recursive. So the JSON is limited to
+ * `limits.treeLevelsMax` levels, including those of enclosing trees. The last level lists all deeper nodes as siblings,
+ * in pre-order.
  */
 import type { JsonValue } from '../codec/json.ts'
 import { type Container, emit } from '../kernel/container.ts'
@@ -15,12 +15,12 @@ import { subtree } from './walks.ts'
 
 const CHILDREN = 'children'
 
-/** What `TreeJson` needs of a tree. */
+/** The tree accessors that `TreeJson` depends on. */
 export interface JsonSource {
   shape(): TreeShape
   /** The plain data of a node without its id and children. */
   fields(id: string): object
-  /** The number of levels that the trees around this one take. */
+  /** Returns the number of JSON levels used by enclosing trees. */
   levelsAbove(): number
 }
 
@@ -37,7 +37,7 @@ export class TreeJson implements ShapeListener {
     return Math.max(1, limits.treeLevelsMax - this.#source.levelsAbove())
   }
 
-  /** A node with what JSON has below it. */
+  /** Returns the JSON of a node and its descendants. */
   of(node: TreeNode): JsonValue {
     return this.#node(node, this.#levels - depthOf(node) + 1)
   }
@@ -53,13 +53,13 @@ export class TreeJson implements ShapeListener {
     return { id, ...this.#source.fields(id), [CHILDREN]: levels > 1 ? this.#json(children, levels - 1) : [] }
   }
 
-  /** The nodes that JSON has as the children of a node. */
+  /** Returns a node's children as they appear in the JSON, where the last level is flattened. */
   childrenOf(node: TreeNode): readonly TreeNode[] {
     const levels = this.#levels - depthOf(node)
     return levels > 0 ? listed(node.children, levels) : []
   }
 
-  /** The path from the tree to a node: indices, with `children` between them. Undefined if the node does not show. */
+  /** Returns a node's path within the tree, such as `[0, 'children', 2]`, or undefined if the node is hidden. */
   stepsTo(node: TreeNode): Path | undefined {
     const shape = this.#source.shape()
     const indices = shape.indicesOf(node)
@@ -103,12 +103,12 @@ type Splice =
   | { readonly type: 'insert'; readonly value: JsonValue }
   | { readonly type: 'delete'; readonly count: number }
 
-/** Siblings as JSON lists them: on the last level, with all nodes below them. */
+/** Returns siblings as listed in the JSON. The last level also includes all their descendants. */
 function listed(nodes: readonly TreeNode[], levels: number): readonly TreeNode[] {
   return levels > 1 ? nodes : nodes.flatMap((node) => [...subtree(node)])
 }
 
-/** The index that the node at a path of indices has among all nodes below `top`. */
+/** Returns the pre-order index, among the descendants of `top`, of the node at a path of child indices. */
 function flatIndex(top: TreeNode, indices: readonly number[]): number {
   let flat = -1
   let at = top

@@ -1,4 +1,4 @@
-/** Keeps the shape of a tree in step with the places and the presence of its nodes. The shape is built on first use. */
+/** Keeps a tree's shape in sync with the placements and presence of its nodes. The shape is built on first use. */
 import type { Site } from '../kernel/site.ts'
 import type { NodePlaces } from '../types/node-places.ts'
 import type { SiblingOrder } from '../types/sibling-order.ts'
@@ -7,17 +7,17 @@ import * as tags from '../types/tag-numbers.ts'
 import { ROOT, type ShapeListener, type Standing, type TreeNode, TreeShape } from '../types/tree-shape.ts'
 import { type Placement, Standings } from '../types/tree-standings.ts'
 
-/** The three parts of a tree's state, which merge by themselves. */
+/** The three parts of a tree's state, each of which merges independently. */
 export interface TreeParts {
-  /** By node and parent, the last time that the node was put there, and at which slot. */
+  /** For each node and parent: the time and slot of the node's latest placement under that parent. */
   readonly places: NodePlaces
-  /** By node, its content and a write that makes it present. */
+  /** For each node: its content and the write that marks it as present. */
   readonly records: Slots
   /** The order of all slots. */
   readonly order: SiblingOrder
 }
 
-/** If more nodes than this change unobserved, and more than an eighth of all, building the shape again is cheaper. */
+/** Rebuilding the shape is cheaper once the stale nodes exceed both this number and an eighth of all nodes. */
 const FEW = 64
 
 export class TreeLayout {
@@ -28,7 +28,7 @@ export class TreeLayout {
   #shape: TreeShape | undefined
   /** Nodes that changed while there were no subscribers. The shape catches up when it is read. */
   #stale = new Set<string>()
-  /** Nodes that are not there, and may come back: others were put below them. */
+  /** Nodes that do not exist but are named as a parent by other nodes, and may be recreated. */
   readonly #missing = new Set<string>()
   /** Nodes that the operation or block in progress has changed. */
   #changed: Set<string> | undefined
@@ -40,7 +40,7 @@ export class TreeLayout {
     this.#standings = new Standings(site)
   }
 
-  /** Who stands below whom. */
+  /** The up-to-date parent-child structure. */
   get shape(): TreeShape {
     if (this.#stale.size > 0) this.#catchUp()
     this.#shape ??= this.#newShape()
@@ -60,13 +60,13 @@ export class TreeLayout {
     return (this.#parts.records.get(id, tags.struct)?.state.dot ?? 0) !== 0
   }
 
-  /** Runs an operation, and then finds out where the nodes that it has reported with `noteChanged` stand. */
+  /** Runs an operation, then recomputes the positions of the nodes that it reported with `noteChanged`. */
   settling(operation: () => void): void {
     if (this.#changed !== undefined) {
       operation()
       return
     }
-    // Subscribers are told the difference to what is here now.
+    // Update the shape first, because patches for subscribers are relative to it.
     if (this.#site.patches !== undefined) this.#shape = this.shape
     const changed = new Set<string>()
     this.#changed = changed
@@ -78,7 +78,7 @@ export class TreeLayout {
     }
   }
 
-  /** Reports a node whose place or presence has changed. Only within `settling`. */
+  /** Reports a node whose placement or presence has changed. Must be called inside `settling`. */
   noteChanged(id: string): void {
     this.#changed?.add(id)
   }
@@ -86,7 +86,7 @@ export class TreeLayout {
   /** Adds a node to the shape. `write` writes its place and content, and returns its slot. */
   add(id: string, parent: TreeNode, isLast: boolean, write: () => number): void {
     const { shape } = this
-    // Others may have put something below a node of this id, or moved it.
+    // Use the general path if other replicas may have moved a node with this id or given it children.
     if (this.#missing.has(id) || this.#changed !== undefined || shape.get(id) !== undefined) {
       this.settling(() => {
         this.noteChanged(id)
@@ -105,7 +105,7 @@ export class TreeLayout {
     }
   }
 
-  /** Returns the nodes that gave way to concurrent moves, and forgets that they did. The caller writes their places. */
+  /** Returns and clears the nodes whose latest move lost to a concurrent one. The caller rewrites their placements. */
   takeYielding(): TreeNode[] {
     const { shape } = this
     const nodes = Array.from(this.#standings.yielding, (id) => shape.node(id))
@@ -143,7 +143,7 @@ export class TreeLayout {
     return shape
   }
 
-  /** Lets all nodes stand where they were put last. Returns false if they cannot. */
+  /** Gives every node its latest placement. Returns false if a node has none or the result has a cycle. */
   #setLastPlaces(shape: TreeShape): boolean {
     this.#standings.clear()
     this.#missing.clear()
@@ -156,7 +156,7 @@ export class TreeLayout {
     return !shape.hasCircle()
   }
 
-  /** Where a node was put, without the places below nodes that are not there. */
+  /** Returns a node's placements, excluding those whose parent does not exist. */
   #placesOf(id: string, shape: TreeShape): readonly Placement[] {
     const all = this.#parts.places.of(id)
     const isThere = ({ parent }: Placement): boolean => shape.get(parent) !== undefined
@@ -165,7 +165,7 @@ export class TreeLayout {
     return all.filter(isThere)
   }
 
-  /** Where all nodes stand. */
+  /** Computes the effective placement of every node. */
   #settleAll(shape: TreeShape): ReadonlyMap<string, Placement> {
     this.#standings.clear()
     this.#missing.clear()
@@ -185,7 +185,7 @@ export class TreeLayout {
     const lost: TreeNode[] = []
     for (const id of changed) {
       const node = shape.node(id)
-      // A node exists while its presence or one of its places does.
+      // A node exists as long as it is present or has a placement.
       if (this.isPresent(id) || this.#parts.places.of(id).length > 0) kept.push(id)
       else lost.push(node)
     }
@@ -200,7 +200,7 @@ export class TreeLayout {
     if (moves.size > 0) shape.rearrange(moves)
   }
 
-  /** Where some nodes stand now, and others because of them. */
+  /** Computes the effective placements of the changed nodes and of any nodes that they affect. */
   #settleFew(changed: readonly string[], shape: TreeShape): ReadonlyMap<string, Placement> {
     const found = new Map<string, readonly Placement[]>()
     const of = (id: string): readonly Placement[] => {
@@ -212,11 +212,11 @@ export class TreeLayout {
     return this.#standings.settle(changed, { of, parentOf })
   }
 
-  /** Adds a node if it stands elsewhere than before, or appears or disappears. */
+  /** Adds a node to `moves` if its position or presence has changed. */
   #addMove(moves: Map<TreeNode, Standing>, node: TreeNode, parent: TreeNode, slot: number): void {
     const isPresent = this.isPresent(node.id)
     if (node.parent === parent && node.slot === slot) {
-      // A node that shows because of its children does not change when it becomes present.
+      // A node that its children already keep visible needs no update when it becomes present.
       if (isPresent && node.shows) node.isPresent = true
       if (isPresent === node.isPresent) return
     }

@@ -14,7 +14,7 @@ export class TreeNodes implements TreeParts {
   readonly records: Slots = new Slots()
   readonly order: SiblingOrder
   readonly layout: TreeLayout
-  /** By node, the `stamp` of the last local change that replaced or removed a presence written by another user. */
+  /** For each node, the `stamp` of the last local change that replaced or removed another user's presence write. */
   readonly takenOver: Map<string, number> = new Map()
   readonly #tree: Container
 
@@ -22,7 +22,7 @@ export class TreeNodes implements TreeParts {
     const { site, removable, depth } = tree[$.place]
     this.#tree = tree
     this.places = new NodePlaces(site)
-    // Slots hold nothing, so they are no deeper than the tree.
+    // Slots have no content, so they do not add to the nesting depth.
     this.order = new SiblingOrder({ ...tree[$.placeOf](ROOT, removable), depth })
     this.layout = new TreeLayout(site, this, listener)
   }
@@ -31,7 +31,7 @@ export class TreeNodes implements TreeParts {
     return this.layout.shape
   }
 
-  /** The node with an id, if it shows. */
+  /** Returns the node with an id if it is visible. */
   shown(id: string): TreeNode | undefined {
     const node = this.shape.get(id)
     return node?.parent !== undefined && node.shows ? node : undefined
@@ -54,7 +54,7 @@ export class TreeNodes implements TreeParts {
     if (joint !== undefined && this.isLastEditedByOthers(id)) this.takenOver.set(id, stamp)
   }
 
-  /** The content of a node, made now if there is none. */
+  /** Returns a node's content record, creating it if necessary. */
   recordFor(id: string): Container {
     const known = this.slotOf(id)?.child
     if (known !== undefined) return known
@@ -73,7 +73,7 @@ export class TreeNodes implements TreeParts {
     this.places.put(id, parent, slot)
   }
 
-  /** Makes a node below a parent, as its last child or before one. `write` writes the content. */
+  /** Creates a node under `parent`, before the sibling `before` or as the last child. `write` writes its content. */
   make(id: string, parent: TreeNode, before: TreeNode | undefined, write: () => void): void {
     this.layout.add(id, parent, before === undefined && this.#isOrdered(parent), () => {
       const slot = this.newSlot(parent, before)
@@ -84,8 +84,8 @@ export class TreeNodes implements TreeParts {
   }
 
   /**
-   * Moves a node below another one, which is not below it.
-   * @param former a slot that the node had. It returns there, and `before` is ignored.
+   * Moves a node under `parent`, which must not be one of its descendants.
+   * @param former an earlier slot of the node to move it back to. If given, `before` is ignored.
    */
   move(node: TreeNode, parent: TreeNode, before?: TreeNode, former?: number): void {
     const { shape } = this
@@ -95,7 +95,7 @@ export class TreeNodes implements TreeParts {
     shape.link(node, parent, slot, before === undefined && former === undefined && this.#isOrdered(parent))
   }
 
-  /** Whether the slot of the last child is known. Damaged places lead to none, and those children come last. */
+  /** Whether the last child's slot is known. Children whose corrupt placement has an unknown slot sort last. */
   #isOrdered({ children }: TreeNode): boolean {
     const last = children.at(-1)
     return last === undefined || this.order.has(last.slot)
@@ -106,8 +106,8 @@ export class TreeNodes implements TreeParts {
   }
 
   /**
-   * Writes again where nodes stand that gave way to concurrent moves. Otherwise the next move could open their circle
-   * another way, and they would jump although nobody has moved them.
+   * Rewrites the current placement of nodes whose latest move lost to a concurrent one. Otherwise the next move could
+   * break their cycle differently, and they would change position without having been moved.
    */
   confirmPlaces(): void {
     for (const node of this.layout.takeYielding()) {
@@ -118,8 +118,8 @@ export class TreeNodes implements TreeParts {
   }
 
   /**
-   * Removes the presence of a node, as far as the author of the change in progress has seen it. Its content stays.
-   * Does not make the keys above the tree present, which may be about to be removed. Only within `settling`.
+   * Removes the presence writes of a node that the current author has seen, and keeps its content. Does not mark the
+   * enclosing keys as present, as they may be about to be removed. Must be called inside `settling`.
    */
   conceal(id: string): void {
     const slot = this.slotOf(id)
@@ -134,7 +134,7 @@ export class TreeNodes implements TreeParts {
 
   /** Removes the content and the places of nodes. */
   erase(ids: readonly string[]): void {
-    // First, so that subscribers get no patches of the content.
+    // Hide the nodes first, so that subscribers get no patches for their content.
     this.layout.settling(() => {
       for (const id of ids) this.conceal(id)
     })

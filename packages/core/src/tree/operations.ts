@@ -1,4 +1,4 @@
-/** What a tree as a container reads of its nodes, and the members that earlier releases had. */
+/** Base class of `Tree`: internal accessors for its nodes, and stubs for members of earlier releases. */
 import { CausalContainer } from '../kernel/causal-container.ts'
 import * as $ from '../kernel/members.ts'
 import { retired } from '../kernel/retired.ts'
@@ -32,7 +32,7 @@ export abstract class TreeOperations extends CausalContainer {
   /** @internal */
   protected abstract readonly [$.treeJson]: TreeJson
 
-  /** Who stands below whom. @internal */
+  /** The parent-child structure of the nodes. @internal */
   protected get [$.shape](): TreeShape {
     return this[$.nodes].shape
   }
@@ -41,7 +41,7 @@ export abstract class TreeOperations extends CausalContainer {
     return this[$.nodes].layout.isPresent(id)
   }
 
-  /** Whether a node was deleted itself, and not only with one above it. @internal */
+  /** Whether a node was deleted directly, rather than only along with an ancestor. @internal */
   protected [$.isDeletedItself](id: string): boolean {
     return !this.isPresent(id) && this[$.nodes].places.isDeleted(id)
   }

@@ -1,12 +1,12 @@
-/** For writing a whole tree node by node: no step may move or hide another node. */
+/** Helpers for rewriting a whole tree node by node, so that editing one node never moves or hides another. */
 import * as $ from '../kernel/members.ts'
 import type { Tree } from '../types/tree.ts'
 import type { TreeNode } from '../types/tree-shape.ts'
 import { subtree } from './walks.ts'
 
 /**
- * Call it first. It writes the places of the nodes that do not stand where they were put last, for example below a node
- * that was purged. They would jump there when that node is created again.
+ * Pins the nodes that are not at their latest placement, for example because that parent was purged. They would
+ * otherwise jump back when the parent is recreated. Call before rewriting a tree.
  */
 export function pinPlaces(tree: Tree<unknown>): void {
   const nodes = tree[$.nodes]
@@ -17,8 +17,8 @@ export function pinPlaces(tree: Tree<unknown>): void {
 }
 
 /**
- * Call it before a node is moved or deleted. A deleted parent shows only as long as something below it does, and would
- * otherwise disappear with its last child.
+ * Marks a node's deleted parent as present. Call before moving or deleting the node: a deleted parent is visible only
+ * while it has a visible descendant, so it would disappear with its last child.
  */
 export function keepParent(tree: Tree<unknown>, id: string): void {
   const parent = tree[$.nodes].shown(id)?.parent

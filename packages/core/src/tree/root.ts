@@ -1,4 +1,4 @@
 // Bundlers inline constants only from modules without imports.
 
-/** The parent of the uppermost nodes. No node has this id. */
+/** The parent id of top-level nodes. No node has this id. */
 export const ROOT = ''

@@ -1,7 +1,7 @@
-/** A walk through the shape of a tree. It does not recurse, as a tree may have any depth. */
+/** Tree traversal without recursion, because a tree can be arbitrarily deep. */
 import type { TreeNode } from '../types/tree-shape.ts'
 
-/** A node and everything that shows below it, each before its children. */
+/** Yields a node and its visible descendants in pre-order. */
 export function* subtree(top: TreeNode): Generator<TreeNode> {
   const waiting = [top]
   for (let node = waiting.pop(); node !== undefined; node = waiting.pop()) {

@@ -1,12 +1,13 @@
 /**
- * Bounded counter: a counter that never goes below its bound, without coordination (Balegas et al., "Extending eventually
- * consistent cloud databases for enforcing numeric invariants", 2015).
+ * Bounded counter: a counter that never goes below its bound, without coordination (Balegas et al., "Extending
+ * eventually consistent cloud databases for enforcing numeric invariants", 2015).
  *
- * For users: credits, stock, quotas. A replica that counts up gains the right to count down as much, and can transfer rights to others. A
- * decrement beyond the rights of this replica is refused at once (`CORE_PRECONDITION_FAILED`), even if other replicas have some.
- * Conflicts: none, as every number is raised by one actor only. Space: two numbers per actor, and one per pair that ever transferred. The
- * bound holds wherever changes are applied in causal order, as in documents; a stand-alone value may read less while a delta is missing.
- * Left out: requests for rights, which need a protocol; it cannot be reset.
+ * Use it for credits, stock or quotas. Incrementing gives a replica the right to decrement by the same amount, and
+ * rights can be transferred. A decrement beyond this replica's rights throws `CORE_PRECONDITION_FAILED`, even if other
+ * replicas have rights left. Conflicts: none, as each number is increased by one actor only. Space: two numbers per
+ * actor, and one per pair that ever transferred. The bound holds if changes are applied in causal order, as in
+ * documents; a standalone value may read lower while a delta is missing. Not supported: reset, and requesting rights,
+ * which needs a protocol.
  */
 import { type Actor, type ActorId, parseActorId } from '../causality/actor.ts'
 import { dotActor, dotCounter, packDot } from '../causality/dot.ts'
@@ -21,7 +22,7 @@ import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 import * as tags from './tag-numbers.ts'
 
-/** Giver and receiver as one number. */
+/** The actor indices of a transfer's sender and receiver, packed into one number. */
 type Pair = number
 
 export class BoundedCounter extends Counter {
@@ -35,17 +36,17 @@ export class BoundedCounter extends Counter {
     super(at, 2)
   }
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode(bytes: Uint8Array, actor: Actor): BoundedCounter {
     return loadEncoded(new BoundedCounter(actor), bytes)
   }
 
-  /** Counts up, and gains as many rights. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
+  /** Increments and gains the same amount of rights. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
   increment(by = 1): void {
     this[$.count](this[$.up], by)
   }
 
-  /** Counts down, and uses rights of this replica. O(transfers). Throws `CORE_PRECONDITION_FAILED` beyond `rights()`. */
+  /** Decrements, spending rights. O(transfers). Throws `CORE_PRECONDITION_FAILED` if `by` exceeds `rights()`. */
   decrement(by = 1): void {
     this[$.down].requireRoom(by)
     this.#requireRights(by)
@@ -57,7 +58,10 @@ export class BoundedCounter extends Counter {
     if (state === this[$.down] || this.rights() >= by) super[$.uncount](state, by)
   }
 
-  /** Transfers rights to another actor. Throws `CORE_PRECONDITION_FAILED` beyond `rights()` and for the own actor; `CORE_ID_INVALID`. */
+  /**
+   * Transfers rights to another actor. Throws `CORE_PRECONDITION_FAILED` if `amount` exceeds `rights()` or `to` is the
+   * local actor, and `CORE_ID_INVALID` for a malformed id.
+   */
   transfer(to: ActorId, amount: number): void {
     this.#requireRights(amount)
     const { site } = this[$.place]
@@ -83,9 +87,9 @@ export class BoundedCounter extends Counter {
     if (amount > held) refuse('CORE_PRECONDITION_FAILED', `${amount} needed, this replica has ${held}`)
   }
 
-  /** How much this replica may count down, at most 2^53 - 1. */
+  /** Returns the amount by which this replica may decrement, capped at 2^53 - 1. */
   rights(): number {
-    // As big integers, since totals above the safe integers may differ by one.
+    // Use bigint, because intermediate sums may exceed the safe integer range.
     let held = BigInt(this[$.up].own()) - BigInt(this[$.down].own())
     for (const [pair, amount] of this.#transfers) {
       if (dotCounter(pair) === SELF) held += BigInt(amount)
@@ -132,7 +136,7 @@ export class BoundedCounter extends Counter {
     }
   }
 
-  /** Transfers refer to actors that may not have written anything. @internal */
+  /** Disables lazy decoding, because transfers may refer to actors that have no dots. @internal */
   [$.pass](): boolean {
     return false
   }
@@ -161,7 +165,7 @@ export class BoundedCounter extends Counter {
     }
   }
 
-  /** A stand-alone value that receives transfers of its own actor which it does not know has lost its state, and could spend rights twice. */
+  /** Whether to reject unknown transfers by the local actor. They indicate lost state, and risk double spending. */
   #mustKnow({ standalone, resuming }: Site): boolean {
     return standalone && !resuming && this[$.place].parent === undefined
   }

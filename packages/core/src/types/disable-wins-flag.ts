@@ -1,8 +1,8 @@
 /**
  * Disable-wins flag: a boolean in which disabling wins over a concurrent enabling (Baquero, Almeida et al. 2016).
  *
- * For users: access, consent, safety switches, where one "no" is enough. Conflicts: disable wins. Space: one entry per concurrent
- * write. Left out: the opposite rule (see `EnableWinsFlag`).
+ * Use it for access, consent or safety switches, where one "no" is enough. Space: one entry per concurrent write. See
+ * `EnableWinsFlag` for the opposite rule.
  */
 import type { Actor } from '../causality/actor.ts'
 import { Flag } from '../kernel/flag.ts'
@@ -14,12 +14,12 @@ export class DisableWinsFlag extends Flag {
   /** @internal */
   readonly [$.tag]: number = tags.dwflag
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode(bytes: Uint8Array, actor: Actor): DisableWinsFlag {
     return loadEncoded(new DisableWinsFlag(actor), bytes)
   }
 
-  /** True if no concurrent write disabled it. False while it was never set. */
+  /** True if all concurrent writes enabled the flag. False if it has never been set. */
   get value(): boolean {
     const writes = this.state.live()
     return writes.length > 0 && writes.every((write) => write.value === true)

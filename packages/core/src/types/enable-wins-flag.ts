@@ -1,8 +1,8 @@
 /**
  * Enable-wins flag: a boolean in which enabling wins over a concurrent disabling (Baquero, Almeida et al. 2016).
  *
- * For users: it stays on until a replica that has seen every "on" switches it off. Conflicts: enable wins.
- * Space: one entry per concurrent write. Left out: the opposite rule (see `DisableWinsFlag`).
+ * The flag stays on until a replica that has seen every "on" switches it off. Space: one entry per concurrent write.
+ * See `DisableWinsFlag` for the opposite rule.
  */
 import type { Actor } from '../causality/actor.ts'
 import { Flag } from '../kernel/flag.ts'
@@ -14,12 +14,12 @@ export class EnableWinsFlag extends Flag {
   /** @internal */
   readonly [$.tag]: number = tags.ewflag
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode(bytes: Uint8Array, actor: Actor): EnableWinsFlag {
     return loadEncoded(new EnableWinsFlag(actor), bytes)
   }
 
-  /** True if any concurrent write enabled it. False while it was never set. */
+  /** True if any concurrent write enabled the flag. False if it has never been set. */
   get value(): boolean {
     const writes = this.state.live()
     return writes.some((write) => write.value === true)

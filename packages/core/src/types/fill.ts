@@ -1,4 +1,4 @@
-/** Writes initial values, given as plain data, in containers that were just made. */
+/** Fills newly created containers with initial values given as plain data. */
 import { isPlain, type JsonValue, normalizeJson } from '../codec/json.ts'
 import { refuse } from '../errors.ts'
 import type { Container } from '../kernel/container.ts'
@@ -19,7 +19,7 @@ interface Target extends Container {
   open(key: string, spec: Spec<Container>): Container
 }
 
-/** The same of a tree. */
+/** The `Tree` methods used here, declared separately to avoid importing the class. */
 interface Nodes {
   [$.find](id: string): Container | undefined
   create(
@@ -30,18 +30,18 @@ interface Nodes {
 
 type Members = Readonly<Record<string, JsonValue | undefined>>
 
-/** The same type, with the container itself as its handle. */
+/** Returns a copy of a spec whose handle is the container itself. */
 const bare = (spec: Spec): Spec<Container> => ({ ...spec, handle: (made) => made })
 
 /**
- * Writes what `toJSON` returns for a type. Members that are undefined are left out.
- * Throws `CORE_VALUE_INVALID` for fields that the schema does not have, and for other kinds of values.
- * @param name of the field, for errors.
+ * Fills a container from data in the form that its `toJSON` returns. Skips undefined members. Throws
+ * `CORE_VALUE_INVALID` for fields that are not in the schema, and for values of the wrong kind.
+ * @param name the field name for error messages.
  */
 export function fill(container: Container, spec: Spec, value: JsonValue, name = 'element'): void {
   const { tag, inner = [] } = spec
   const to = container as Target
-  // An empty container shows what kind of value its type has. Registers take any.
+  // The empty container's JSON gives the expected kind of value. LWW registers accept any kind.
   if (tag !== tags.lww && kindOf(value) !== kindOf(to.toJSON())) {
     refuse('CORE_VALUE_INVALID', `the schema has no "${name}" of this type`)
   }
@@ -57,7 +57,7 @@ export function fill(container: Container, spec: Spec, value: JsonValue, name = 
   else for (const elem of value as readonly JsonValue[]) to.add(elem)
 }
 
-/** Tells apart texts, numbers, booleans, arrays, plain objects and everything else. */
+/** Classifies a value as a string, number, boolean, array, plain object or other. */
 export function kindOf(value: JsonValue): unknown {
   if (typeof value !== 'object') return typeof value
   return Array.isArray(value) ? 'array' : value !== null && isPlain(value)
@@ -89,14 +89,14 @@ function fillKeys(to: Target, type: Spec | undefined, values: Members): void {
     if (type === undefined) to.setLww(key, value)
     else {
       const made = to.open(key, bare(type))
-      // So that the key is there even if the value has no content.
+      // Create the key even if the value is empty.
       made[$.touch]()
       fill(made, type, value, key)
     }
   }
 }
 
-/** Zero is what a new counter has. */
+/** Adds a signed amount to a counter. Does nothing for zero. */
 export function count(to: Pick<Target, 'increment' | 'decrement'>, tag: number, value: number): void {
   if (value < 0 && tag !== tags.gcounter) to.decrement(-value)
   else if (value !== 0) to.increment(value)

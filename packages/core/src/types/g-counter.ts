@@ -1,10 +1,10 @@
 /**
- * G-Counter: a counter that only goes up (Shapiro, Preguiça, Baquero, Zawirski, "A comprehensive study of convergent and
+ * G-Counter: a grow-only counter (Shapiro, Preguiça, Baquero, Zawirski, "A comprehensive study of convergent and
  * commutative replicated data types", 2011).
  *
- * For users: every replica counts on its own, the value is the sum, no increment is ever lost or counted twice.
- * Conflicts: there are none; per actor the larger total wins. Space: one number per actor that ever counted. Left out:
- * decrements (see `PnCounter`) and a bound (see `BoundedCounter`).
+ * Each replica counts independently and the value is the sum, so no increment is lost or counted twice. Conflicts:
+ * none; the larger total wins per actor. Space: one number per actor that ever counted. See `PnCounter` for decrements
+ * and `BoundedCounter` for a lower bound.
  */
 import type { Actor } from '../causality/actor.ts'
 import type { Place } from '../kernel/container.ts'
@@ -21,14 +21,14 @@ export class GCounter extends Counter {
     super(at, 1)
   }
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode(bytes: Uint8Array, actor: Actor): GCounter {
     return loadEncoded(new GCounter(actor), bytes)
   }
 
   /**
-   * Counts up. O(1).
-   * @param by a positive safe integer; `CORE_VALUE_INVALID` otherwise, `CORE_LIMIT_EXCEEDED` past 2^53-1 for this actor.
+   * Increments the counter. O(1). Throws `CORE_LIMIT_EXCEEDED` if this actor's total would exceed 2^53-1.
+   * @param by a positive safe integer. Other values throw `CORE_VALUE_INVALID`.
    */
   increment(by = 1): void {
     this[$.count](this[$.up], by)

@@ -1,8 +1,8 @@
 /**
- * G-Set: a set that only grows (Shapiro et al. 2011).
+ * G-Set: a grow-only set (Shapiro et al. 2011).
  *
- * For users: an element that any replica adds is in the set for ever. Elements are JSON values, equal when their canonical form is.
- * Conflicts: there are none. Space: the elements. Left out: removal (see `OrSet`); it cannot be reset.
+ * An element added by any replica stays in the set permanently. Elements are JSON values, compared by canonical form.
+ * Conflicts: none. Space: the elements. Not supported: removal (see `OrSet`) and reset.
  */
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -15,7 +15,7 @@ export class GSet<T extends JsonValue = JsonValue> extends GrowingSet<T> {
   /** @internal */
   readonly [$.tag]: number = tags.gset
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode<T extends JsonValue>(bytes: Uint8Array, actor: Actor): GSet<T> {
     return loadEncoded(new GSet<T>(actor), bytes)
   }

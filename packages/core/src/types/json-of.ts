@@ -1,4 +1,4 @@
-/** Types of the plain data that `toJSON()` returns for what lists, maps and structs hold. */
+/** The types that `toJSON()` returns for the contents of lists, maps and structs. */
 import type { JsonValue } from '../codec/json.ts'
 import type { Container } from '../kernel/container.ts'
 import type { LwwRegister } from './lww-register.ts'
@@ -6,19 +6,19 @@ import type { LwwRegister } from './lww-register.ts'
 /** An element of a list: the plain data of a container, or the value itself. */
 export type ElementJson<E> = E extends { toJSON(): infer J extends JsonValue } ? J : ValueJson<E>
 
-/** A value as the compiler accepts it as JSON. */
+/** `E` in a form assignable to `JsonValue`, or `JsonValue` itself if there is none. */
 export type ValueJson<E> = AsType<E> extends infer V extends JsonValue ? V : JsonValue
 
-/** An `interface` as a `type` with the same members. */
+/** Converts an interface to an equivalent mapped type. */
 type AsType<E> = E extends JsonValue ? E : E extends object ? { [K in keyof E]: AsType<E[K]> } : E
 
-/** A field of a struct, or the value of a key. Registers that were never written are left out here; elsewhere they are null. */
+/** The JSON of a struct field or map value. Unwritten registers are omitted there, instead of being null. */
 export type MemberJson<H> = H extends LwwRegister<infer T> ? T : ElementJson<H>
 
-/** What a map returns for a key: a plain value, or the handle of a container. */
+/** The type that a map returns for a key: a plain value, or a container's handle. */
 export type MapValue<H> = H extends LwwRegister<infer T> ? T : LwwRegister extends H ? unknown : H
 
-/** What a map takes for a key: a plain value, or the plain data of a container. */
+/** The type that a map accepts for a key: a plain value, or a container's plain data. */
 export type MapInput<H, V> = object extends H ? V : MemberJson<H>
 
 /** An element of a list in `toJSON({ ids: true })`. */
@@ -30,7 +30,7 @@ export type ElementWithId<E> = object extends E
 
 type RecordHandle = { readonly id: unknown; toJSON(): unknown }
 
-/** A field named `id` takes the place of the id once it holds something. */
+/** A record with its element id. If the record has its own `id` field and it is set, that takes precedence. */
 type RecordWithId<H> =
   NestedIds<H, ElementJson<H>> extends infer J
     ? 'id' extends keyof J

@@ -1,6 +1,6 @@
 /**
- * What a map has under its keys, and how that is encoded and joined. Plain values are in the columns of `KeyedWrites`, all others in `Slots`. A key is present while
- * its value has writes: those of a register, or writes without value beside another container.
+ * Stores, encodes and merges the values of a map. Plain values are in `KeyedWrites`, all others in `Slots`. A key is
+ * present while it has live writes: a register's own writes, or valueless presence writes for other containers.
  */
 
 import type { Actor } from '../causality/actor.ts'
@@ -29,13 +29,13 @@ import { checkKey } from './struct.ts'
 import * as tags from './tag-numbers.ts'
 import { mapJson, passMap } from './unread-map.ts'
 
-/** Follows the keys of a map. */
+/** Observes changes to the keys of a map. */
 export interface KeyObserver {
-  /** @param isPresence whether the key may have come or gone, and not only changed. */
+  /** @param isPresence whether the key may have been added or removed, rather than only updated. */
   changed(key: string, isPresence: boolean): void
-  /** Everything may have changed. */
+  /** Called when the map's state is discarded, so any key may have changed. */
   cleared(): void
-  /** Whether undo must keep a key because of what others have done elsewhere. */
+  /** Whether undo must keep a key because of other users' edits outside its value. */
   keeps?(key: string): boolean
   /** Undoes an effect that the observer has recorded for the map. */
   revert?(inverse: Inverse): void
@@ -57,7 +57,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     if (site.standalone) site.types ??= types ?? typesOf(values)
   }
 
-  /** The type of the values, where there is one. */
+  /** The spec of the values, if the schema declares one. */
   protected get values(): Spec | undefined {
     return this.#values
   }
@@ -87,12 +87,12 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return this[$.presences].plain
   }
 
-  /** Other values. @deprecated Not part of the public API. */
+  /** The values that are containers. @deprecated Not part of the public API. */
   get slots(): Slots {
     return this[$.presences].slots
   }
 
-  /** The container of a type under a key, made now if it is not there. @internal */
+  /** Returns the container of a type under a key, creating it if necessary. @internal */
   protected [$.container](key: string, spec: Spec): Container {
     const { tag } = spec
     const known = this.slots.get(key, tag)
@@ -107,7 +107,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return new Slot(key, tag, this[$.place].site.made++, child)
   }
 
-  /** The container under a key: the one shown, or the one of a type number. @internal */
+  /** Returns the container with type `tag` under a key, or by default the visible one. @internal */
   protected [$.findChild](step: string | number, tag?: number): Container | undefined {
     const key = `${step}`
     return this[$.findTyped](key, tag ?? this[$.presences].shown(key))
@@ -134,15 +134,12 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return child ?? openRegister(tag, this[$.placeOf](key, true), state)
   }
 
-  /**
-   * Whether a key holds no more than the rest of a record, which was deleted while somebody else edited it.
-   * @internal
-   */
+  /** Whether a key holds an incomplete record, left over from a deletion with a concurrent edit. @internal */
   protected [$.isRest](key: string): boolean {
     return this[$.hidesRests] && isRest(this[$.find](key), this.#values as Spec)
   }
 
-  /** Whether the type of the values requires fields, so that an edit of one can show or hide a key. @internal */
+  /** Whether the values have required fields, so that editing a field can show or hide its key. @internal */
   protected get [$.hidesRests](): boolean {
     return this.#values !== undefined && 'required' in this.#values
   }
@@ -152,12 +149,12 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
     return this[$.presences].of(key)[0]?.write
   }
 
-  /** The type that shows under a key, where there are subscribers; else `NOTHING`. @internal */
+  /** Returns the tag of the visible type under a key, or `NOTHING` if there are no subscribers. @internal */
   protected [$.heard](key: string): number {
     return this[$.place].site.patches === undefined ? NOTHING : this[$.presences].shown(key)
   }
 
-  /** Adds a patch for the value under a key, if its type has changed or `always`. @internal */
+  /** Queues a patch for a key if its visible type differs from `was`, or if `always` is set. @internal */
   protected [$.tell](key: string, was: number, always: boolean): void {
     const { patches } = this[$.place].site
     if (patches === undefined || !this[$.shows]()) return
@@ -204,7 +201,7 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
           isEmpty = false
           visit(actor)
         })
-        // An empty value is by whoever made its key present.
+        // Attribute an empty value to the actor that made its key present.
         if (isEmpty) visit(dotActor(write.dot))
       }
     }
@@ -322,12 +319,12 @@ export abstract class KeyedValues extends LazyContainer implements Parent {
       const changed = slot.state.join(input, delta, 'unseen')
       this.#observer?.changed(slot.key, this[$.hidesRests] || wasThere !== (slot.state.dot !== 0))
       const { patches } = site
-      // If another value shows now, subscribers get one patch with all of it.
+      // If the visible type has changed, suppress nested patches: subscribers get one patch with the whole value.
       if (this[$.heard](slot.key) !== was) site.patches = undefined
       let isRestored = false
       for (const write of delta.writes) {
         if (noteRestoration(this, slot.key, write, !!apply)) isRestored = true
-        // An edit that is concurrent with the removal replaces a write. A whole state does not tell.
+        // Only a creation removes no presence write; a concurrent edit replaces one. Full states do not record this.
         else if (!input.context && delta.removed.length === 0) slot.isNew = true
       }
       const joint = isRestored && !site.joint?.isRestorationArriving && site.joint

@@ -1,10 +1,9 @@
 /**
  * LWW-Register: the write with the largest timestamp wins (Johnson, Thomas, RFC 677, 1975; Shapiro et al. 2011).
  *
- * For users: a plain value, last write wins. Timestamps are hybrid-clock times, then replica id, epoch and counter, so they
- * are total and no two writes tie. Conflicts: the larger timestamp wins, the other write is dropped; below a removable key
- * it is kept out of sight until overwritten (see `kernel/register-state.ts`). Space: one value. Left out: showing the writes that lost
- * (see `MvRegister`).
+ * Use it for plain values. Writes are ordered by hybrid-clock time, then replica id, epoch and counter, so there are no
+ * ties. Conflicts: the losing write is dropped; under a removable key it is kept hidden until overwritten (see
+ * `kernel/register-state.ts`). Space: one value. See `MvRegister` to read all concurrent writes.
  */
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -20,35 +19,35 @@ export class LwwRegister<T extends JsonValue = JsonValue> extends Register {
   /** @internal */
   readonly [$.tag]: number = tags.lww
 
-  /** @param state where a map holds that of the register. */
+  /** @param state the register's state, if a parent map stores it. */
   constructor(at: Actor | Place, state?: RegisterState) {
     super(at, false, state)
   }
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode<T extends JsonValue>(bytes: Uint8Array, actor: Actor): LwwRegister<T> {
     return loadEncoded(new LwwRegister<T>(actor), bytes)
   }
 
   /**
-   * Writes a value. O(1). With a stamp of its own, a write older than the present one has no effect.
-   * Throws `CORE_VALUE_INVALID` for what is not JSON.
+   * Writes a value. O(1). A write with an explicit `stamp` older than the current value has no effect. Throws
+   * `CORE_VALUE_INVALID` if the value is not JSON.
    */
   set(value: T, stamp?: Stamp): void {
     this[$.write](value, stamp)
   }
 
-  /** The winning value; undefined while nothing was ever written, and after undo of the first write. */
+  /** The winning value. Undefined if the register was never written or its first write was undone. */
   get value(): T | undefined {
     return isUnwritten(this.state) ? undefined : (this.state.value as T)
   }
 
-  /** Time of the winning write in microseconds since 1970; 0 while there is none. */
+  /** The time of the winning write in microseconds since 1970, or 0 if there is none. */
   get timeMicros(): number {
     return this.state.time
   }
 
-  /** The value, null while nothing was ever written. */
+  /** Returns the value, or null if the register was never written. */
   toJSON(): NoInfer<T> | null {
     return this.state.value as T | null
   }

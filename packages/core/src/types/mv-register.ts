@@ -1,9 +1,9 @@
 /**
- * MV-Register: keeps every concurrent value until a later write has seen them (DeCandia et al., "Dynamo", 2007; Shapiro et
- * al. 2011).
+ * MV-Register: keeps all concurrent values until a causally later write replaces them (DeCandia et al., "Dynamo", 2007;
+ * Shapiro et al. 2011).
  *
- * For users: `values` has all concurrent values, and the next write resolves them. Conflicts: all are
- * kept. Space: one value per concurrent write. Left out: choosing (see `LwwRegister`).
+ * `values` lists the concurrent values, and the next write resolves the conflict. Space: one value per concurrent
+ * write. See `LwwRegister` for a register that picks a winner.
  */
 import type { Actor } from '../causality/actor.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -19,22 +19,22 @@ export class MvRegister<T extends JsonValue = JsonValue> extends Register {
   /** @internal */
   readonly [$.tag]: number = tags.mvreg
 
-  /** @param state where a map holds that of the register. */
+  /** @param state the register's state, if a parent map stores it. */
   constructor(at: Actor | Place, state?: RegisterState) {
     super(at, true, state)
   }
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode<T extends JsonValue>(bytes: Uint8Array, actor: Actor): MvRegister<T> {
     return loadEncoded(new MvRegister<T>(actor), bytes)
   }
 
-  /** Replaces all values that are known here. O(concurrent values). Throws `CORE_VALUE_INVALID`. */
+  /** Replaces all values that this replica has seen. O(concurrent values). Throws `CORE_VALUE_INVALID`. */
   set(value: T, stamp?: Stamp): void {
     this[$.write](value, stamp)
   }
 
-  /** All values that no write has replaced, the one with the largest timestamp first; empty while nothing was ever written. */
+  /** All concurrent values, newest first. Empty if the register was never written. */
   get values(): readonly T[] {
     return this.state.live().map((write) => write.value as T)
   }

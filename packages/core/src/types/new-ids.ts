@@ -1,4 +1,4 @@
-/** Short ids for what a replica makes under a key: the counter of its next dot, and a name for its actor. */
+/** Generates short unique keys from the next dot's counter and a hash of the local actor. */
 import type { ActorId } from '../causality/actor.ts'
 import { checksum32 } from '../codec/checksum.ts'
 import { encodeUtf8 } from '../codec/utf8.ts'
@@ -6,7 +6,7 @@ import type { Container } from '../kernel/container.ts'
 import * as $ from '../kernel/members.ts'
 import { SELF, type Site } from '../kernel/site.ts'
 
-/** Answers a function that draws ids. What is made with one must take a dot before the next is drawn. */
+/** Returns an id generator. The caller must allocate a dot between calls, or the same id is returned again. */
 export function newIds(site: Site): () => string {
   let author: string | undefined
   return () => {
@@ -15,13 +15,13 @@ export function newIds(site: Site): () => string {
   }
 }
 
-/** A short name for an actor, of 52 bits: thousands of actors have different ones. */
+/** Returns a 52-bit hash of an actor id in base 36. Collisions are unlikely even among thousands of actors. */
 export function shortName(actor: ActorId): string {
   const bytes = encodeUtf8(actor)
   return (checksum32(bytes) * 2 ** 20 + (checksum32(bytes, 1) >>> 12)).toString(36)
 }
 
-/** The same, each with a dot of its own. */
+/** Like `newIds`, but the generator allocates a dot for each id itself. */
 export function takenIds(container: Container): () => string {
   const { site } = container[$.place]
   const next = newIds(site)

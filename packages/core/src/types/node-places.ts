@@ -1,7 +1,7 @@
 /**
- * Where the nodes of a tree were put: for each node and parent the last time, as plain writes under the key `node/parent`. A value is the slot in the
- * order of siblings, as a counter, since its actor is that of the write. The key `node` alone says that a node was deleted itself, and not only with one
- * above it.
+ * Stores the latest placement of each tree node under each parent, as a plain write with the key `node/parent`. The
+ * value is the counter of the node's slot in the sibling order; the slot's actor is that of the write. The key `node`
+ * alone marks a node as deleted directly, rather than along with an ancestor.
  */
 import type { ActorId } from '../causality/actor.ts'
 import { dotActor, packDot } from '../causality/dot.ts'
@@ -14,14 +14,14 @@ import * as limits from '../limits.ts'
 import { pushTo } from '../lists.ts'
 import { comparePlacements, type Placement } from './tree-standings.ts'
 
-/** Between node and parent. Ids do not contain it. */
+/** Separates node and parent in a key. Node ids cannot contain it. */
 const BELOW = '/'
-/** Former places that are kept of each node, besides concurrent ones: it returns there if it has to give way. */
+/** Placements kept per node, besides concurrent ones. A node falls back to an older one to break a cycle. */
 const KEPT = 4
 
 /**
- * Whether a node was deleted itself: `true` if by this user, and otherwise the actor who did it. Undo writes that
- * name into a mark that it restores, so that the deletion stays theirs.
+ * A node's deletion mark: `true` if the local user deleted it directly, the actor's id if another user did, otherwise
+ * `false`. When undo restores a mark it stores that id, so the deletion stays attributed to its author.
  */
 export type Mark = boolean | string
 
@@ -30,19 +30,19 @@ export const isNodeId = (id: unknown): boolean => typeof id === 'string' && id !
 export class NodePlaces {
   readonly writes: KeyedWrites = new KeyedWrites()
   readonly #site: Site
-  /** By node the parents that it had, the last one first unless the node is in `#unsorted`. */
+  /** The parents that each node has had, newest first unless the node is in `#unsorted`. */
   readonly #parents = new Map<string, string[]>()
   readonly #unsorted = new Set<string>()
-  /** The latest time of a place that was looked at, or written before the change in progress. */
+  /** The highest timestamp of any placement read or written so far, excluding the current change. */
   #timeMax = 0
-  /** The time of the change that wrote the last place. */
+  /** The time of the last local change that wrote a placement. */
   #now = 0
 
   constructor(site: Site) {
     this.#site = site
   }
 
-  /** All nodes that have a place. */
+  /** Rebuilds the index and returns the ids of all nodes that have a placement. */
   nodes(): Iterable<string> {
     this.#parents.clear()
     this.#unsorted.clear()
@@ -50,7 +50,7 @@ export class NodePlaces {
     return this.#parents.keys()
   }
 
-  /** Takes note of a key that is about to be written elsewhere. Answers the node, if it is the key of a place. */
+  /** Indexes a key that a remote change writes. Returns the node id if it is a placement key. */
   note(key: string): string | undefined {
     const split = key.indexOf(BELOW)
     if (split < 1) return undefined
@@ -60,7 +60,7 @@ export class NodePlaces {
     return id
   }
 
-  /** Where a node was put, the last place first. */
+  /** Returns a node's placements, newest first. */
   of(id: string): readonly Placement[] {
     const found: Placement[] = []
     for (const parent of this.#parents.get(id) ?? []) {
@@ -83,7 +83,7 @@ export class NodePlaces {
     this.#noteLast(id, parent)
   }
 
-  /** A timestamp for the place of a node, if that where it stands came from a clock that is ahead. */
+  /** Returns an explicit timestamp if one is needed to beat a placement from a clock that is ahead. */
   #laterStamp(id: string): Stamp | undefined {
     const now = this.#site.time()
     if (now !== this.#now) {
@@ -92,12 +92,12 @@ export class NodePlaces {
     }
     if (now > this.#timeMax) return undefined
     const last = this.of(id)[0]?.write
-    // Within one change later slots decide.
+    // Within one change, the later slot wins.
     if (last === undefined || last.time < now || this.#isOfThisChange(last)) return undefined
     return { timeMicros: after(last.time) }
   }
 
-  /** Records where a node was put last, and forgets its oldest places. */
+  /** Records a node's newest parent and removes placements beyond the `KEPT` newest. */
   #noteLast(id: string, parent: string): void {
     const parents = this.#parents.get(id)
     if (parents === undefined) {
@@ -116,7 +116,7 @@ export class NodePlaces {
     return this.writes.has(id)
   }
 
-  /** @param byWriter whether a restored mark belongs to the user who restored it. */
+  /** @param byWriter whether to attribute a restored mark to the user who restored it. */
   markOf(id: string, byWriter = false): Mark {
     const { actors, selves } = this.#site
     const authors = this.writes

@@ -1,16 +1,15 @@
 /**
- * OR-Map: keys present by observed removal, values of any type, merged per value (riak_dt_map, Brown et al. 2014; deltas
- * after Almeida et al. 2018).
+ * OR-Map: an observed-remove map whose values can have any type and merge individually (riak_dt_map, Brown et al. 2014;
+ * deltas after Almeida et al. 2018).
  *
- * For users: set, remove and nest values. A removal removes what its author had seen of the key and of everything below it. If another
- * replica edits the value at the same time, the key comes back with only that edit, and is hidden if the type of the values requires more.
- * Conflicts: an update wins over a removal; values merge by their own type. Where replicas give one key different types, the map keeps both
- * values and shows the one that was written last; `conflicts` has the others.
- * Space: per key its value and, unless that is a register, one dot that makes the key present. Removed counters and sequences leave what
- * they need to merge; other removed keys are dropped with the next snapshot. Left out: an order of keys (see `Rga`).
+ * Removing a key removes the content that its author had seen, including nested values. If another replica edits the
+ * value concurrently, the key reappears with only that edit, or stays hidden if required fields are missing. Conflicts:
+ * an update wins over a removal, and values merge by their own type. If replicas give one key different types, the map
+ * keeps all values and shows the one written last; `conflicts` returns the others.
+ * Space: the value of each key plus, unless it is a register, one presence dot. Removed counters and sequences leave
+ * merge metadata; other removed keys are dropped at the next snapshot. Keys are unordered (see `Rga`).
  *
- * A key is present while its value has writes: those of a register, or writes without value beside another container. Plain values are in the
- * columns of `KeyedWrites`, all others in `Slots`.
+ * See `KeyedValues` for how values and the presence of keys are stored.
  */
 
 import type { Actor } from '../causality/actor.ts'
@@ -31,7 +30,7 @@ import type { MapInput, MapValue, MemberJson, PlainJson } from './json-of.ts'
 import { checkKey } from './struct.ts'
 import * as tags from './tag-numbers.ts'
 
-/** A write of a plain value under a key. Of several the one with the largest (time, replica, actor, counter) shows. */
+/** A write of a plain value under a key. The write with the largest (time, replica, actor, counter) wins. */
 export interface KeyWrite {
   readonly value: JsonValue
   /** Microseconds since 1970, by the clock of the author. */
@@ -41,10 +40,10 @@ export interface KeyWrite {
 }
 
 /**
- * @typeParam H what `open` answers: the handle of a value.
- * @typeParam V what `setLww` takes.
- * @typeParam G what `get` returns.
- * @typeParam S what `set` takes. Both follow from `H`; as parameters they keep any map assignable to `OrMap`.
+ * @typeParam H the handle type that `open` returns.
+ * @typeParam V the type that `setLww` accepts.
+ * @typeParam G the type that `get` returns.
+ * @typeParam S the type that `set` accepts. `G` and `S` are parameters so that any map is assignable to `OrMap`.
  */
 export class OrMap<
   H = unknown,
@@ -53,14 +52,14 @@ export class OrMap<
   S = MapInput<H, V>,
 > extends KeyedEdits {
   /**
-   * @param values the type of the values, for `open`; plain JSON needs none.
-   * @param types makes the types of values from other replicas; by default only that of `values`.
+   * @param values the type of the values, used by `open`. Not needed for plain JSON.
+   * @param types creates containers received from other replicas. Default: only the type of `values`.
    */
   constructor(at: Actor | Place, values?: Spec<H>, types?: TypeTable) {
     super(at, values, types)
   }
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode<H>(bytes: Uint8Array, actor: Actor, values?: Spec<H>, types?: TypeTable): OrMap<H> {
     return loadEncoded(new OrMap<H>(actor, values, types), bytes)
   }
@@ -80,9 +79,8 @@ export class OrMap<
   }
 
   /**
-   * Replaces the value under a key, and returns the map. A map of containers takes plain data as `toJSON` returns it,
-   * and writes only what differs from the present value, so that the edits of others inside it stay.
-   * Throws `CORE_VALUE_INVALID`.
+   * Replaces the value under a key and returns the map. A map of containers accepts plain data in the form of `toJSON`
+   * and writes only the differences, which preserves concurrent edits. Throws `CORE_VALUE_INVALID`.
    */
   set(key: string, value: S): this {
     const spec = this.values
@@ -103,7 +101,7 @@ export class OrMap<
   #rewrite(key: string, spec: Spec, value: JsonValue): void {
     this[$.requireOpen]()
     const present = this[$.json](key, spec.tag)
-    // Tried in another map first, so that a value which is refused changes nothing.
+    // Validate the value in a scratch map first, so that an invalid value changes nothing.
     const trial = new OrMap(trialActor(this), spec, this[$.place].site.types)
     trial.#replace(key, spec, changedPart(spec, present, value))
     rewrite(this.#open(key, spec), spec, present, value)
@@ -115,12 +113,12 @@ export class OrMap<
     const former = this[$.find](key)
     const copied = former && copyOf(former)
     this.remove(key)
-    // So that the key is there even if the value has no content.
+    // Create the key even if the value is empty.
     made[$.touch]()
     try {
       fill(made, spec, value, key)
     } catch (error) {
-      // If the application catches this within the change, the key has its former value.
+      // Restore the former value, in case the application catches the error and continues the change.
       this.remove(key)
       if (copied !== undefined) this[$.pasteKey](key, copied)
       throw error
@@ -151,8 +149,8 @@ export class OrMap<
   }
 
   /**
-   * All concurrent writes of a plain value under a key, the one that shows first. If that is removed by a replica that has not seen the
-   * next one, the next one shows. O(1) for one write.
+   * Returns all concurrent writes of a plain value under a key, winner first. If a replica removes the winner without
+   * having seen the next write, that one becomes visible. O(1) for a single write.
    */
   writes(key: string): KeyWrite[] {
     const { actors } = this[$.place].site
@@ -162,14 +160,14 @@ export class OrMap<
     })
   }
 
-  /** The keys with several concurrent plain values: see `writes`. O(keys) where there are any, else O(1). */
+  /** Returns the keys with concurrent plain values (see `writes`). O(keys), or O(1) if there are none. */
   contested(): string[] {
     return this.plain.contested()
   }
 
   /**
-   * The container of a type under a key, present or not: a mutation makes the key present.
-   * @param spec the type; by default that of the map's values.
+   * Returns the container under a key, even if the key is absent. Mutating the container adds the key.
+   * @param spec the container's type. Default: the map's value type.
    */
   open(key: string): H
   open<O>(key: string, spec: Spec<O>): O
@@ -180,7 +178,7 @@ export class OrMap<
     return type.handle(this.#open(key, type))
   }
 
-  /** A migration may have written below a key while it was removed. A change drops that, so a new value begins empty. */
+  /** Opens a container. In a change, first clears any content that a migration wrote while the key was removed. */
   #open(key: string, spec: Spec): Container {
     const container = this[$.container](key, spec)
     const { open, standalone } = this[$.place].site
@@ -196,7 +194,7 @@ export class OrMap<
     return this[$.presences].has(key) && !this[$.isRest](key)
   }
 
-  /** The present keys, in an order of this replica. */
+  /** Returns the keys. Their order may differ between replicas. */
   keys(): string[] {
     const keys = this[$.presences].keys()
     return this[$.hidesRests] ? keys.filter((key) => !this[$.isRest](key)) : keys
@@ -224,7 +222,7 @@ export class OrMap<
     return this.slots.isEmpty ? this.plain.size : this.keys().length
   }
 
-  /** Values of other types than the one shown, where replicas gave one key several. */
+  /** Returns the hidden values of a key to which replicas have written different types. */
   conflicts(key: string): JsonValue[] {
     return this[$.presences]
       .of(key)
@@ -232,7 +230,7 @@ export class OrMap<
       .map(({ tag }) => this[$.json](key, tag))
   }
 
-  /** Removes a key with everything below it, as far as the author has seen it. O(size of the value). @returns whether it was there. */
+  /** Removes a key and its nested content, keeping concurrent edits. Returns whether it existed. O(value size). */
   remove(key: string): boolean {
     if (!this[$.presences].has(key)) return false
     this[$.touch]()
@@ -245,12 +243,12 @@ export class OrMap<
     return this.remove(key)
   }
 
-  /** Removes all keys. What others write at the same time stays. */
+  /** Removes all keys. Concurrent writes by other replicas are kept. */
   override clear(): void {
     for (const key of this[$.presences].keys()) this.remove(key)
   }
 
-  /** Present keys in code-unit order, each with the value that shows. */
+  /** Returns the visible values as a plain object, with keys in code-unit order. */
   toJSON(): Record<string, MemberJson<H>> {
     const unread = this.values?.json === undefined ? this[$.unreadJson]() : undefined
     if (unread !== undefined) return unread as Record<string, MemberJson<H>>

@@ -2,15 +2,14 @@
  * OR-Set without tombstones: a set in which an addition wins over a concurrent removal (Bieniusa et al., "An optimized
  * conflict-free replicated set", 2012; deltas after Almeida et al. 2018).
  *
- * For users: add and remove elements, which are JSON values, as often as you like. A removal takes away the additions that its author had
- * seen, so an element that another replica adds at the same time stays.
- * Conflicts: the addition wins. Space: per element one dot per concurrent addition, nearly always one; nothing for removed elements. Left
- * out: which replica added an element.
+ * Elements are JSON values and can be added and removed repeatedly. A removal affects only the additions that its
+ * author had seen. Space: one dot per concurrent addition of an element, nearly always one, and nothing for removed
+ * elements. The set does not expose which replica added an element.
  *
- * How a removal merges: each addition has a dot, and an element is in the set while it has dots. A delta lists the dots that it removes. A
- * whole state has no such list. It has its elements with their dots, and a causal context: all dots that its author knew. A dot in that
- * context without an element was removed. Either way `#join` takes the dots away, and the causal context of this replica keeps them from
- * coming back.
+ * Merging: each addition has a dot, and an element is in the set while it has dots. A delta lists the dots that it
+ * removes. A full state instead has a causal context of all dots that its author knew, and a dot in that context
+ * without an element has been removed. Either way `#join` drops the dots, and this replica's causal context prevents
+ * them from being added again.
  */
 
 import type { Actor } from '../causality/actor.ts'
@@ -38,19 +37,19 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   /** @internal */
   readonly [$.tag]: number = tags.orset
   #table = new ElementTable<T>()
-  /** Additions that the next delta must list: each a row and its dot. */
+  /** Additions for the next delta, as `[row, dot, row, dot, …]`. */
   #added: number[] = []
-  /** Removed dots that the next delta must list. */
+  /** Removed dots to include in the next delta. */
   #gone: number[] = []
   /** Dots whose removal arrived before their addition. */
   readonly #early = new Set<number>()
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode<T extends JsonValue>(bytes: Uint8Array, actor: Actor): OrSet<T> {
     return loadEncoded(new OrSet<T>(actor), bytes)
   }
 
-  /** Adds an element, or adds it anew so that it survives removals elsewhere that have not seen this. O(1). */
+  /** Adds an element. Adding an existing element again makes it survive concurrent removals. O(1). */
   add(elem: T): void {
     const value = normalizeJson(elem)
     this[$.touch]()
@@ -68,10 +67,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     }
   }
 
-  /**
-   * Removes an element as far as the author has seen it. O(1).
-   * @returns whether it was there.
-   */
+  /** Removes an element, unless another replica adds it concurrently. Returns whether it was in the set. O(1). */
   remove(elem: T): boolean {
     const row = this.#table.rowOf(valueKey(elem))
     if (row === NONE) return false
@@ -85,7 +81,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     return this.remove(elem)
   }
 
-  /** Removes all elements. What others add at the same time stays. */
+  /** Removes all elements. Concurrent additions by other replicas are kept. */
   override clear(): void {
     if (this.size > 0) this.observedReset()
   }
@@ -97,7 +93,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
 
   #removeSeen(row: number): void {
     if (this[$.place].site.inverses !== undefined) {
-      // The stored element, as the application may still change the one that it passed.
+      // Record the stored element, because the application may later mutate the object that it passed.
       const elem = this.#table.elemAt(row)
       noteInverse(this, 'add', elem, this.#isShared(row))
       unmarkSharedEdit(this, `${valueKey(elem)}`)
@@ -105,12 +101,12 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     this.#setDots(row, this.#unseen(row))
   }
 
-  /** Removes the dots of an element that the author of the change in progress had seen; answers the others. */
+  /** Queues the removal of the element's dots that the current author has seen, and returns the remaining dots. */
   #unseen(row: number): number[] {
     const { site } = this[$.place]
     return this.#table.dotsOf(row).filter((dot) => {
       if (!sees(site, dot)) return true
-      // Only here, as a removal that removes nothing is no change and needs no dot.
+      // Allocate the dot only here, because a removal that removes nothing is not a change.
       site.mark()
       if (!isPrivate(site, dot)) this.#gone.push(dot)
       return false
@@ -177,7 +173,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
     return this.#table.size
   }
 
-  /** The elements, in an order of this replica. */
+  /** Returns the elements. Their order may differ between replicas. */
   values(): IterableIterator<T> {
     return this.#table.elems()
   }
@@ -232,7 +228,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   [$.writePending](out: Encoder): void {
     const { writer } = out
     const added = this.#added
-    // One addition, as most changes have, needs no lists.
+    // Fast path for the common case of a single addition.
     if (added.length === 2 && this.#gone.length === 0 && this.#table.holds(added[0] as number, added[1] as number)) {
       writer.byte(1)
       writeDot(out, added.pop() as number)
@@ -277,8 +273,8 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 
   /**
-   * Joins a delta that is one addition. Unlike `#join` it need not ask whether the dot is known: it is only called for changes that are new
-   * here, and the dot is one of that change.
+   * Fast path: merges a delta with a single addition. Unlike `#join`, it need not check whether the dot is known,
+   * because it is only called for new changes and the dot belongs to that change.
    * @internal
    */
   override [$.joinPlain](input: Decoder): boolean {
@@ -319,7 +315,7 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   #joinRemoval(dot: number): void {
     const row = this.#table.rowWith(dot)
     if (row === undefined) return
-    // Others saw this addition in a whole state and removed it. The pending delta vouches for its dot, so it must list the removal.
+    // Another replica saw this pending addition in a full state and removed it, so the next delta must list that.
     if (isPending(this[$.place].site, dot)) this.#gone.push(dot)
     this.#setDots(
       row,
@@ -328,5 +324,5 @@ export class OrSet<T extends JsonValue = JsonValue> extends CausalContainer {
   }
 }
 
-/** @deprecated Only for modules that took them from here. */
+/** @deprecated Re-exported for compatibility. Import them from `kernel/additions.ts`. */
 export { type Additions, readAdditions, writeAdditions }

@@ -1,8 +1,8 @@
 /**
- * PN-Counter: a counter that goes up and down (Shapiro et al. 2011).
+ * PN-Counter: a counter that supports increments and decrements (Shapiro et al. 2011).
  *
- * For users: increments and decrements of all replicas add up, none is lost or counted twice; the value may go below zero.
- * Conflicts: there are none. Space: two numbers per actor. Left out: a lower bound (see `BoundedCounter`).
+ * The operations of all replicas add up, and none is lost or counted twice. The value may be negative. Conflicts: none.
+ * Space: two numbers per actor. See `BoundedCounter` for a lower bound.
  */
 import type { Actor } from '../causality/actor.ts'
 import type { Place } from '../kernel/container.ts'
@@ -19,17 +19,17 @@ export class PnCounter extends Counter {
     super(at, 2)
   }
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode(bytes: Uint8Array, actor: Actor): PnCounter {
     return loadEncoded(new PnCounter(actor), bytes)
   }
 
-  /** Counts up by a positive safe integer. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
+  /** Increments by a positive safe integer. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
   increment(by = 1): void {
     this[$.count](this[$.up], by)
   }
 
-  /** Counts down by a positive safe integer. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
+  /** Decrements by a positive safe integer. O(1). Throws `CORE_VALUE_INVALID`, `CORE_LIMIT_EXCEEDED`. */
   decrement(by = 1): void {
     this[$.count](this[$.down], by)
   }

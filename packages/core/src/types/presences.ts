@@ -1,4 +1,4 @@
-/** What a map holds: which keys are present, and of which type the value is that shows, the one that was written last. */
+/** Tracks which keys of a map are present, and which type is visible under each: the one written last. */
 
 import { KeyedWrites } from '../kernel/keyed-writes.ts'
 import type { Site } from '../kernel/site.ts'
@@ -12,13 +12,13 @@ interface Presence {
   readonly write: Omit<Write, 'value'>
 }
 
-/** No type. */
+/** The type tag of an absent key. */
 export const NOTHING = 0
 
 export class Presences {
   /** Plain values. */
   readonly plain: KeyedWrites = new KeyedWrites()
-  /** Other values. */
+  /** The values that are containers. */
   readonly slots: Slots = new Slots()
   readonly #site: Site
 
@@ -31,7 +31,7 @@ export class Presences {
     return this.slots.of(key).some(({ state }) => state.dot !== 0)
   }
 
-  /** The present keys, in an order of this replica. */
+  /** Returns the present keys. Their order may differ between replicas. */
   keys(): string[] {
     if (this.slots.isEmpty) return this.plain.keys()
     const keys = new Set<string>(this.plain.keys())
@@ -39,13 +39,13 @@ export class Presences {
     return [...keys]
   }
 
-  /** The type that shows under a key; `NOTHING` where the key is absent. */
+  /** Returns the tag of the visible type under a key, or `NOTHING` if the key is absent. */
   shown(key: string): number {
     if (this.slots.isEmpty) return this.plain.has(key) ? tags.lww : NOTHING
     return this.of(key)[0]?.tag ?? NOTHING
   }
 
-  /** The types present under a key, the one that was written last first. */
+  /** Returns the types present under a key, most recently written first. */
   of(key: string): Presence[] {
     const present: Presence[] = []
     const plain = this.plain.winner(key)

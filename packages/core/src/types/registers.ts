@@ -8,14 +8,14 @@ import { LwwRegister } from './lww-register.ts'
 import { MvRegister } from './mv-register.ts'
 import * as tags from './tag-numbers.ts'
 
-/** In the order of their numbers, which follow each other. */
+/** Ordered by type tag. The four tags are consecutive. */
 const TYPES = [LwwRegister, MvRegister, EnableWinsFlag, DisableWinsFlag]
 
 export function isRegister(tag: number): boolean {
   return tag >= tags.lww && tag <= tags.dwflag
 }
 
-/** A register whose state a map may hold. */
+/** Creates a register of a type, optionally backed by a state that its parent map stores. */
 export function openRegister(tag: number, place: Place, state?: RegisterState): Register {
   const Type = TYPES[tag - tags.lww] ?? LwwRegister
   return new Type(place, state)

@@ -1,10 +1,10 @@
-/** A released entry point. The implementation is `repeat/nodes.ts`. */
+/** A published entry point, kept for compatibility. The implementation is in `repeat/nodes.ts`. */
 import type { Container } from '../kernel/container.ts'
 import { RepeatedNodes } from '../repeat/nodes.ts'
 import type { Tree } from './tree.ts'
 
 /**
- * Makes the edits between two states of a tree again in a third, and returns whether nothing was left out.
+ * Replays the edits between the trees `was` and `is` onto `to`. Returns false if any edit was skipped.
  * @param content writes the content of a node.
  * @deprecated Use `RepeatedEdits`.
  */

@@ -1,12 +1,11 @@
 /**
- * RGA: a replicated list (Roh et al., "Replicated abstract data types", 2011), in the order of Fugue (Weidner and Kleppmann
+ * RGA: a replicated list (Roh et al., "Replicated abstract data types", 2011), ordered by Fugue (Weidner and Kleppmann
  * 2023).
  *
- * For users: a list of JSON values, or of containers (records, maps, texts) that merge inside. Conflicts: concurrent
- * insertions at one place stand one after the other, never interleaved; deleting an element wins over concurrent edits
- * inside it; an insertion between elements that another replica deletes survives; of concurrent moves of one element the last one wins,
- * and edits inside the element move along. Space: the visible elements, and a few numbers per run of ids, deleted ones included, and per
- * move.
+ * Elements are JSON values, or containers (records, maps, texts) whose content merges. Conflicts: concurrent insertions
+ * at one position never interleave; deleting an element wins over concurrent edits inside it; an insertion into a
+ * concurrently deleted range survives; the latest concurrent move wins, and edits follow the moved element. Space: the
+ * visible elements, plus a few numbers per move and per run of ids, including deleted runs.
  */
 
 import type { Actor } from '../causality/actor.ts'
@@ -28,18 +27,18 @@ import type { Struct } from './struct.ts'
 import * as tags from './tag-numbers.ts'
 
 /**
- * @typeParam E what `get` answers: a JSON value, or the handle of a container.
- * @typeParam V what may be inserted: a JSON value, or the plain data of a container.
+ * @typeParam E the type that `get` returns: a JSON value, or a container's handle.
+ * @typeParam V the type of a value to insert: a JSON value, or a container's plain data.
  */
 export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, ElementJson<E>> {
   /** @internal */
   readonly [$.tag]: number = tags.rga
-  /** Writes initial values. Schemas bring it along, so that bundles without lists of records do not hold it. */
+  /** Writes initial values. Supplied by the schema, so that bundles without lists of records omit the code. */
   #fill: typeof fill | undefined
 
   /**
-   * @param elements the type of the elements where they are containers.
-   * @param types makes the types of elements from other replicas; by default only that of `elements`.
+   * @param elements the type of the elements, if they are containers.
+   * @param types creates containers received from other replicas. Default: only the type of `elements`.
    */
   constructor(at: Actor | Place, elements?: Spec<E>, types?: TypeTable) {
     super(at)
@@ -48,7 +47,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     if (site.standalone) site.types ??= types ?? typesOf(elements)
   }
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode<E = JsonValue>(bytes: Uint8Array, actor: Actor, elements?: Spec<E>, types?: TypeTable): Rga<E> {
     return loadEncoded(new Rga<E>(actor, elements, types), bytes)
   }
@@ -61,15 +60,15 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   }
 
   /**
-   * Inserts values before an index. Where a schema says that the elements are containers, it makes one from each value, as `create` does.
-   * A value that does not fit the schema is stored as a plain value, whose members cannot be edited.
-   * O(log n + values). Throws `CORE_POSITION_INVALID`, `CORE_VALUE_INVALID`.
+   * Inserts values before an index. If the schema declares container elements, creates one from each value, as `create`
+   * does. A value that does not fit the schema is stored as a plain value, whose members cannot be edited. O(log n +
+   * values). Throws `CORE_POSITION_INVALID`, `CORE_VALUE_INVALID`.
    */
   insert(index: number, ...values: V[]): void {
     this.insertAll(index, values)
   }
 
-  /** The same for an array, as the number of arguments is limited. */
+  /** Like `insert`, but accepts an array, which avoids the engine's limit on the number of arguments. */
   insertAll(index: number, values: readonly V[]): void {
     this[$.checkRange](index, 0)
     this.#insertItems(index, this.#itemsFor(values as readonly JsonValue[]))
@@ -89,14 +88,14 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   }
 
   /**
-   * Inserts values after the element with an id, which may be deleted, or at the start for undefined. Answers the ids of the new
-   * elements. Throws `CORE_POSITION_INVALID` for an id that is not known here.
+   * Inserts values after an element, which may be deleted, or at the start if `id` is undefined. Returns the ids of the
+   * new elements. Throws `CORE_POSITION_INVALID` for an unknown id.
    */
   insertAfter(id: string | undefined, ...values: V[]): string[] {
     return this.insertAllAfter(id, values)
   }
 
-  /** The same for an array. */
+  /** Like `insertAfter`, but accepts an array. */
   insertAllAfter(id: string | undefined, values: readonly V[]): string[] {
     const items = this.#itemsFor(values as readonly JsonValue[])
     const ids = this[$.insertBehind](id, items, items.length)
@@ -106,7 +105,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     return ids.map((_, i) => this.idAt(index + i) as string)
   }
 
-  /** The values themselves, or as many new containers. */
+  /** Returns the items to insert: the normalised values, or one container placeholder per value. */
   #itemsFor(values: readonly JsonValue[]): readonly Item[] {
     if (this.#fill === undefined || this[$.elements] === undefined) return normalizeAll(values)
     this.#checkDepth()
@@ -116,7 +115,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
 
   /**
    * Writes the initial values of new containers.
-   * @param keepsMisfits whether a value that does not fit the schema replaces its container, instead of being refused.
+   * @param keepsMisfits whether to store a value that does not fit the schema as a plain value instead of throwing.
    */
   #fillFrom(index: number, values: readonly JsonValue[], keepsMisfits: boolean): void {
     if (this.#fill === undefined || this[$.elements] === undefined) return
@@ -131,7 +130,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
         }
       }
     } catch (error) {
-      // If the application catches this within the change, nothing of the elements remains.
+      // Remove the partial elements, in case the application catches the error and continues the change.
       this.delete(index, values.length)
       throw error
     }
@@ -142,14 +141,14 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   }
 
   /**
-   * Inserts a new container before an index (at the end by default) and answers its handle.
-   * @param spec its type; by default that of the list's elements.
+   * Inserts a new container before an index, by default at the end, and returns its handle.
+   * @param spec the container's type. Default: the list's element type.
    */
   create(index?: number): E
   create<O>(index: number | undefined, spec: Spec<O>): O
   /**
-   * The same with initial values: plain data as `toJSON` returns it. Throws `CORE_VALUE_INVALID` for fields that the schema does not have, and for
-   * values that a field does not take.
+   * Inserts a new container with initial values, given in the form that `toJSON` returns. Throws `CORE_VALUE_INVALID`
+   * for fields that are not in the schema and for values of the wrong type.
    */
   create(values: InitialValues<E>, index?: number): E
   create(first: unknown = this.length, second?: unknown): unknown {
@@ -180,7 +179,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
     return this.get(index)
   }
 
-  /** Deletes `count` elements from an index on. O(log n + runs). Throws `CORE_POSITION_INVALID`. */
+  /** Deletes `count` elements starting at an index. O(log n + runs). Throws `CORE_POSITION_INVALID`. */
   delete(index: number, count = 1): void {
     this[$.checkRange](index, count)
     if (count === 0) return
@@ -227,8 +226,8 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   }
 
   /**
-   * The index of the element with an id; undefined when it is deleted or unknown. Where undo has restored a deleted element, its former id leads to
-   * it. O(log n).
+   * Returns the index of the element with an id, or undefined if it is deleted or unknown. An element restored by undo
+   * is also found by its former id. O(log n).
    */
   indexOf(id: string): number | undefined {
     const element = lookUpElementId(this[$.place].site, id)
@@ -236,8 +235,8 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   }
 
   /**
-   * Moves the element with an id before another one, or to the end. Concurrent moves of one element end at one place. O(log n). Throws
-   * `CORE_POSITION_INVALID` when either element is deleted or unknown.
+   * Moves an element before another one, or to the end. Concurrent moves of the same element converge on one position.
+   * O(log n). Throws `CORE_POSITION_INVALID` if either element is deleted or unknown.
    */
   moveBefore(id: string, otherId?: string): void {
     const from = this.indexOf(id)
@@ -268,11 +267,11 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   }
 
   /**
-   * The plain data with ids. Records get a member `id`, also in the lists inside them. Other elements of this list
-   * become `{ id, value }`.
+   * Returns the elements as plain data with ids. Records, including those in nested lists, get an `id` property. Other
+   * elements of this list become `{ id, value }`.
    */
   override toJSON(options: { readonly ids: true }): ElementWithId<E>[]
-  /** The plain data. */
+  /** Returns the elements as plain data. */
   override toJSON(): ElementJson<E>[]
   override toJSON(options?: { readonly ids: true }): unknown[] {
     const json = super.toJSON()
@@ -285,7 +284,7 @@ export class Rga<E = JsonValue, V = JsonValue> extends ArrayMethods<E, V, Elemen
   }
 }
 
-/** Adds their ids to the records of lists, at any depth of the plain data of a container. */
+/** Recursively adds an `id` property to every list record in a container's plain data. */
 function withIds(container: Container | undefined, json: JsonValue): JsonValue {
   const tag = container?.[$.tag]
   const below = (step: string | number, value: JsonValue): JsonValue => withIds(container?.[$.find]?.(step), value)

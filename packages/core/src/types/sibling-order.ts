@@ -1,6 +1,6 @@
 /**
- * One order for all nodes of a tree: a sequence of ids without content. Siblings stand as their slots do, so nodes that somebody adds one after the
- * other stay together.
+ * One order shared by all nodes of a tree: a sequence of ids (slots) without content. Siblings are sorted by slot, so
+ * nodes that one user adds consecutively stay together.
  */
 import { dotActor, dotCounter } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -12,14 +12,14 @@ import { Ordered } from '../kernel/ordered.ts'
 import { beginPart, emptyPart, endPart, readPart } from '../kernel/parts.ts'
 import type { Site } from '../kernel/site.ts'
 
-/** A slot as undo steps name it. A node without a place has slot 0. */
+/** Formats a slot for storage in an undo step. Slot 0 means that the node has no placement. */
 export const slotName = (site: Site, slot: number): string => (slot === 0 ? '' : formatElementId(site, slot))
 
 export class SiblingOrder extends Ordered<undefined> {
-  /** It stands in a tree only, where it needs none. @internal */
+  /** Unused: this container is only encoded as part of a tree, without a type tag. @internal */
   readonly [$.tag]: number = 0
 
-  /** Adds a slot behind another one, or at the end, and answers it. Undo of the tree does not need to know. */
+  /** Adds a slot after another one, or at the end, and returns it. Not recorded for undo. */
   addBehind(slot: number | undefined): number {
     if (slot === undefined || !this.has(slot)) return this.#addAt(this.length)
     this[$.touch]()
@@ -28,19 +28,19 @@ export class SiblingOrder extends Ordered<undefined> {
     return added
   }
 
-  /** Adds a slot that takes the place of another one, also for the undo steps that name that. */
+  /** Adds a slot that replaces another one. Undo steps that refer to the old slot resolve to the new one. */
   replace(slot: number): number {
     const added = this.addBehind(slot)
     if (slot !== 0 && this[$.place].site.joint !== undefined) this[$.isCopy](slot, added, 1)
     return added
   }
 
-  /** The slot that an undo step names, or the one that has replaced it; 0 if there is none. */
+  /** Resolves a slot name from an undo step to the slot or its replacement. Returns 0 if unknown. */
   named(name = ''): number {
     return this.standIn(lookUpElementId(this[$.place].site, name))
   }
 
-  /** The slot that has replaced one, or the slot itself. */
+  /** Returns the latest replacement of a slot, or the slot itself. */
   standIn(slot = 0): number {
     const { copies } = this[$.place].site
     let at = slot
@@ -61,7 +61,7 @@ export class SiblingOrder extends Ordered<undefined> {
     return this[$.sequence].has(dotActor(slot), dotCounter(slot))
   }
 
-  /** The position of a slot; undefined where it has not arrived. */
+  /** Returns the position of a slot, or undefined if it has not been received. */
   rank(slot: number): number | undefined {
     return this[$.shownAt](slot)
   }
@@ -70,7 +70,7 @@ export class SiblingOrder extends Ordered<undefined> {
     return this[$.visibleDots]()
   }
 
-  /** Writes the order as the end of a tree, which has it only where there is something to say. */
+  /** Writes the order as the optional last part of a tree's block, preceded by a presence byte. */
   writePart(out: Encoder, isThere: boolean, as: 'writePending' | 'writeState'): void {
     out.writer.byte(isThere ? 1 : 0)
     if (!isThere) return

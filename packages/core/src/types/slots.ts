@@ -1,4 +1,4 @@
-/** The values of a map that are not plain, by type and key. Nearly always all have one type. */
+/** The container values of a map, indexed by type and key. They nearly always have the same type. */
 
 import type { Container, Decoder, Encoder } from '../kernel/container.ts'
 import type { Apply } from '../kernel/contract.ts'
@@ -14,11 +14,11 @@ import * as tags from './tag-numbers.ts'
 export class Slot {
   readonly key: string
   readonly tag: number
-  /** Of a register its state; of other types writes without value, which make the key present. */
+  /** For a register, its state. For other types, the valueless writes that mark the key as present. */
   readonly state: DotWrites
-  /** The container, where the type is no register. */
+  /** The container, unless the value is a register. */
   readonly child: Container | undefined
-  /** How many containers the site had made before. */
+  /** The number of containers that the site created before this slot. */
   readonly born: number
   /** Whether a received change has created the value since it was last removed here. @internal */
   declare isNew?: boolean
@@ -37,7 +37,7 @@ export class Slot {
   }
 }
 
-/** What remains of a slot that was dropped because it held nothing: what handles of it refer to. */
+/** A weak reference to the state of a dropped empty slot, which application handles may still use. */
 interface Vacated {
   readonly held: Pick<WeakRef<DotWrites | Container>, 'deref'>
   readonly born: number
@@ -47,7 +47,7 @@ export class Slots {
   readonly #byTag = new Map<number, Map<string, Slot>>()
   /** Slots that changed since the last delta. */
   #queue: Slot[] = []
-  /** Dropped slots. The application may still have a handle of one: what is written through that must reach the map. */
+  /** Dropped slots. The application may still hold a handle to one, and its writes must reach the map. */
   readonly #vacated = new Map<string, Vacated>()
 
   get isEmpty(): boolean {
@@ -75,7 +75,7 @@ export class Slots {
     slots?.delete(key)
     if (slots?.size === 0) this.#byTag.delete(tag)
     const held = child ?? state
-    // Without `WeakRef`, as in some engines, it stays as long as the map.
+    // In engines without `WeakRef`, keep the value alive as long as the map.
     const reference = typeof WeakRef === 'undefined' ? { deref: () => held } : new WeakRef(held)
     this.#vacated.set(nameOf(key, tag), { held: reference, born })
   }
@@ -151,7 +151,7 @@ export class Slots {
     }
   }
 
-  /** Drops the slots that hold nothing: of removed keys, and of keys that were only read. Answers the others. */
+  /** Drops empty slots, left by removed keys and keys that were only read. Returns the non-empty slots. */
   tidy(site: Site): Slot[] {
     for (const [name, { held }] of this.#vacated) if (held.deref() === undefined) this.#vacated.delete(name)
     const slots: Slot[] = []
@@ -163,8 +163,8 @@ export class Slots {
   }
 
   /**
-   * Reads the slots of a block: those that are new here, and what joins all of them.
-   * @param make makes a slot; undefined for a type that is not known here.
+   * Reads the slots of a block. Returns the newly created slots, and the functions that merge all received content.
+   * @param make creates a slot, or returns undefined for an unknown type.
    */
   read(
     input: Decoder,
@@ -191,7 +191,7 @@ export class Slots {
       listed.add(slot)
       const step = readPart(input, { [$.read]: () => readSlot(input, slot) })
       if (input.selfContained === ALL_PASSED) {
-        // A stored map that is being opened stays unusable if it is damaged, so its steps need not wait in memory.
+        // Apply immediately to save memory. A corrupt stored map stays unusable, so partial state does no harm.
         this.add(slot)
         step()
         continue
@@ -199,7 +199,7 @@ export class Slots {
       if (known === undefined) fresh.push(slot)
       steps.push(step)
     }
-    // A slot that a whole state does not list is empty there.
+    // Merge an empty state into every slot that a full state omits.
     if (context !== undefined) {
       for (const slot of this.all()) if (!listed.has(slot)) steps.push(readSlot(emptyPart(input), slot))
     }

@@ -1,10 +1,10 @@
 /**
- * Struct: fixed fields of any types; the root of every document, and what lists and maps of records hold.
+ * Struct: a fixed set of fields of any types. Used for the root of every document, and for records in lists and maps.
  *
- * For users: `{ title, tags, votes }`, each field with the conflict rule of its own type. A field is identified by name and
- * type: if two versions of a schema give one name different types, there are two fields, and each version shows its own once that holds
- * something. Fields that a schema does not know are kept and replicated, too. Conflicts: none of its own. Space: its fields. Left out:
- * removing a field (see `OrMap`).
+ * In `{ title, tags, votes }`, each field resolves conflicts by its own type. A field is identified by name and type:
+ * if two schema versions give a name different types, there are two fields, and each version shows its own once that
+ * has content. Fields unknown to the schema are also kept and replicated. Space: that of the fields. Fields cannot be
+ * removed (see `OrMap`).
  */
 
 import type { JsonValue } from '../codec/json.ts'
@@ -24,12 +24,12 @@ import { pushTo } from '../lists.ts'
 import type { LwwRegister } from './lww-register.ts'
 import * as tags from './tag-numbers.ts'
 
-/** Makes the handle that a schema shows of a struct. */
+/** The constructor of a schema's handle for a struct. */
 export type ViewClass = new (struct: Struct) => object
 
 interface Field {
   readonly name: string
-  /** That of the container, which is slower to read there. */
+  /** A copy of the container's type tag, which is faster to read here. */
   readonly tag: number
   readonly container: Container
 }
@@ -39,13 +39,13 @@ export class Struct extends LazyContainer implements Parent {
   readonly [$.tag]: number = tags.struct
   /** Fields by name: nearly always one, but several where versions of a schema disagree on the type. */
   #read: Map<string, Field[]> | undefined
-  /** Fields that the next delta must list. */
+  /** Fields to include in the next delta. */
   #dirty: Container[] = NO_CONTAINERS
-  /** How many of them. The array itself is not shortened, since engines would free the memory that the next change needs. */
+  /** The used length of `#dirty`. Truncating the array would free memory that the next change needs. */
   #dirtyCount = 0
   /** The field that was received last. */
   #arrived: Field | undefined
-  /** The handle of the schema that was used last. Not in a `WeakMap`, whose values survive minor garbage collections. */
+  /** Caches the last schema handle. A `WeakMap` would keep handles alive across minor garbage collections. */
   #view: object | undefined
 
   get #fields(): Map<string, Field[]> {
@@ -60,13 +60,13 @@ export class Struct extends LazyContainer implements Parent {
     return parent?.[$.stepName]?.(step) ?? `${step}`
   }
 
-  /** The handle that a schema shows. @deprecated Not part of the public API. */
+  /** Returns a schema's handle for this struct. @deprecated Not part of the public API. */
   view(View: ViewClass): object {
     if (!(this.#view instanceof View)) this.#view = new View(this)
     return this.#view
   }
 
-  /** The field of a name and type, made now if it is not there yet. Throws `CORE_VALUE_INVALID` for an unusable name. */
+  /** Returns the field with a name and type, creating it if needed. Throws `CORE_VALUE_INVALID` for a bad name. */
   field(name: string, spec: Spec): Container {
     const known = this.#field(name, spec.tag)
     if (known !== undefined) return known.container
@@ -86,7 +86,7 @@ export class Struct extends LazyContainer implements Parent {
     pushTo(this.#fields, field.name, field)
   }
 
-  /** The field of a name and type number, if it is there. @internal */
+  /** Returns the existing field with a name and type tag, or by default the visible one. @internal */
   protected [$.findChild](name: string | number, tag?: number): Container | undefined {
     if (tag !== undefined) return this.#field(`${name}`, tag)?.container
     return shownOf(this.#fields.get(`${name}`) ?? [], undefined)?.container
@@ -97,7 +97,7 @@ export class Struct extends LazyContainer implements Parent {
     return this[$.findChild](name, tag)
   }
 
-  /** The field, made now if nothing was written in it yet. @internal */
+  /** Returns a field, creating it if necessary. @internal */
   override [$.childAt](name: string, tag: number): Container | undefined {
     const known = this.#field(name, tag)
     if (known !== undefined) return known.container
@@ -106,7 +106,7 @@ export class Struct extends LazyContainer implements Parent {
     return container
   }
 
-  /** The fields that are not empty, by name, then type. @internal */
+  /** Returns the non-empty fields, sorted by name, then type. @internal */
   [$.parts](): Field[] {
     return [...this.#fields.values()]
       .flat()
@@ -138,7 +138,7 @@ export class Struct extends LazyContainer implements Parent {
     return this[$.jsonOf]({})
   }
 
-  /** The fields as a schema shows them. @internal */
+  /** Returns the fields as plain JSON, using the given field specs. @internal */
   [$.jsonOf](specs: Readonly<Record<string, Spec>>): JsonValue {
     const shown: Field[] = []
     for (const [name, fields] of this.#fields) {
@@ -241,7 +241,7 @@ export class Struct extends LazyContainer implements Parent {
     }
   }
 
-  /** Other containers tidy themselves when they are written, which empty ones are not. */
+  /** Tidies empty fields. Containers normally tidy themselves when encoded, but empty ones are never encoded. */
   #tidy(): void {
     for (const container of this.#containers()) if (container.isBottom()) container[$.tidy]?.()
   }
@@ -262,7 +262,7 @@ export class Struct extends LazyContainer implements Parent {
     const count = reader.count(3)
     const fresh: Field[] = []
     const steps: Apply[] = []
-    // A field that a whole state does not list is empty there: what the state vouches for was removed.
+    // A field that a full state omits is merged as empty, which removes the content covered by its context.
     const shown = input.context && this.#fields.size > 0 ? new Set<Container>() : undefined
     const order = new ListOrder(reader, input.context !== undefined)
     for (let left = count; left > 0; left -= 1) {
@@ -303,16 +303,16 @@ export class Struct extends LazyContainer implements Parent {
 
 const NO_CONTAINERS: Container[] = []
 
-/** Whether a register is as if it had never been written, as after the undo of its first write. */
+/** Whether a field is an unwritten LWW register, for example because its first write was undone. */
 const isTakenOut = ({ tag, container }: Field): boolean =>
   tag === tags.lww && (container as LwwRegister).value === undefined
 
-/** In code-unit order. */
+/** Compares field names in code-unit order. */
 const byName = (a: Field, b: Field): number => (a.name === b.name ? 0 : a.name < b.name ? -1 : 1)
 
 /**
- * The field that shows, of those with one name: the one with the type that the schema has, if it is not empty; else the
- * non-empty one with the largest type number that no migration has retired.
+ * Picks the visible field among fields with the same name: the one with the schema's type if it is not empty, otherwise
+ * the non-empty one with the largest type tag that no migration has retired.
  */
 function shownOf(fields: readonly Field[], tag: number | undefined): Field | undefined {
   let shown: Field | undefined
@@ -325,7 +325,7 @@ function shownOf(fields: readonly Field[], tag: number | undefined): Field | und
   return shown
 }
 
-/** `name  tag  part`. Answers where the part begins. */
+/** Starts a field, encoded as `name  tag  part`. Returns the offset of the part's body. */
 function beginField(writer: Writer, name: string, tag: number): number {
   writer.string(name)
   writer.byte(tag)

@@ -1,6 +1,4 @@
-/**
- * Numbers of the types in encoded blocks. They are never reused. Separate constants, so that a bundle only holds those of its types.
- */
+/** Type tags in encoded blocks; never reuse one. They are separate constants so that bundlers can drop unused ones. */
 export const gcounter = 1
 export const pncounter = 2
 export const bcounter = 3
@@ -22,7 +20,7 @@ export function isResettable(tag: number): boolean {
   return tag !== gset && tag !== twoPhaseSet && tag !== bcounter
 }
 
-/** @deprecated Types say so themselves: see `kernel/lazy-container.ts`. */
+/** @deprecated Each type now reports this itself. See `kernel/lazy-container.ts`. */
 export function isSelfContained(tag: number): boolean {
   return tag !== ormap && tag !== rga && tag !== struct && tag !== tree && tag !== bcounter
 }

@@ -1,4 +1,4 @@
-/** The types by name, for tools that know no schema. */
+/** Type tags by name, for tools that work without a schema. */
 import * as numbers from './tag-numbers.ts'
 
 export type TypeName =

@@ -1,10 +1,10 @@
 /**
- * Text: a sequence of UTF-16 code units for collaborative editing, in Fugue order (Weidner and Kleppmann, "The art of the fugue", 2023).
+ * Text: a collaboratively edited string in Fugue order (Weidner and Kleppmann, "The art of the fugue", 2023).
  *
- * For users: `insert`, `delete`; positions count UTF-16 units as in a JavaScript string, and never fall inside a surrogate
- * pair. Conflicts: concurrent runs at one place stand one after the other, never interleaved, whether typed forwards or
- * backwards; an insertion into text that another replica deletes survives. Space: the visible text, and a few numbers per run of
- * ids, deleted ones included. Left out: marks (bold, links).
+ * Positions count UTF-16 code units, as in a JavaScript string, and must not fall inside a surrogate pair. Conflicts:
+ * concurrent insertions at one position never interleave, whether typed forwards or backwards; an insertion into
+ * concurrently deleted text survives. Space: the visible text, plus a few numbers per run of ids, including deleted
+ * runs. This type has no formatting (bold, links).
  */
 
 import type { Actor } from '../causality/actor.ts'
@@ -27,20 +27,20 @@ import { UnitBuffer } from '../kernel/unit-buffer.ts'
 import type { Sequence } from '../sequence/sequence.ts'
 import * as tags from './tag-numbers.ts'
 
-/** Number of edits after which a string is copied into a `UnitBuffer`, where an edit costs only what it changes. */
+/** After this many edits the string is copied into a `UnitBuffer`, where edits do not copy the whole text. */
 const STRING_EDITS_MAX = 4
 
-/** The upper six bits of the halves of a surrogate pair. */
+/** The upper six bits of high and low surrogates. */
 const HIGH = 0xd800 >>> 10
 const LOW = 0xdc00 >>> 10
 
-/** Follows what a text shows. */
+/** Observes changes to the visible text. */
 export interface TextObserver {
   inserted(position: number, text: string): void
   deleted(position: number, count: number): void
-  /** Copies of deleted units have come, which take their place. */
+  /** Called when undo has replaced deleted characters with copies. */
   copied(): void
-  /** Everything may have changed. */
+  /** Called when the state is discarded or reloaded, so the whole text may have changed. */
   cleared(): void
 }
 
@@ -48,12 +48,12 @@ export class Text extends Ordered<string> {
   /** @internal */
   readonly [$.tag]: number = tags.text
   #observer: TextObserver | undefined = undefined
-  /** The text as a string: until it was edited a few times, and after it was read as a whole. */
+  /** The text as a string. Set during the first few edits, and cached by `toString`. */
   #whole: string | undefined
   #stringEdits = 0
-  /** The text in the bytes of a loaded state, until it is needed. */
+  /** The encoded text of a loaded state, until it is first needed. */
   #unread: Reader | undefined
-  /** The units, after some edits. */
+  /** The edit buffer, used after `STRING_EDITS_MAX` edits. */
   #edited: UnitBuffer | undefined
 
   /** @deprecated Not part of the public API. */
@@ -65,14 +65,14 @@ export class Text extends Ordered<string> {
     this.#observer = observer
   }
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode(bytes: Uint8Array, actor: Actor): Text {
     return loadEncoded(new Text(actor), bytes)
   }
 
   /**
-   * Inserts text before the unit at a position. O(log n + length).
-   * Throws `CORE_POSITION_INVALID` outside the text or inside a surrogate pair, `CORE_VALUE_INVALID` for a lone surrogate.
+   * Inserts text at a position. O(log n + length). Throws `CORE_POSITION_INVALID` if the position is out of range or
+   * inside a surrogate pair, and `CORE_VALUE_INVALID` if the text has a lone surrogate.
    */
   insert(position: number, text: string): void {
     this.#checkText(text)
@@ -85,7 +85,8 @@ export class Text extends Ordered<string> {
   }
 
   /**
-   * Inserts text after the unit with an id, which may be deleted, or at the start for undefined. Answers the ids of the new units. Throws `CORE_POSITION_INVALID` for an id that is not known here, or is the first half of a surrogate pair.
+   * Inserts text after a code unit, which may be deleted, or at the start if `id` is undefined. Returns the new ids.
+   * Throws `CORE_POSITION_INVALID` if the id is unknown or is the first half of a surrogate pair.
    */
   insertAfter(id: string | undefined, text: string): string[] {
     this.#checkText(text)
@@ -97,7 +98,7 @@ export class Text extends Ordered<string> {
     if (!isWellFormed(text)) refuse('CORE_VALUE_INVALID', 'not well-formed text')
   }
 
-  /** Deletes `count` units from a position on. O(log n + runs). Throws `CORE_POSITION_INVALID`. */
+  /** Deletes `count` code units starting at a position. O(log n + runs). Throws `CORE_POSITION_INVALID`. */
   delete(position: number, count: number): void {
     this[$.checkRange](position, count)
     this.#checkBoundary(position)
@@ -112,7 +113,7 @@ export class Text extends Ordered<string> {
     this.insert(this.length, text)
   }
 
-  /** Replaces the whole text. The start and the end that stay the same are kept, with what others type in them. */
+  /** Replaces the whole text. Keeps the common prefix and suffix, which preserves concurrent edits in them. */
   set(text: string): void {
     this.#checkText(text)
     const { start, end } = textDifference(this.toString(), text)
@@ -135,17 +136,17 @@ export class Text extends Ordered<string> {
     this.#observer?.copied()
   }
 
-  /** The units, to be edited. */
+  /** Returns the edit buffer, creating it on first use. */
   #units(): UnitBuffer {
     this.#edited ??= new UnitBuffer(this.#wholeText() ?? '')
     return this.#edited
   }
 
-  /** The text as a string, if there is one. */
+  /** Returns the cached string, if any, decoding loaded text on first use. */
   #wholeText(): string | undefined {
     if (this.#unread !== undefined) {
       const { bytes, at, end } = this.#unread
-      // With a new reader, so that damaged text is refused again the next time.
+      // Use a fresh reader, so that corrupt text throws again on the next access.
       this.#whole = new Reader(bytes, at, end).string(Number.MAX_SAFE_INTEGER, readWtf8)
       this.#unread = undefined
     }
@@ -167,8 +168,8 @@ export class Text extends Ordered<string> {
   }
 
   /**
-   * Deletes the unit with an id, and the other half of a surrogate pair with it. Answers whether it was there. Throws
-   * `CORE_POSITION_INVALID` for an unknown id.
+   * Deletes the code unit with an id, including the other half of a surrogate pair. Returns false if it was already
+   * deleted. Throws `CORE_POSITION_INVALID` for an unknown id.
    */
   override deleteById(id: string): boolean {
     const position = this.positionOf(id)
@@ -178,7 +179,7 @@ export class Text extends Ordered<string> {
     return true
   }
 
-  /** The string, if this edit is cheaper on a string than on units. */
+  /** Returns the string if the next edit should be applied to it rather than to a `UnitBuffer`. */
   #editedString(): string | undefined {
     if (!FAST_PATHS || this.#edited !== undefined) return undefined
     const whole = this.#wholeText() ?? ''
@@ -186,14 +187,14 @@ export class Text extends Ordered<string> {
     return this.#stringEdits++ < STRING_EDITS_MAX ? whole : undefined
   }
 
-  /** Text from a position to before another, as `String.prototype.slice`. */
+  /** Returns a part of the text, like `String.prototype.slice`. */
   slice(from = 0, to: number = this.length): string {
     const whole = this.#wholeText()
     if (whole !== undefined) return whole.slice(from, to)
     return this.#edited?.slice(this[$.clamped](from), this[$.clamped](to)) ?? ''
   }
 
-  /** The whole text. If concurrent edits have split a surrogate pair, U+FFFD replaces the rest of it. */
+  /** Returns the whole text. Lone surrogates left by concurrent edits are replaced with U+FFFD. */
   override toString(): string {
     this.#whole ??= this.slice()
     return toWellFormed(this.#whole)

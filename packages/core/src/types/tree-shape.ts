@@ -1,6 +1,6 @@
 /**
- * Who stands below whom, in memory. A node shows while it is present or has a child that shows, so nobody loses what they put into a folder
- * that others delete.
+ * The in-memory parent-child structure of a tree. A node is visible while it is present or has a visible child, so
+ * nodes added to a concurrently deleted parent are not lost.
  */
 
 import { firstWhere } from '../search.ts'
@@ -8,19 +8,19 @@ import { ROOT } from '../tree/root.ts'
 
 export { ROOT }
 
-/** Among so few siblings a node is found by looking at each. */
+/** Up to this many siblings are searched linearly. */
 const FEW = 100
 
 export class TreeNode {
   readonly id: string
   /** Undefined for the root, and while the node is being moved. */
   parent: TreeNode | undefined
-  /** The place among its siblings: an id in the order that all nodes share. */
+  /** The node's id in the tree's `SiblingOrder`, which determines its position among its siblings. */
   slot = 0
   isPresent = false
-  /** Children that show, in order. */
+  /** The visible children, in order. */
   children: TreeNode[] = []
-  /** The last walk that came by. */
+  /** The number of the `hasCircle` traversal that last visited this node. */
   walk = 0
 
   constructor(id: string) {
@@ -32,14 +32,14 @@ export class TreeNode {
   }
 }
 
-/** Where a node stands, and whether it is present. */
+/** A node's position, and whether it is present. */
 export interface Standing {
   readonly parent: TreeNode
   readonly slot: number
   readonly isPresent: boolean
 }
 
-/** Is told when the child at an index appears or disappears. During either call, that child is in the shape. */
+/** Notified when the child at an index appears or disappears. The child is in the shape during both calls. */
 export interface ShapeListener {
   inserted(parent: TreeNode, index: number): void
   deleted(parent: TreeNode, index: number): void
@@ -50,10 +50,10 @@ export class TreeShape {
   readonly #nodes = new Map<string, TreeNode>([[ROOT, this.root]])
   readonly #rank: (slot: number) => number
   readonly #listener: ShapeListener
-  /** By node all its children, once they were asked for. */
+  /** The children of each node, including deleted ones. Built on first use. */
   #below: Map<TreeNode, Set<TreeNode>> | undefined
 
-  /** @param rank the position of a slot, where that is known. */
+  /** @param rank returns the position of a slot in the sibling order. */
   constructor(rank: (slot: number) => number, listener: ShapeListener) {
     this.#rank = rank
     this.#listener = listener
@@ -67,7 +67,7 @@ export class TreeShape {
     return this.#nodes.get(id)
   }
 
-  /** The node with an id, made now if there is none. */
+  /** Returns the node with an id, creating it if necessary. */
   node(id: string): TreeNode {
     let node = this.#nodes.get(id)
     if (node === undefined) {
@@ -77,7 +77,7 @@ export class TreeShape {
     return node
   }
 
-  /** All nodes, deleted ones too, but not the root. */
+  /** Yields all nodes except the root, including deleted ones. */
   *all(): Iterable<TreeNode> {
     for (const node of this.#nodes.values()) if (node !== this.root) yield node
   }
@@ -87,7 +87,7 @@ export class TreeShape {
     this.#nodes.delete(node.id)
   }
 
-  /** The children of a node, deleted ones too, in no order. The first call is O(n). */
+  /** Returns a node's children, including deleted ones, in no particular order. The first call is O(n). */
   allChildren(node: TreeNode): TreeNode[] {
     if (this.#below === undefined) {
       this.#below = new Map()
@@ -101,7 +101,7 @@ export class TreeShape {
     if (parent !== undefined) this.#below?.set(parent, (this.#below.get(parent) ?? new Set<TreeNode>()).add(node))
   }
 
-  /** Takes a node off its parent, with everything below it. */
+  /** Detaches a node and its subtree from its parent. */
   cut(node: TreeNode): void {
     const { parent } = node
     if (parent === undefined) return
@@ -111,7 +111,7 @@ export class TreeShape {
     if (siblings?.delete(node) && siblings.size === 0) this.#below?.delete(parent)
   }
 
-  /** Takes a node out of the children that show, and so the nodes above that show only because of it. */
+  /** Removes a node from its parent's visible children, along with ancestors that only it kept visible. */
   #vanish(node: TreeNode): void {
     let top = node
     while (top.parent?.parent !== undefined && !top.parent.isPresent && top.parent.children.length === 1) {
@@ -124,7 +124,7 @@ export class TreeShape {
     for (let at = node; at !== top; at = at.parent as TreeNode) at.parent?.children.pop()
   }
 
-  /** Puts a node that was taken off below a parent. @param isLast whether its slot is behind those of all siblings. */
+  /** Attaches a detached node to a parent. @param isLast whether its slot follows those of all its siblings. */
   link(node: TreeNode, parent: TreeNode, slot: number, isLast = false): void {
     node.parent = parent
     node.slot = slot
@@ -145,7 +145,7 @@ export class TreeShape {
     }
   }
 
-  /** Moves nodes at once: takes all of them off, the uppermost first, and puts them back from the top down. */
+  /** Moves several nodes together: detaches them all, shallowest first, then reattaches them from the top down. */
   rearrange(moves: ReadonlyMap<TreeNode, Standing>): void {
     const nodes = [...moves.keys()]
     if (nodes.length > 1) {
@@ -165,7 +165,7 @@ export class TreeShape {
     }
   }
 
-  /** Links all nodes at once, of which the parent and presence are set. `slots` are in order. Nobody hears of it. */
+  /** Builds all child lists from the nodes' parents, in the order of `slots`. Does not notify the listener. */
   linkAll(slots: Iterable<number>): void {
     const shown = new Set<TreeNode>([this.root])
     for (const node of this.all()) {
@@ -181,7 +181,7 @@ export class TreeShape {
       node.parent?.children.push(node)
       shown.delete(node)
     }
-    // Only a stand-alone value can have nodes before their slots.
+    // Add the nodes whose slots have not arrived yet, which only happens in a standalone tree.
     for (const node of shown) node.parent?.children.splice(this.#indexFor(node.parent.children, node), 0, node)
   }
 
@@ -194,7 +194,7 @@ export class TreeShape {
     return siblings.indexOf(node)
   }
 
-  /** The index that a node shall have among siblings. */
+  /** Returns the index at which a node belongs among its siblings. */
   #indexFor(siblings: readonly TreeNode[], node: TreeNode): number {
     const rank = this.#rank(node.slot)
     const isBefore = (other: TreeNode): boolean => {
@@ -207,7 +207,7 @@ export class TreeShape {
     return firstWhere(siblings.length, (i) => !isBefore(siblings[i] as TreeNode))
   }
 
-  /** Whether parents lead into a circle somewhere. */
+  /** Whether the parent links contain a cycle. */
   hasCircle(): boolean {
     let walk = 0
     for (const node of this.all()) {
@@ -221,7 +221,7 @@ export class TreeShape {
     return false
   }
 
-  /** Indices from the root, of a node that shows; undefined for any other. */
+  /** Returns the child indices that lead from the root to a node, or undefined if the node is hidden. */
   indicesOf(node: TreeNode): number[] | undefined {
     const indices: number[] = []
     let at = node
@@ -232,14 +232,14 @@ export class TreeShape {
     return at === this.root ? indices.reverse() : undefined
   }
 
-  /** Whether a node is another one, or above it. */
+  /** Whether `node` is `other` or one of its ancestors. */
   isAbove(node: TreeNode, other: TreeNode): boolean {
     for (let at: TreeNode | undefined = other; at !== undefined; at = at.parent) if (at === node) return true
     return false
   }
 }
 
-/** 0 for the root. */
+/** Returns the number of ancestors of a node: 0 for the root. */
 export function depthOf(node: TreeNode): number {
   let depth = 0
   for (let at = node.parent; at !== undefined; at = at.parent) depth += 1

@@ -1,70 +1,70 @@
 /**
- * Which parent each node of a tree has. A node stands where it was put last. Where concurrent moves lead into a circle, the oldest of them gives way,
- * and its node stands where it was put before. Circles have no node in common, so the order in which they are opened does not matter, and the
- * result depends on the placements alone.
+ * Determines the parent of each tree node. A node's latest placement wins. If concurrent moves form a cycle, the oldest
+ * of them is ignored, and its node falls back to its previous placement. Cycles are disjoint, so the order in which
+ * they are broken does not matter, and the result depends only on the placements.
  */
 import { dotCounter } from '../causality/dot.ts'
 import type { Site } from '../kernel/site.ts'
 import { compareWrites, type Write } from '../kernel/writes.ts'
 import { ROOT } from './tree-shape.ts'
 
-/** One of the places where a node was put: below a parent, at a slot in the order of siblings. */
+/** A position that a node was created at or moved to: a parent, and a slot in the sibling order. */
 export interface Placement {
   readonly parent: string
   readonly slot: number
   readonly write: Omit<Write, 'value'>
 }
 
-/** For a node without any placement. */
+/** The top-level fallback for a node without a usable placement. */
 const NOWHERE: Placement = { parent: ROOT, slot: 0, write: { dot: 0, time: 0, by: undefined } }
 
-/** The younger one first. One change may move a node several times, each time to a later slot. */
+/** Sorts placements newest first. If one change moves a node several times, the later slot is newer. */
 export function comparePlacements(site: Site, a: Placement, b: Placement): number {
   return compareWrites(site, b.write, a.write) || dotCounter(b.slot) - dotCounter(a.slot)
 }
 
-/** Where nodes were put, and stand. */
+/** Provides the placement history and current parents of nodes. */
 export interface Placements {
-  /** Where a node was put, the youngest first. All parents are nodes, too. */
+  /** Returns a node's placements, newest first. Every parent in them exists. */
   of(id: string): readonly Placement[]
   /** The parent of a node whose place has not changed. */
   parentOf(id: string): string
 }
 
 /**
- * Finds out where nodes stand. It remembers the nodes of each circle that was opened, so that a change costs what has to do with it: whether a circle is there,
- * and who gives way, depends on its own nodes alone.
+ * Resolves the effective placement of nodes incrementally. It remembers the members of each broken cycle, so a change
+ * recomputes only the affected nodes: a cycle and its resolution depend only on its own members.
  */
 export class Standings {
   readonly #site: Site
-  /** How many of its last places a node passes over. */
+  /** For each node, how many of its newest placements are skipped to break cycles. */
   readonly #passes = new Map<string, number>()
-  /** By node that gave way the others in its circles. */
+  /** For each displaced node, the members of the cycles that it broke. */
   readonly #circles = new Map<string, Set<string>>()
-  /** By node those that gave way in a circle with it. */
+  /** For each cycle member, the nodes that were displaced to break its cycles. */
   readonly #gaveWay = new Map<string, Set<string>>()
 
   constructor(site: Site) {
     this.#site = site
   }
 
-  /** Nodes that do not stand where they were put last. */
+  /** The nodes that were displaced from their latest placement to break a cycle. */
   get yielding(): Iterable<string> {
     return this.#passes.keys()
   }
 
-  /** Whether any node stands elsewhere than where it was put last. */
+  /** Whether any node has been displaced to break a cycle. */
   get hasCircles(): boolean {
     return this.#passes.size > 0
   }
 
-  /** All nodes stand where they were put last. */
+  /** Forgets all broken cycles, so that every node uses its latest placement. */
   clear(): void {
     if (!this.hasCircles) return
     for (const each of [this.#passes, this.#circles, this.#gaveWay]) each.clear()
   }
 
-  /** Where nodes stand after they were put elsewhere, and others that had to do with them. */
+  /** Returns the effective placements of the changed nodes and of all nodes that they affect. */
   settle(changed: Iterable<string>, placements: Placements): ReadonlyMap<string, Placement> {
     const concerned = this.#doubt(changed)
     const settled = new Set<string>()
@@ -92,7 +92,7 @@ export class Standings {
     }
   }
 
-  /** Closes the circles of nodes again, and those that followed from them. Answers all nodes that may stand elsewhere now. */
+  /** Discards the cycle resolutions that depend on the changed nodes. Returns all nodes to recompute. */
   #doubt(changed: Iterable<string>): Set<string> {
     const doubtful = new Set(changed)
     for (const id of doubtful) {
@@ -117,7 +117,7 @@ interface Way {
   readonly circle?: readonly string[]
 }
 
-/** The way from a node up to the root, or to a node that is known to lead there. */
+/** Follows parent links until it reaches the root or a settled node, or finds a cycle. */
 function wayUp(from: string, parentOf: (id: string) => string, settled: ReadonlySet<string>): Way {
   const passed = new Set<string>()
   for (let at = from; at !== ROOT && !settled.has(at); at = parentOf(at)) {
@@ -130,7 +130,7 @@ function wayUp(from: string, parentOf: (id: string) => string, settled: Readonly
   return { passed }
 }
 
-/** The node of a circle whose placement is the oldest, of those that were put elsewhere before, if there is any. */
+/** Picks the node that breaks a cycle: the one with the oldest placement, preferring nodes that have a fallback. */
 function givesWay(
   site: Site,
   circle: readonly string[],

@@ -1,7 +1,4 @@
-/**
- * A tree as a container: how its three parts (`TreeParts`) are encoded and joined, and what paths, patches and undo ask
- * of it.
- */
+/** Implements `Container` for trees: encoding and merging of the `TreeParts`, plus paths, patches and undo. */
 import type { Actor } from '../causality/actor.ts'
 import { dotActor } from '../causality/dot.ts'
 import type { JsonValue } from '../codec/json.ts'
@@ -42,7 +39,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
   readonly #records: Slots
   readonly #order: SiblingOrder
 
-  /** @param types of what nodes hold, for a stand-alone tree. */
+  /** @param types creates the containers inside nodes. Only used by a standalone tree. */
   constructor(at: Actor | Place, types: TypeTable) {
     super(at)
     const { site } = this[$.place]
@@ -67,7 +64,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
   /** The plain data of a node without its children. @internal */
   protected abstract [$.recordJson](record: Container): JsonValue
 
-  /** The sum of the depths of the nodes that this tree is in. */
+  /** Returns the total depth of the nodes of other trees that enclose this tree. */
   #levelsAbove(): number {
     let levels = 0
     for (let { parent, step } = this[$.place]; parent !== undefined; { parent, step } = parent[$.place]) {
@@ -77,7 +74,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     return levels
   }
 
-  /** The content of a node by its id, or by its index at the top. @internal */
+  /** Returns a node's content, given its id or its index among the top-level nodes. @internal */
   protected [$.findChild](step: string | number): Container | undefined {
     const nodes = this[$.nodes]
     const node = typeof step === 'number' ? this[$.treeJson].childrenOf(nodes.shape.root)[step] : nodes.shown(step)
@@ -89,7 +86,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     return this[$.findChild](step)
   }
 
-  /** The container at an index below a node. @internal */
+  /** Returns the content of a node's child at an index. @internal */
   [$.childBelow](record: Container, index: string | number | undefined): Container | undefined {
     const node = this[$.nodes].shown(record[$.place].step as string)
     const child = node && this[$.treeJson].childrenOf(node)[index as number]
@@ -111,7 +108,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     const slot = this.#records.get(child[$.place].step as string, child[$.tag]) as Slot
     if (site.joint !== undefined) beforeOwnEdit(slot)
     this[$.nodes].noteTakeover(slot.key)
-    // All writes of a change in a document have one time, so one is enough. A stand-alone value renews the presence each time.
+    // In a document, one presence write per change suffices, as all share a time. Standalone values write every time.
     const isRenewed = !site.standalone && slot.state.rest === undefined && isPrivate(site, slot.state.dot)
     if (slot.state.dot === 0) {
       if (!site.migration?.deleted.has(child)) this.#makePresent(slot, child)
@@ -133,7 +130,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     return child !== this.#order && this[$.nodes].shown(child[$.place].step as string) !== undefined
   }
 
-  /** Of a deleted node the path leads nowhere. @internal */
+  /** Returns the path of a node. For a deleted node it ends in -1. @internal */
   [$.childPath](step: string | number): Path {
     const node = this[$.nodes].shape.get(`${step}`)
     return [...this.path(), ...((node && this[$.treeJson].stepsTo(node)) ?? [-1])]
@@ -183,7 +180,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
   override [$.visitAuthors](visit: (actor: number) => void): void {
     for (const { id, isPresent, slot } of this[$.nodes].shape.all()) {
       if (!isPresent) continue
-      // Whoever put the node there, so that a node without content has an author, too.
+      // Include the actor that placed the node, so that an empty node also has an author.
       if (slot !== 0) visit(dotActor(slot))
       this[$.nodes].slotOf(id)?.child?.[$.visitAuthors](visit)
     }
@@ -238,7 +235,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
     this.#order.writePart(out, !this.#order.isBottom(), 'writeState')
   }
 
-  /** Records may have fields of types that are not known here. @internal */
+  /** Disables lazy decoding, because nodes may have fields of unknown types. @internal */
   [$.pass](): boolean {
     return false
   }
@@ -261,7 +258,7 @@ export abstract class TreeState extends TreeOperations implements Parent {
         for (const step of steps) step()
         order?.()
       })
-      // Slots may arrive later than what stands there.
+      // In a standalone tree, slots may arrive after the nodes that use them, so rebuild the shape.
       if (this[$.place].site.standalone) layout.invalidate()
     }
   }

@@ -1,10 +1,10 @@
 /**
- * Tree: nodes with content of their own, in an order among their siblings, that can be moved with everything below them.
+ * Tree: ordered nodes that have their own content and can be moved together with their subtrees.
  *
- * For users: outlines, folders, pages. Conflicts: a node has one parent, where it was moved last. Moves that would lead into a circle, as when two
- * people put two folders into each other, give way, the oldest first. Moving and editing win over deleting: what somebody puts into a folder that
- * others delete stays, and so does the folder. Deleted nodes keep their content until `purge`, so `restore` brings them back. Space: the content of
- * nodes, a place for each parent that a node ever had, and a few bytes per move.
+ * Use it for outlines, folders or pages. Conflicts: a node's latest move decides its parent. If concurrent moves form a
+ * cycle, as when two users move two folders into each other, the oldest move is ignored. Moves and edits win over
+ * deletion: a node added to a concurrently deleted folder survives, and so does the folder. Deleted nodes keep their
+ * content for `restore` until `purge`. Space: the content, each node's recent placements, and a few bytes per move.
  */
 
 import type { Actor } from '../causality/actor.ts'
@@ -37,16 +37,16 @@ export interface NodePlace {
   readonly after?: string | undefined
 }
 
-/** Where a new node shall stand, and its id where the application has one. */
+/** The position of a new node, and optionally its id. */
 export interface NewNode extends NodePlace {
-  /** By default an id of its own. Devices that create one id at the same time make one node. */
+  /** Default: a generated id. Nodes created concurrently with the same id merge into one. */
   readonly id?: string | undefined
 }
 
 /** The plain data of a node: its id, its fields, and the nodes below it. */
 export type NodeJson<N> = ElementJson<N> & { readonly id: string; readonly children: readonly NodeJson<N>[] }
 
-/** The content of nodes where no schema says more. */
+/** The default spec for node content, used without a schema. */
 const RECORD: Spec<Struct> = {
   tag: tags.struct,
   resettable: true,
@@ -54,7 +54,7 @@ const RECORD: Spec<Struct> = {
   handle: (container) => container as Struct,
 }
 
-/** A node or its id stands for the last place below that node. */
+/** Normalises a position. A node handle or id means the last child of that node. */
 function placeFrom(place: NewNode | string): NodePlace {
   if (typeof place === 'string') return { parent: place || undefined }
   return place instanceof Handle ? { parent: (place as NewNode).id } : place
@@ -68,18 +68,18 @@ function rootOf(container: Container): Container {
 /** @typeParam N the handle of a node's content. */
 export class Tree<N = Struct> extends TreeState {
   #nodes: Spec<N>
-  /** Writes initial values. Schemas bring it along. */
+  /** Writes initial values. Supplied by the schema. */
   #fill: typeof fill | undefined
   readonly #newId: () => string
 
-  /** @param nodes the type of the content of nodes, which is a struct. */
+  /** @param nodes the struct spec for the content of each node. */
   constructor(at: Actor | Place, nodes: Spec<N> = RECORD as Spec<never>, types: TypeTable = typesOf(nodes)) {
     super(at, types)
     this.#nodes = nodes
     this.#newId = newIds(this[$.place].site)
   }
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode<N>(bytes: Uint8Array, actor: Actor, nodes?: Spec<N>, types?: TypeTable): Tree<N> {
     return loadEncoded(new Tree<N>(actor, nodes, types), bytes)
   }
@@ -92,18 +92,18 @@ export class Tree<N = Struct> extends TreeState {
   }
 
   /**
-   * Creates a node and answers its handle, of which `id` is the name of the node for good.
-   * @param values initial content, as `toJSON` has it.
-   * @param at a place, or the id of the parent; by default the last at the top. Throws `CORE_POSITION_INVALID` where
-   * that is not in the tree, `CORE_VALUE_INVALID` for an id that cannot be one,
-   * and `CORE_PRECONDITION_FAILED` for one that the tree has. A deleted node with the id is replaced.
+   * Creates a node and returns its handle, whose `id` never changes. A deleted node with the same id is replaced.
+   * Throws `CORE_POSITION_INVALID` if the position is not in the tree, `CORE_VALUE_INVALID` for an invalid id, and
+   * `CORE_PRECONDITION_FAILED` if the id is in use.
+   * @param values the initial content, in the form that `toJSON` returns.
+   * @param at a position, or the parent's id. Default: the end of the top level.
    */
   create(values?: InitialValues<N>, at: NewNode | string = {}): N {
     const { id: name, ...place }: NewNode = placeFrom(at)
     const { parent, before } = this.#target(place)
     if (name !== undefined) this.#checkNew(name)
     const id = name ?? this.#newId()
-    // Tried in another tree first, so that refused values do not destroy the deleted node.
+    // Validate the values in a scratch tree first, so that invalid ones do not destroy the deleted node.
     if (this[$.shape].get(id) !== undefined) {
       new Tree(trialActor(this), this.#nodes, this[$.place].site.types)[$.bind](this.#nodes, this.#fill).create(values)
     }
@@ -121,7 +121,7 @@ export class Tree<N = Struct> extends TreeState {
     if (this.has(id)) refuse('CORE_PRECONDITION_FAILED', `there is a node "${id}"`)
   }
 
-  /** A parent, and the child that a node shall stand before, if any. */
+  /** Resolves a position to a parent and the next sibling, if any. */
   #target(
     { parent: id, before, after }: NodePlace,
     moved?: TreeNode,
@@ -137,7 +137,7 @@ export class Tree<N = Struct> extends TreeState {
     return { parent, before: isAfter ? parent.children[parent.children.indexOf(sibling) + 1] : sibling }
   }
 
-  /** Refuses a parent that is too deep, or below the node that is being moved there. */
+  /** Throws if the parent is too deep or is inside the subtree being moved. */
   #checkAbove(parent: TreeNode, moved?: TreeNode): void {
     for (let at: TreeNode | undefined = parent; at !== undefined; at = at.parent) {
       if (at === moved) refuse('CORE_POSITION_INVALID', 'a node cannot stand below itself')
@@ -149,16 +149,16 @@ export class Tree<N = Struct> extends TreeState {
     return this.#known(id) ?? refuse('CORE_POSITION_INVALID', `no node "${id}"`)
   }
 
-  /** A node that shows, or that others have deleted since the author of the change in progress saw it. */
+  /** Returns a visible node. A change based on an older version also finds deleted nodes, which it may have seen. */
   #known(id: string): TreeNode | undefined {
     const node = this[$.place].site.observes === undefined ? undefined : this[$.shape].get(id)
     return this[$.nodes].shown(id) ?? (node?.parent === undefined ? undefined : node)
   }
 
   /**
-   * Moves a node with everything below it. Of concurrent moves of one node the last one holds. Throws `CORE_POSITION_INVALID` for nodes that are not
-   * in the tree, and where the node would stand below itself. Throws `CORE_LIMIT_EXCEEDED` if the tree would get too deep.
-   * @param to a place, or the id of the new parent; by default the last at the top.
+   * Moves a node and its subtree. The latest concurrent move wins. Throws `CORE_POSITION_INVALID` for a node that is
+   * not in the tree or a move into the node's own subtree, and `CORE_LIMIT_EXCEEDED` if the target is too deep.
+   * @param to a position, or the new parent's id. Default: the end of the top level.
    */
   move(id: string, to: NodePlace | string = {}): void {
     const place = placeFrom(to)
@@ -170,7 +170,7 @@ export class Tree<N = Struct> extends TreeState {
     this[$.nodes].recordFor(id)[$.touch]()
   }
 
-  /** Deletes a node with everything below it that the author has seen. @returns whether it was there. */
+  /** Deletes a node and the descendants that this replica has seen. Returns whether the node was in the tree. */
   delete(id: string): boolean {
     const node = this[$.nodes].shown(id)
     if (node === undefined) return false
@@ -179,12 +179,12 @@ export class Tree<N = Struct> extends TreeState {
     return true
   }
 
-  /** Deletes all nodes. Nodes that others create, edit or move at the same time stay. */
+  /** Deletes all nodes. Nodes that other replicas concurrently create, edit or move are kept. */
   override clear(): void {
     for (const { id } of this[$.shape].root.children.toReversed()) this.delete(id)
   }
 
-  /** Deleted nodes, without those that `restore` brings back with a deleted one above them. O(n). */
+  /** Returns the deleted nodes, except those that `restore` would restore along with a deleted ancestor. O(n). */
   deleted(): N[] {
     // No patch reports what happens to deleted nodes, so a selector must run after every change.
     this[$.place].site.onRead?.(rootOf(this))
@@ -195,7 +195,7 @@ export class Tree<N = Struct> extends TreeState {
       .map((node) => this.#handle(node))
   }
 
-  /** Brings a deleted node back, with everything that was deleted with it. @returns whether it was deleted. */
+  /** Restores a deleted node and the descendants deleted with it. Returns false if it is not a deleted node. */
   restore(id: string): boolean {
     const ids = this.#deletedFrom(id, (other) => !this[$.isDeletedItself](other))
     this[$.edits].show(ids.map((each) => [each, true, false]))
@@ -203,8 +203,8 @@ export class Tree<N = Struct> extends TreeState {
   }
 
   /**
-   * Removes the content of a deleted node for good, and everything deleted below it. Undo does not bring it back.
-   * @returns whether it was deleted.
+   * Permanently removes a deleted node, its descendants and their content. This cannot be undone.
+   * @returns false if the id does not refer to a deleted node.
    */
   purge(id: string): boolean {
     const ids = this.#deletedFrom(id, () => true)
@@ -215,7 +215,7 @@ export class Tree<N = Struct> extends TreeState {
     return true
   }
 
-  /** A deleted node and those below it, as far as they pass a test, each after its parent. Empty for any other id. */
+  /** Lists a deleted node and its descendants, parents first, pruning where `passes` fails. Empty for other ids. */
   #deletedFrom(id: string, passes: (id: string) => boolean): string[] {
     const shape = this[$.shape]
     const top = shape.get(id)
@@ -243,18 +243,18 @@ export class Tree<N = Struct> extends TreeState {
     return this[$.nodes].shown(id) !== undefined
   }
 
-  /** The nodes below another one, or those at the top. Throws `CORE_POSITION_INVALID` for a node that is not in the tree. */
+  /** Returns a node's children, or the top-level nodes. Throws `CORE_POSITION_INVALID` if `id` is not in the tree. */
   children(id?: string): N[] {
     return (id === undefined ? this[$.shape].root : this.#node(id)).children.map((child) => this.#handle(child))
   }
 
-  /** The node above another one; undefined at the top. Throws `CORE_POSITION_INVALID` for a node that is not in the tree. */
+  /** Returns a node's parent, or undefined at the top. Throws `CORE_POSITION_INVALID` if `id` is not in the tree. */
   parent(id: string): N | undefined {
     const { parent } = this.#node(id)
     return parent === undefined || parent.id === ROOT ? undefined : this.#handle(parent)
   }
 
-  /** The nodes from the top down to one, itself included. Throws `CORE_POSITION_INVALID` for a node that is not in the tree. */
+  /** Returns the ancestors, top first, and then the node. Throws `CORE_POSITION_INVALID` if it is not in the tree. */
   pathTo(id: string): N[] {
     const way: N[] = []
     for (let at = this.#node(id); at.parent !== undefined; at = at.parent) way.push(this.#handle(at))
@@ -268,7 +268,7 @@ export class Tree<N = Struct> extends TreeState {
     return size
   }
 
-  /** All nodes, each before those below it. */
+  /** Iterates over all nodes in pre-order. */
   *[Symbol.iterator](): IterableIterator<N> {
     for (const node of subtree(this[$.shape].root)) if (node.id !== ROOT) yield this.#handle(node)
   }

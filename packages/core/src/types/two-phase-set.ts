@@ -1,10 +1,8 @@
 /**
- * 2P-Set: a set from which an element can be removed once and for all (Shapiro et al. 2011). It has two sets that only grow: one of
- * added and one of removed elements.
+ * 2P-Set: a set with permanent removal, built from two grow-only sets: added and removed (Shapiro et al. 2011).
  *
- * For users: a removal wins over everything, for ever; a removed element never comes back. For revocation lists and the like.
- * Conflicts: the removal wins. Space: all elements ever added, removed ones included. Left out: adding again (see `OrSet`); it cannot be
- * reset.
+ * Use it for data such as revocation lists. Conflicts: the removal always wins. Space: all elements ever added,
+ * including removed ones. Not supported: adding a removed element again (see `OrSet`), and reset.
  */
 import type { Actor } from '../causality/actor.ts'
 import { type JsonValue, normalizeJson } from '../codec/json.ts'
@@ -23,7 +21,7 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
   readonly [$.tag]: number = tags.twoPhaseSet
   #removed = new Elems<T>()
 
-  /** Loads what `encode` wrote; the actor continues it. */
+  /** Restores a value from the output of `encode`. Further edits are made as `actor`. */
   static decode<T extends JsonValue>(bytes: Uint8Array, actor: Actor): TwoPhaseSet<T> {
     return loadEncoded(new TwoPhaseSet<T>(actor), bytes)
   }
@@ -33,7 +31,7 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     if (this.wasRemoved(elem)) refuse('CORE_PRECONDITION_FAILED', 'removed for ever')
   }
 
-  /** Removes an element for ever. O(1). Answers false, and does nothing, when it is not in the set. */
+  /** Removes an element permanently. O(1). Does nothing and returns false if it is not in the set. */
   remove(elem: T): boolean {
     if (!this.has(elem)) return false
     this[$.touch]()
@@ -50,7 +48,7 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
   #remove(elem: T, local: boolean): void {
     const key = valueKey(elem)
     if (this.#removed.has(key)) return
-    // An addition that no delta has listed yet is listed as a removal.
+    // If the element's addition is still pending, the next delta lists the removal instead.
     this.#removed.add(key, elem, local || this[$.elems].isPending(key))
     if (this[$.elems].delete(key)) emit(this, (path) => ({ type: 'remove', path, elem }))
   }
@@ -60,7 +58,7 @@ export class TwoPhaseSet<T extends JsonValue = JsonValue> extends GrowingSet<T> 
     if (!this.wasRemoved(elem)) super[$.insert](elem, local)
   }
 
-  /** True for an element that was in the set and never can be again. */
+  /** Whether an element has been removed, and so can never be added again. */
   wasRemoved(elem: T): boolean {
     return this.#removed.has(valueKey(elem))
   }

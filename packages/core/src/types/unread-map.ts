@@ -1,4 +1,4 @@
-/** Maps in a loaded document that were not needed yet: skipped, or read as plain JSON. */
+/** Skips the encoded maps of a loaded document, or decodes them directly to JSON. */
 import type { JsonValue } from '../codec/json.ts'
 import type { Container, Decoder } from '../kernel/container.ts'
 import { childJson, passPart } from '../kernel/lazy-container.ts'
@@ -10,12 +10,12 @@ import { readWrites } from '../kernel/writes-delta.ts'
 import * as limits from '../limits.ts'
 import { isRegister } from './registers.ts'
 
-/** More plain values are read at once, as many applications read all of them, and skipping takes a part of the time that reading does. */
+/** Maps with more plain values are decoded eagerly: they are often read in full, and skipping also takes time. */
 const PLAIN_MAX = 1000
 
 type Member = readonly [key: string, value: JsonValue]
 
-/** Skips the block of a map. Answers false where that may not stay unread. */
+/** Skips an encoded map. Returns false if it cannot be decoded lazily. */
 export function passMap(input: Decoder, map: Container): boolean {
   const { reader } = input
   if (!skipWrites(reader, PLAIN_MAX)) return false
@@ -26,13 +26,13 @@ export function passMap(input: Decoder, map: Container): boolean {
   return true
 }
 
-/** The block of a map as plain JSON; undefined where one key has several values, of which only the map itself knows the one that shows. */
+/** Decodes a map directly to JSON. Returns undefined if a key has several values, which only the map can resolve. */
 export function mapJson(input: Decoder, map: Container): JsonValue | undefined {
   const members = [...readPlain(input), ...readOthers(input, map)].sort(byKey)
   const json: Record<string, JsonValue> = {}
   let last: string | undefined
   for (const [key, value] of members) {
-    // The second would set the prototype.
+    // Assigning `__proto__` would set the prototype, so leave that key to the map as well.
     if (key === last || key === '__proto__') return undefined
     last = key
     json[key] = value
@@ -58,7 +58,7 @@ function readOthers(input: Decoder, map: Container): Member[] {
   return members
 }
 
-/** Reads a value that is not plain; undefined for one that was removed. */
+/** Decodes a container value to JSON. Returns undefined if its key was removed. */
 function readOther(input: Decoder, map: Container, tag: number): JsonValue | undefined {
   const { reader, partEnd } = input
   const { at } = reader
@@ -66,7 +66,7 @@ function readOther(input: Decoder, map: Container, tag: number): JsonValue | und
     reader.at = partEnd
     return undefined
   }
-  // What makes the key present is all that a register has.
+  // A register's presence writes are its whole state, so read them again.
   if (isRegister(tag)) reader.at = at
   return childJson(input, map, tag, true)
 }

@@ -1,4 +1,4 @@
-/** What must hold at the end of a random history of documents. */
+/** The properties that documents must satisfy at the end of a random history. */
 import { type ActorId, Doc, encodeBundle, type Head, type JsonValue, readChange, replicaOf } from '@joinery/core'
 import { type Branch, renameBranches } from '@joinery/core/branches'
 import { testActor } from '../actors.ts'
@@ -8,7 +8,7 @@ import { type DocumentPlay, INCARNATION, type MadeChange } from './run.ts'
 
 const lastOf = ({ header }: MadeChange): number => header.first + header.length - 1
 
-/** Delivers some changes in any order, then what the documents ask for, then the rest; others just ask a peer. All end equal. */
+/** Checks that replicas converge. Two receive all changes shuffled and with duplicates; the rest sync from a peer. */
 export function checkConvergence(play: DocumentPlay, random: SeededRandom): void {
   const { replicas, changes } = play
   const [first, ...others] = random.shuffle(replicas.map(({ doc }) => doc)) as [Doc, Doc, ...Doc[]]
@@ -25,7 +25,7 @@ export function checkConvergence(play: DocumentPlay, random: SeededRandom): void
   for (const replica of replicas) play.compareMirror(replica)
 }
 
-/** Gives a document what it asks for until it asks for nothing. */
+/** Applies the changes that a document reports as missing until none are left. */
 function supplyMissing(doc: Doc, changes: readonly MadeChange[]): void {
   for (let round = 0; doc.missing().length > 0; round += 1) {
     assert(round <= changes.length, 'a document goes on asking')
@@ -39,7 +39,7 @@ function supplyMissing(doc: Doc, changes: readonly MadeChange[]): void {
   }
 }
 
-/** All that must be equal where histories are. */
+/** The properties that must be equal for documents with the same history. */
 interface Fingerprint {
   readonly snapshot: Uint8Array
   readonly versionHash: string
@@ -58,7 +58,7 @@ function assertSame(doc: Doc, expected: Fingerprint, what: string): void {
   assertEqual(doc.heads(), expected.heads, `${what}: heads`)
 }
 
-/** Sets of changes with the same causal closure end equal, whatever the order, the repetitions and the packing. */
+/** Checks that a causally closed set of changes gives the same state regardless of order, duplicates and bundling. */
 export function checkClosedSubset(play: DocumentPlay, random: SeededRandom): void {
   const subset = closureOf(play.changes, random.some(play.changes, 1, 3))
   const observer = (): Doc => play.open(testActor('observer', 7))
@@ -80,14 +80,14 @@ export function checkClosedSubset(play: DocumentPlay, random: SeededRandom): voi
   assertSame(inOrder, final, 'a subset and a snapshot of everything')
 }
 
-/** The changes and everything before them, in the order in which they were made. */
+/** Returns `some` and all their causal predecessors, in creation order. */
 function closureOf(changes: readonly MadeChange[], some: readonly MadeChange[]): MadeChange[] {
   const upTo = new Map<string, number>()
   const want = (actor: string, counter: number): void => {
     upTo.set(actor, Math.max(counter, upTo.get(actor) ?? 0))
   }
   for (const change of some) want(change.header.actor, lastOf(change))
-  // From the youngest to the oldest: whatever is wanted by a change is older than it.
+  // One pass from newest to oldest suffices, because a change's dependencies are older than it.
   for (const { header } of [...changes].reverse()) {
     if (header.first > (upTo.get(header.actor) ?? 0)) continue
     for (const dep of header.deps) want(dep.actor, dep.counter)
@@ -95,7 +95,7 @@ function closureOf(changes: readonly MadeChange[], some: readonly MadeChange[]):
   return changes.filter(({ header }) => header.first <= (upTo.get(header.actor) ?? 0))
 }
 
-/** An actor that comes back without its state is told so, and nothing of what it was told stays. */
+/** Checks that an actor restarted without its state detects this, and that the rejected input changes nothing. */
 export function checkRestart({ replicas, changes, schema }: DocumentPlay, random: SeededRandom): number {
   const final = replicas[0] as { readonly doc: Doc }
   const active = replicas.filter(({ actor }) => changes.some(({ header }) => header.actor === actor.id))
@@ -113,11 +113,11 @@ export function checkRestart({ replicas, changes, schema }: DocumentPlay, random
 }
 
 /**
- * What an actor wrote from some change on can be given to another one: nothing else is different, and it is the same whether two
- * documents do so before they join or after.
+ * Checks that an actor's changes from some point on can be reassigned to another actor (the heir) without altering the
+ * value, and that this renaming commutes with merging.
  */
 export function checkBranches({ replicas, changes, schema }: DocumentPlay, random: SeededRandom): void {
-  // Of writes at one time under one name the larger epoch wins, so an heir must not overtake another actor.
+  // Pick the actor with the largest epoch: epochs break timestamp ties, so renaming must not change their order.
   const epochOf = (actor: ActorId): string => actor.slice(replicaOf(actor).length)
   const isLast = ({ header }: MadeChange): boolean =>
     replicas.every(({ actor: { id } }) => epochOf(id) <= epochOf(header.actor))
@@ -139,7 +139,7 @@ export function checkBranches({ replicas, changes, schema }: DocumentPlay, rando
   assertSame(renamed, fingerprint(rename(one)), 'branches renamed before and after joining')
 }
 
-/** What the author of a change wrote from it on, for an heir. */
+/** Describes the branch that starts at a change, with a new actor to inherit it. */
 function branchFrom({ header: { actor, first } }: MadeChange, changes: readonly MadeChange[]): Branch {
   const before = changes.findLast(({ header }) => header.actor === actor && header.first < first)
   const heir = `${replicaOf(actor)}~zzzzzzzzzzzzzzzz` as ActorId

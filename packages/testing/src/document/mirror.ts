@@ -1,4 +1,4 @@
-/** A subscriber that knows patches only: it keeps a plain JSON copy by applying them, and must end with the document's value. */
+/** A subscriber that maintains a JSON copy of a document from patches alone. It must match the document's value. */
 import type { JsonValue, Patch } from '@joinery/core'
 
 type Node = { [key: string]: Tree } | Tree[]
@@ -22,7 +22,7 @@ export class Mirror {
   }
 }
 
-/** The tree with a patch applied below `depth` steps of its path. */
+/** Applies a patch to `tree`, the value reached after `depth` segments of the patch's path. */
 function patched(tree: Tree | undefined, patch: Patch, depth: number): Tree {
   const step = patch.path[depth]
   if (step === undefined) return changed(tree, patch)

@@ -1,4 +1,4 @@
-/** Plays a random history of documents. */
+/** Runs a random history on several replicas of a document. */
 import {
   type Actor,
   type ChangeHeader,
@@ -15,7 +15,7 @@ import type { Tagged } from '../oracle/tagged.ts'
 import { Mirror } from './mirror.ts'
 import type { DocumentScenario, DocumentStep } from './scenario.ts'
 
-/** The one root field. */
+/** The name of the only root field. */
 export const FIELD = 'value'
 
 export const INCARNATION = 'life-1'
@@ -58,7 +58,7 @@ export class DocumentPlay {
     return new Doc({ schema: this.schema, actor, incarnation: INCARNATION })
   }
 
-  /** @param steps of the undo manager before it. */
+  /** Attaches a mirror and, if enabled, an undo manager. @param steps the previous undo manager's saved steps. */
   #watch(replica: Replica, steps?: JsonValue): Replica {
     if (this.#undoes) replica.doc.undoManager({ groupMs: 0, ...(steps !== undefined && { steps }) })
     replica.mirror = new Mirror(replica.doc.toJSON())
@@ -92,7 +92,7 @@ export class DocumentPlay {
         return
       case 'undo':
       case 'redo':
-        // A counter may have no room left to count the other way.
+        // Undoing a counter operation may overflow the total of the opposite direction.
         this.#record(unlessRefused(['CORE_LIMIT_EXCEEDED'], () => doc.undoManager()[step.type]()))
         return
       case 'compact':
@@ -174,7 +174,7 @@ export class DocumentPlay {
     return new Set(applied.map(({ id }) => id))
   }
 
-  /** Compares a document with the definition. */
+  /** Compares a document's value with the reference model. */
   compare(doc: Doc, when: string): void {
     if (this.#undoes) return
     const known = this.known(doc)

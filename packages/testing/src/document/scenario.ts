@@ -3,14 +3,14 @@ import fc from 'fast-check'
 import { clockSteps, replicaNumbers } from '../lattice/scenario.ts'
 
 export type DocumentStep<Op> =
-  /** One change of several operations; one that fails throws after the last of them. */
+  /** A change with several operations. If `fails` is set, it throws after the last one. */
   | { readonly type: 'change'; readonly replica: number; readonly ops: readonly Op[]; readonly fails?: boolean }
-  /** Delivers one of the changes made so far, early or late, known or not. */
+  /** Delivers one of the changes made so far, possibly out of order or as a duplicate. */
   | { readonly type: 'deliver'; readonly replica: number; readonly change: number }
-  /** Sends what the other lacks: changes if the log has them, else a snapshot. */
+  /** Sends the missing changes to `replica`, or a snapshot if they are no longer in the log. */
   | { readonly type: 'sync'; readonly replica: number; readonly from: number }
   | { readonly type: 'snapshot'; readonly replica: number; readonly from: number }
-  /** Stops a replica and loads it again under the same actor: from a snapshot, or from a snapshot and the changes since. */
+  /** Restarts a replica from its snapshot with the same actor. */
   | { readonly type: 'reload'; readonly replica: number }
   | { readonly type: 'compact'; readonly replica: number }
   | { readonly type: 'undo' | 'redo'; readonly replica: number }
@@ -19,13 +19,13 @@ export type DocumentStep<Op> =
 export interface DocumentScenario<Op> {
   readonly replicas: number
   readonly steps: readonly DocumentStep<Op>[]
-  /** Whether everybody may undo. What comes of it has no other definition than that all end equal. */
+  /** Whether replicas may undo. There is no reference model for undo, so only convergence is checked. */
   readonly undoes?: boolean
-  /** Decides the orders and subsets of the end. */
+  /** The random seed for the delivery orders and subsets in the final checks. */
   readonly order: number
 }
 
-/** Histories in which everybody undoes and does again what they did. */
+/** Generates histories in which all replicas also undo and redo. */
 export function undoScenarios<Op>(ops: fc.Arbitrary<Op>): fc.Arbitrary<DocumentScenario<Op>> {
   const type = fc.constantFrom('undo' as const, 'undo' as const, 'redo' as const)
   const undo: fc.Arbitrary<DocumentStep<Op>> = fc.record({ type, replica: replicaNumbers })

@@ -1,4 +1,4 @@
-/** Every type where it may stand in a document: as a root field, below a removable key, in a list, nested. */
+/** Models of every type in every valid location: as a root field, under a removable key, in a list, and nested. */
 import { boundedCounterModel, gCounterModel, pnCounterModel } from '../models/counters.ts'
 import type { AnyModel } from '../models/model.ts'
 import { lwwMapModel, mapOf, structOf } from '../models/records.ts'
@@ -7,7 +7,7 @@ import { listModel, listOf, textModel } from '../models/sequences.ts'
 import { gSetModel, orSetModel, twoPhaseSetModel } from '../models/sets.ts'
 import { treeOf } from '../models/trees.ts'
 
-/** Types that can be reset, and therefore stand anywhere. */
+/** Types that can be reset, and can therefore be nested anywhere. */
 const resettable: Readonly<Record<string, AnyModel>> = {
   gcounter: gCounterModel,
   pncounter: pnCounterModel,
@@ -25,7 +25,7 @@ const record = structOf({ title: lwwModel, count: pnCounterModel, tags: orSetMod
 
 const below = Object.fromEntries(Object.entries(resettable).map(([name, model]) => [`ormap of ${name}`, mapOf(model)]))
 
-/** Each by a name to call its suite by. */
+/** All models, keyed by test suite name. */
 export const documentTypes: Readonly<Record<string, AnyModel>> = {
   ...resettable,
   bcounter: boundedCounterModel,

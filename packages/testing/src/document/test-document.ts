@@ -1,8 +1,8 @@
 /**
- * One call checks a type as a field of documents, from random histories of 3 to 5 replicas: changes in any order with
- * repetitions, bundles, snapshots into live documents, restarts, changes that fail half-way. Documents with the same causal
- * closure are equal byte for byte, early changes wait and ask for what they lack, subscribers can follow by patches alone,
- * a replica that lost its state is caught, and the value is what the definition of the type says.
+ * Tests a type as a document field, using random histories of 3 to 5 replicas with reordered and duplicated changes,
+ * bundles, snapshots merged into live documents, restarts and failing changes. Checks that documents with the same
+ * causal closure are byte-identical, early changes wait and report missing dependencies, patches reproduce the value,
+ * lost state is detected, and the value matches the reference model.
  */
 import { Inventory } from '../inventory.ts'
 import type { AnyModel } from '../models/model.ts'
@@ -13,7 +13,7 @@ import { checkBranches, checkClosedSubset, checkConvergence, checkRestart } from
 import { playDocument } from './run.ts'
 import { type DocumentScenario, documentScenarios, undoScenarios } from './scenario.ts'
 
-/** Of so many histories one more is played in which several undo. */
+/** One history with undo is run for every this many regular histories. */
 const UNDO_SHARE = 3
 
 export type TestDocumentOptions = SuiteOptions & { readonly model: AnyModel }

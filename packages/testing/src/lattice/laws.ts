@@ -5,7 +5,7 @@ import { type SeededRandom, seededRandom } from '../random.ts'
 import type { LatticeRun } from './run.ts'
 import type { AnySubject } from './subject.ts'
 
-/** Joins states and deltas one after the other into a bottom. */
+/** Joins states and deltas, in order, into an empty value and returns its encoding. */
 export function joined(subject: AnySubject, parts: readonly Uint8Array[]): Uint8Array {
   const value = subject.create(testActor('observer', 7))
   for (const part of parts) value.join(part)
@@ -31,7 +31,7 @@ export function checkLaws(subject: AnySubject, run: LatticeRun, order: number): 
   }
 }
 
-/** States and deltas, concurrent as a rule. */
+/** Checks identity, idempotence, commutativity and associativity on three states or deltas, usually concurrent. */
 function checkAlgebra(subject: AnySubject, [a, b, c]: readonly [Uint8Array, Uint8Array, Uint8Array]): void {
   const join = (...all: readonly Uint8Array[]): Uint8Array => joined(subject, all)
   const bottom = subject.create(testActor('nobody', 7)).encode()
@@ -47,7 +47,7 @@ function checkAlgebra(subject: AnySubject, [a, b, c]: readonly [Uint8Array, Uint
   assertBytes(join(c, join(b, a)), all, 'associative and commutative')
 }
 
-/** A replica that comes back without its state must be told so by the first who knows more of it. */
+/** Checks that a replica restarted without its state detects this when it receives its own earlier writes. */
 export function checkRestart(subject: AnySubject, { replicas, ops }: LatticeRun, random: SeededRandom): number {
   if (!subject.model.identified) return 0
   const all = (replicas[0] as { value: { encode(): Uint8Array } }).value.encode()

@@ -1,4 +1,4 @@
-/** Plays a random history of a stand-alone type. */
+/** Runs a random history on several replicas of a standalone type. */
 import { type Actor, type Container, CoreError } from '@joinery/core'
 import { TestWall, testActor, testNames } from '../actors.ts'
 import { assertBytes, assertEqual } from '../assert.ts'
@@ -12,16 +12,16 @@ export interface Delta {
   readonly ops: readonly number[]
 }
 
-/** A replica, and beside it what others can know of it. */
+/** A replica under test, with the bookkeeping needed to check it. */
 export interface Replica {
   readonly actor: Actor
   readonly wall: TestWall
   value: Container
-  /** Joins, without ever mutating, what the replica took and received: must end equal to it. */
+  /** Only joins the deltas that the replica produced and the input it received. Must end up equal to `value`. */
   readonly shadow: Container
-  /** Operations received or done. */
+  /** The ids of the operations that this replica has performed or received. */
   readonly seen: Set<number>
-  /** Operations done since the last take. */
+  /** The ids of the operations performed since the last `takeDelta`. */
   pending: number[]
   change: number
 }
@@ -30,7 +30,7 @@ export interface LatticeRun {
   readonly replicas: readonly Replica[]
   readonly deltas: readonly Delta[]
   readonly ops: readonly Tagged<unknown>[]
-  /** What the replicas had before everything was delivered to everyone. */
+  /** The encoded states of the replicas before the final delivery of all deltas. */
   readonly states: readonly Uint8Array[]
 }
 
@@ -39,9 +39,9 @@ export class LatticePlay {
   readonly #deltas: Delta[] = []
   readonly #ops: Tagged<unknown>[] = []
   readonly #replicas: Replica[]
-  /** Operations that others may have undone before their delta was taken: the delta then says nothing of them. */
+  /** Operations that others may have superseded before their delta was taken, so that the delta omits them. */
   readonly #overtaken = new Set<number>()
-  /** Somebody worked on less than the authors of what it had seen knew. */
+  /** Whether any replica was mutated while its history was not causally closed. */
   #guessed = false
 
   constructor(subject: AnySubject, replicas: number) {
@@ -95,8 +95,8 @@ export class LatticePlay {
   }
 
   /**
-   * Whether the definition cannot say what should come out: an index was given by a replica that lacked what others had built on, and
-   * where a moved element stands for such a replica is not part of the definition. That all end equal is checked all the same.
+   * Whether the reference model cannot predict the result: it does not define the index of a moved element on a replica
+   * with missing dependencies. Convergence is still checked.
    */
   #isGuess(): boolean {
     return this.#guessed && this.#ops.some(({ op }) => JSON.stringify(op).includes('"type":"move"'))
@@ -119,7 +119,7 @@ export class LatticePlay {
 
   exchange(from: Replica, to: Replica): void {
     const bytes = from.value.encode()
-    // What was seen by others can no longer be changed without a trace.
+    // Encoding the state exposes the pending operations, so later ones belong to a new change.
     from.change += 1
     for (const id of [...from.pending, ...to.pending]) this.#overtaken.add(id)
     if (from !== to) to.shadow.join(bytes)
@@ -128,8 +128,8 @@ export class LatticePlay {
   }
 
   /**
-   * Whether a replica has everything that the authors of what it has had seen. With less than that, the effect of a delta may
-   * rest on another that is missing, which the definition does not know of.
+   * Whether a replica's operations are causally closed. If not, a delta's effect may depend on a missing delta, which
+   * the reference model does not cover.
    */
   #isClosed({ seen }: Replica): boolean {
     return this.#ops.every(({ id, seen: before }) => {
@@ -138,7 +138,7 @@ export class LatticePlay {
     })
   }
 
-  /** Compares a replica with the definition, as far as it has received everything. */
+  /** Compares a replica's value with the reference model, evaluated on the operations that it has received. */
   compare(replica: Replica, when: string): void {
     const { model } = this.#subject
     const ops = this.#ops.filter(({ id }) => replica.seen.has(id))
@@ -150,7 +150,7 @@ export class LatticePlay {
     )
   }
 
-  /** Delivers every delta to every replica, in an order of its own each, some of them twice. */
+  /** Delivers all deltas to all replicas, in a different order for each and with some duplicates. */
   settle(order: number): LatticeRun {
     const random = seededRandom(order)
     for (const replica of this.#replicas) this.take(replica)
@@ -164,7 +164,7 @@ export class LatticePlay {
       for (const { bytes } of random.shuffle([...this.#deltas, ...twice])) replica.value.join(bytes)
       for (const { id } of this.#ops) replica.seen.add(id)
     }
-    // The others will be seen to have the same bytes.
+    // One replica is enough, because `checkLaws` verifies that all have the same bytes.
     if (!this.#isGuess()) this.compare(this.#replicas[0] as Replica, 'with all deltas')
     return { replicas: this.#replicas, deltas: this.#deltas, ops: this.#ops, states }
   }

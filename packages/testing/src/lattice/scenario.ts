@@ -3,28 +3,28 @@ import fc from 'fast-check'
 
 export type LatticeStep<Op> =
   | { readonly type: 'mutate'; readonly replica: number; readonly op: Op }
-  /** Takes the delta since the last take. Every delta stays deliverable for ever. */
+  /** Calls `takeDelta`. The delta can be delivered at any later step. */
   | { readonly type: 'take'; readonly replica: number }
-  /** Delivers one of the deltas taken so far, wherever it stands in its author's order, and as often as it comes up. */
+  /** Delivers one of the deltas taken so far, possibly out of order or as a duplicate. */
   | { readonly type: 'deliver'; readonly replica: number; readonly delta: number }
   /** Sends a whole state. */
   | { readonly type: 'exchange'; readonly replica: number; readonly from: number }
-  /** Stops a replica and loads what it had encoded, under the same actor. */
+  /** Restarts a replica from its encoded state with the same actor. */
   | { readonly type: 'resume'; readonly replica: number }
-  /** Moves a wall clock. */
+  /** Advances a replica's wall clock. */
   | { readonly type: 'tick'; readonly replica: number; readonly millis: number }
 
 export interface LatticeScenario<Op> {
   readonly replicas: number
   readonly steps: readonly LatticeStep<Op>[]
-  /** Decides in what order everything is delivered in the end, and what is delivered twice. */
+  /** The random seed for the order and duplicates of the final delivery. */
   readonly order: number
 }
 
-/** Replicas of a step beyond those of the scenario wrap around. */
+/** Replica indices for steps, taken modulo the scenario's replica count. */
 export const replicaNumbers: fc.Arbitrary<number> = fc.nat(4)
 
-/** Mostly small steps; the large one is beyond what others believe of a clock. */
+/** Clock advances in milliseconds. Most are small; the largest exceeds the drift limit. */
 export const clockSteps: fc.Arbitrary<number> = fc.constantFrom(1, 1, 2, 500, 200_000)
 
 export function latticeScenarios<Op>(ops: fc.Arbitrary<Op>): fc.Arbitrary<LatticeScenario<Op>> {

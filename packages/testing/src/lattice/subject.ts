@@ -1,10 +1,10 @@
-/** A stand-alone type as the laws see it. */
+/** A standalone type to test against the lattice laws. */
 import type { Actor, Container } from '@joinery/core'
 import type { Model } from '../models/model.ts'
 
 export interface Subject<C extends Container, Op> {
   readonly model: Model<C, Op>
-  /** The bottom of the lattice. */
+  /** Creates an empty value: the bottom of the lattice. */
   create(actor: Actor): C
   decode(bytes: Uint8Array, actor: Actor): C
 }

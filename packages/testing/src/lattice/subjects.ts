@@ -1,4 +1,4 @@
-/** Every type of core as a stand-alone value. */
+/** Test subjects for every core type as a standalone value. */
 import {
   type Actor,
   allTypes,
@@ -62,7 +62,7 @@ function treeSubject(value: AnyModel): AnySubject {
 
 const mapOfOne = (value: AnyModel): AnySubject => mapSubject(mapOf(value), value)
 
-/** Each by a name to call its suite by. */
+/** All subjects, keyed by test suite name. */
 export const standaloneTypes: Readonly<Record<string, AnySubject>> = {
   gcounter: subject(GCounter, gCounterModel),
   pncounter: subject(PnCounter, pnCounterModel),

@@ -1,8 +1,8 @@
 /**
- * One call checks a stand-alone type as a join semilattice, from random histories of 3 to 5 replicas: join is commutative,
- * associative and idempotent, the bottom is neutral, joined deltas are the mutated state, decoding and encoding again is the
- * identity, replicas that received the same have the same bytes whatever the order and repetitions, and the value is what
- * the definition of the type says. A replica that lost its state is caught.
+ * Tests a standalone type as a join semilattice, using random histories of 3 to 5 replicas. Checks that join is
+ * commutative, associative and idempotent, the bottom is neutral, joined deltas equal the mutated state, encoding
+ * round-trips, replicas with the same input have the same bytes regardless of order and duplicates, the value matches
+ * the reference model, and lost state is detected.
  */
 import { Inventory } from '../inventory.ts'
 import { checkHistories, type SuiteOptions } from '../property.ts'

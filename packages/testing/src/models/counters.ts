@@ -1,11 +1,11 @@
-/** Counters by definition: the sum of the increments that no removal of a key above had seen. */
+/** Reference models for counters: the sum of the increments that no removal of an enclosing key had seen. */
 import { type BoundedCounter, boundedCounter, type GCounter, gCounter, type PnCounter, pnCounter } from '@joinery/core'
 import fc from 'fast-check'
 import { unlessRefused } from '../assert.ts'
 import type { Stamped, Tagged, View } from '../oracle/tagged.ts'
 import { type Model, same } from './model.ts'
 
-/** Small steps mostly; the large one passes 2^53 - 1 when two replicas take it. */
+/** Mostly small amounts. The large ones exceed 2^53 - 1 when two replicas use them. */
 const steps: fc.Arbitrary<number> = fc.oneof(
   { weight: 9, arbitrary: fc.integer({ min: 1, max: 9 }) },
   { weight: 1, arbitrary: fc.constantFrom(2 ** 52, 2 ** 53 - 1) },
@@ -13,7 +13,7 @@ const steps: fc.Arbitrary<number> = fc.oneof(
 
 const refusals = ['CORE_LIMIT_EXCEEDED', 'CORE_PRECONDITION_FAILED'] as const
 
-/** An entry is a running total: who has seen a later increment of an actor has seen its earlier ones. */
+/** Whether a reset saw an increment. Totals are cumulative, so seeing a later one by the same actor counts too. */
 function observed(op: Stamped, ops: readonly Stamped[], resets: readonly Stamped[]): boolean {
   const later = ops.filter(({ actor, id }) => actor === op.actor && id >= op.id)
   return resets.some((reset) => later.some(({ id }) => reset.seen.has(id)))
@@ -64,7 +64,7 @@ export const pnCounterModel: Model<PnCounter, UpDown> = {
       else counter.decrement(op.by)
       return op
     }),
-  // Ups and downs are two totals of their own.
+  // Increments and decrements are separate totals.
   evaluate: ({ ops, ...rest }) => {
     const total = (type: UpDown['type']): bigint =>
       sum({ ...rest, ops: ops.filter(({ op }) => op.type === type) }, ({ by }) => by)

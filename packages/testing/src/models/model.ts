@@ -1,6 +1,6 @@
 /**
- * What the suites need to know of a type: which operations there are, how to perform one, and what the value is by
- * definition. Models nest as types do, so a model of a map of texts is made of the two.
+ * The reference model of a type: its operations, how to perform them, and the expected value. Models nest like types,
+ * so the model for a map of texts is composed of the map and text models.
  */
 import type { JsonValue, Spec } from '@joinery/core'
 import type { Arbitrary } from 'fast-check'
@@ -11,29 +11,29 @@ export interface Model<H, Op> {
   readonly spec: Spec<H>
   readonly ops: Arbitrary<Op>
   /**
-   * Performs an operation and answers it as it was performed, positions brought into range; undefined when it was refused or
-   * there was nothing to do.
+   * Performs an operation and returns it with its positions adjusted to be in range. Returns undefined if it was
+   * rejected or had no effect.
    */
   perform(handle: H, op: Op): Op | undefined
-  /** The value by definition, in the form of `canonical`. */
+  /** Computes the expected value, in the form that `canonical` returns. */
   evaluate(view: View<Op>): JsonValue
-  /** The JSON of a handle in a form in which only what counts is left: sets sorted, empty fields left out. */
+  /** Normalises a handle's JSON for comparison: sorts sets and omits empty fields. */
   canonical(json: JsonValue): JsonValue
-  /** The canonical value of one that was never written. */
+  /** The canonical value of a container that was never written. */
   readonly empty: JsonValue
-  /** What a subscriber's mirror begins with where a patch goes into a value of this type. */
+  /** The initial JSON of this type, before any patches are applied. */
   readonly blank: JsonValue
-  /** Whether joining states tells one life of an actor from another: sets that only grow do not care. */
+  /** Whether merging detects an actor that was reused after losing its state. False for grow-only sets. */
   readonly identified: boolean
 }
 
-/** A model whose types are nobody's business. */
+/** A model with any handle and operation types. */
 // biome-ignore lint/suspicious/noExplicitAny: handle and operations are known to the model alone, in both directions.
 export type AnyModel = Model<any, any>
 
 export const same = (json: JsonValue): JsonValue => json
 
-/** Text that orders canonical values. */
+/** Returns a string by which canonical values are sorted. */
 export function sortKey(json: JsonValue): string {
   return JSON.stringify(json)
 }

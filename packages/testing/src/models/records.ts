@@ -1,4 +1,4 @@
-/** Structs and maps by definition. */
+/** Reference models for structs and maps. */
 import { type FieldSpecs, type Fields, type JsonValue, type OrMap, orMap, struct } from '@joinery/core'
 import fc from 'fast-check'
 import { comparePresence, narrow, type Stamped, type Tagged, type Timed, type View } from '../oracle/tagged.ts'
@@ -17,7 +17,7 @@ function inField(view: View<FieldOp>, name: string): View<unknown> {
   return { ...view, ops: ops.map((tagged) => narrow(tagged, tagged.op.op)) }
 }
 
-/** A struct; fields that hold nothing are left out on both sides. */
+/** Builds a struct model. Empty fields are omitted from both the expected and the actual value. */
 export function structOf(fields: Readonly<Record<string, AnyModel>>): Model<Fields<FieldSpecs>, FieldOp> {
   const models = Object.entries(fields)
   const shown = (value: (name: string, model: AnyModel) => JsonValue): JsonValue =>
@@ -52,15 +52,15 @@ export type MapOp =
 
 const keys = fc.constantFrom('a', 'b', '')
 
-/** A value of one type under a key, as the definition has it. */
+/** The expected value of one type under a key. */
 interface Slot {
   readonly model: AnyModel
-  /** The youngest of the updates that make it present. */
+  /** The newest of the updates that keep the key present. */
   readonly presence: Timed
   readonly value: JsonValue
 }
 
-/** Updates through a key make it present, until an update or removal has seen them. Writes are their own presence. */
+/** Returns the newest update of a key that no later update or removal has superseded. */
 function presenceOf(model: AnyModel, ops: readonly Tagged<unknown>[], resets: readonly Stamped[]): Timed | undefined {
   if (model.name === 'lww') return liveWrites((ops as Tagged<Write>[]).map(timed), resets)[0]
   return unseenWrites(ops, resets)[0]
@@ -80,7 +80,7 @@ function slotsAt(view: View<MapOp>, models: readonly AnyModel[], key: string): S
   })
 }
 
-/** The slot with the youngest presence is shown; of one change, that of the smaller type number. */
+/** Picks the visible slot: the one updated last. Within one change, the smaller type tag wins. */
 function shownSlot(slots: readonly Slot[]): Slot | undefined {
   return [...slots].sort((a, b) => comparePresence(b.presence, a.presence) || a.model.spec.tag - b.model.spec.tag)[0]
 }
@@ -112,7 +112,7 @@ function mapModel(
       })
       return Object.fromEntries(entries)
     },
-    // With several types the value alone does not say which of them is shown.
+    // With several types, `shape` has to infer the visible type from the value.
     canonical: (json) =>
       Object.fromEntries(
         Object.entries(json as JsonObject)
@@ -129,7 +129,7 @@ function tell(models: readonly AnyModel[], model: AnyModel, value: JsonValue): J
   return models.length === 1 ? value : model.canonical(value)
 }
 
-/** The canonical value; of several types that whose blank value is of the same kind. */
+/** Normalises a value. With several models, uses the one whose blank value has the same JSON kind. */
 function shape(models: readonly AnyModel[], value: JsonValue): JsonValue {
   if (models.length === 1) return (models[0] as AnyModel).canonical(value)
   return models.find(({ blank }) => kindOf(blank) === kindOf(value))?.canonical(value) ?? value
@@ -139,7 +139,7 @@ function kindOf(value: JsonValue): string {
   return Array.isArray(value) ? 'array' : typeof value
 }
 
-/** A map whose values are of one type, or of several by turns. */
+/** Builds a model of a map with one or more value types. */
 export function mapOf(...models: readonly AnyModel[]): Model<OrMap<unknown>, MapOp> {
   return mapModel(models, (map, { key, kind, op }) => {
     const model = models[kind] as AnyModel
@@ -147,7 +147,7 @@ export function mapOf(...models: readonly AnyModel[]): Model<OrMap<unknown>, Map
   })
 }
 
-/** The map of plain values: `setLww`. */
+/** The model of a map of plain values, written with `setLww`. */
 export const lwwMapModel: Model<OrMap<unknown>, MapOp> = {
   ...mapModel([lwwModel], (map, { key, op }) => {
     map.setLww(key, (op as Write).value, stampOf(op as Write))

@@ -1,4 +1,4 @@
-/** Registers and flags by definition. */
+/** Reference models for registers and flags. */
 import {
   type DisableWinsFlag,
   dwFlag,
@@ -16,12 +16,12 @@ import { type Model, same } from './model.ts'
 
 export interface Write {
   readonly value: JsonValue
-  /** Time and replica of its own: few, so that they tie. */
+  /** An explicit time and replica, drawn from a small set to provoke ties. */
   readonly at?: number
   readonly by?: string
   /**
-   * The time that it got, where it has none of its own: at the root, where nothing but times decides, that of what it was made over and a
-   * little more, if that was made by a clock far ahead.
+   * The time assigned to a write without an explicit one. In a root register, this is just after the overwritten
+   * write's time if that came from a clock that is ahead.
    */
   readonly got?: number
 }
@@ -52,8 +52,8 @@ export function timed(tagged: Tagged<Write>): Timed & { readonly op: Write } {
 }
 
 /**
- * Writes that still count below a removable key: those that no removal has seen, and no write either that is younger or has no time of its
- * own. The youngest first.
+ * Returns the live writes under a removable key, newest first. A write is dead once it has been seen by a removal, a
+ * newer write, or a write without an explicit time.
  */
 export function liveWrites<W extends Timed>(writes: readonly W[], resets: readonly Stamped[]): W[] {
   const later = (write: W): W[] => writes.filter((other) => other.at === undefined || compareTimed(other, write) > 0)
@@ -85,7 +85,7 @@ export const lwwModel: Model<LwwRegister, Write> = {
   identified: true,
 }
 
-/** Writes that no later write has seen, whatever their times, and no removal either. The youngest first. */
+/** Returns the writes that no other write or removal has seen, regardless of timestamps. Newest first. */
 export function unseenWrites<W extends Timed>(writes: readonly W[], resets: readonly Stamped[]): W[] {
   return writes.filter((write) => !seenByAny(write, [...writes, ...resets])).sort((a, b) => compareTimed(b, a))
 }

@@ -1,4 +1,4 @@
-/** Lists and texts by definition: what the Fugue tree of all insertions shows. */
+/** Reference models for lists and texts: the visible elements of the Fugue tree of all insertions. */
 import { type JsonValue, list, type Rga, type Text, text } from '@joinery/core'
 import fc from 'fast-check'
 import { unlessRefused } from '../assert.ts'
@@ -23,7 +23,7 @@ const deletions = fc.record({
 
 const moves = fc.record({ type: fc.constant('move' as const), at: positions, to: positions })
 
-/** Moves an element of a list, positions brought into range; undefined when it stays where it is. */
+/** Performs a move with its positions wrapped into range. Returns undefined if nothing would move. */
 function performMove(rga: Rga<unknown>, op: MoveOp): MoveOp | undefined {
   if (rga.length === 0) return undefined
   const done = { ...op, at: op.at % rga.length, to: op.to % rga.length }
@@ -147,7 +147,7 @@ function nestedShape(op: NestedOp<unknown>): SequenceOp {
   return op.type === 'inside' ? { type: 'inside', at: op.at } : op
 }
 
-/** A list of containers. What is done inside an element counts as long as the element shows. */
+/** Builds a model of a list of containers. Edits inside an element count as long as the element is visible. */
 export function listOf(inner: AnyModel): Model<Rga<unknown>, NestedOp<unknown>> {
   return {
     ...listModel,

@@ -1,11 +1,11 @@
-/** Sets by definition. */
+/** Reference models for sets. */
 import { type GSet, gSet, type JsonValue, type OrSet, orSet, type TwoPhaseSet, twoPhaseSet } from '@joinery/core'
 import fc from 'fast-check'
 import { unlessRefused } from '../assert.ts'
 import { seenByAny } from '../oracle/tagged.ts'
 import { type Model, sortedSet } from './model.ts'
 
-/** Few, so that replicas meet on them; among them some that are easily taken for one another. */
+/** A small pool of elements, so that replicas conflict. Includes easily confused values such as 1 and '1'. */
 const elements: fc.Arbitrary<JsonValue> = fc.constantFrom<JsonValue[]>(
   'a',
   'b',
@@ -20,7 +20,7 @@ function unique(values: readonly JsonValue[]): JsonValue {
   return sortedSet([...new Map(values.map((value) => [keyOf(value), value])).values()])
 }
 
-/** Objects are equal whatever the order of their keys. */
+/** Serialises a value with sorted keys, so that key order does not affect equality. */
 function keyOf(value: JsonValue): string {
   return JSON.stringify(value, (_, item: JsonValue) =>
     typeof item === 'object' && item !== null && !Array.isArray(item)
@@ -43,7 +43,7 @@ export const gSetModel: Model<GSet, Add> = {
   name: 'gset',
   spec: gSet(),
   ops: fc.record({ elem: elements }),
-  // Adding what is there already is nothing to tell others.
+  // Adding an existing element has no effect to replicate.
   perform: (set, op) => {
     if (set.has(op.elem)) return undefined
     set.add(op.elem)
@@ -80,8 +80,8 @@ export const twoPhaseSetModel: Model<TwoPhaseSet, AddRemove> = {
 }
 
 /**
- * An element is in the set when one of its additions was seen by no removal. An addition takes the place of those that its
- * author had seen: this matters where deltas arrive out of order, and only there.
+ * An element is in the set if it has an addition that no removal has seen. An addition also supersedes those that its
+ * author had seen, which only matters when deltas arrive out of order.
  */
 export const orSetModel: Model<OrSet, AddRemove> = {
   ...setModel,

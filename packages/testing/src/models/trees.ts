@@ -1,4 +1,4 @@
-/** Trees by definition: who is there, and who stands below whom. The order of siblings is that of a list, which has a definition of its own. */
+/** Reference model for trees: which nodes exist, and their parents. The list model covers the order of siblings. */
 import { type JsonValue, type StructSpec, type Tree, tree } from '@joinery/core'
 import fc from 'fast-check'
 import { compareTimed, narrow, seenByAny, type Tagged, type Timed, type View } from '../oracle/tagged.ts'
@@ -13,7 +13,7 @@ interface JsonNode {
   readonly children: readonly JsonNode[]
 }
 
-/** Numbers choose among the nodes that are there; what was done names them. */
+/** Generated operations select existing nodes by number. Performed operations refer to them by id. */
 export type TreeOp =
   | { readonly type: 'create' | 'move'; readonly node: number; readonly under: number; readonly before: number }
   | { readonly type: 'delete'; readonly node: number }
@@ -51,22 +51,22 @@ function find(json: readonly JsonNode[], id: string): JsonNode | undefined {
   return undefined
 }
 
-/** A node that was put below a parent. */
+/** The placement of a node under a parent. */
 interface Placing extends Tagged<unknown>, Timed {
   readonly node: string
   readonly parent: string
 }
 
-/** What each move writes besides its own place. It follows from what its author had seen. */
+/** Caches the extra placements that each move writes to pin the nodes that its author saw displaced by cycles. */
 const confirmed = new WeakMap<object, readonly Placing[]>()
 
-/** Former places of a node that each author keeps. */
+/** The number of recent placements that an author keeps per node. */
 const KEPT = 4
 
-/** All places that nobody has forgotten. */
+/** Returns all placements that have not been pruned. */
 function placings(view: View<Done>): Placing[] {
   const all: Placing[] = []
-  /** Forgotten places, and the operations that did it. */
+  /** Pruned placements, each with the id of the operation that pruned it. */
   const forgotten: [by: number, placing: Placing][] = []
   for (const tagged of view.ops) {
     const { op } = tagged
@@ -96,7 +96,7 @@ function placings(view: View<Done>): Placing[] {
   return all.filter((placing) => !forgotten.some(([, gone]) => gone === placing))
 }
 
-/** A place is later than those that its author knew, even if they came from a clock that is ahead. */
+/** Makes a placement newer than those that its author had seen, even if they came from a clock that is ahead. */
 function laterThan(seen: readonly Placing[], put: Placing): Placing {
   const last = [...seen].sort((a, b) => compareTimed(b, a))[0]
   if (last === undefined) return put
@@ -121,10 +121,10 @@ function confirmedBy(move: Tagged<Done>, view: View<Done>): readonly Placing[] {
   return known
 }
 
-/** Where nodes stand: where they were put last; the oldest placing of a circle does not count. */
+/** Computes each node's parent from its latest placement, ignoring the oldest placement of each cycle. */
 function standings(view: View<Done>): { readonly parents: ReadonlyMap<string, string>; readonly yielding: string[] } {
   const all = placings(view).filter((placing) => !seenByAny(placing, view.resets))
-  // What was put below a node that is gone altogether stands at the top.
+  // Ignore placements under erased nodes. A node with no placement left goes to the top level.
   const left = all.filter(
     ({ parent }) => parent === ROOT || all.some(({ node }) => node === parent) || isPresent(view, parent),
   )
@@ -147,14 +147,14 @@ function standings(view: View<Done>): { readonly parents: ReadonlyMap<string, st
   }
 }
 
-/** The circle that a node is part of, if there is one. */
+/** Returns the cycle that contains a node, or an empty array. */
 function circleAt(node: string, parents: ReadonlyMap<string, string>): string[] {
   const way = [node]
   for (let at = parents.get(node) ?? ROOT; at !== ROOT && !way.includes(at); at = parents.get(at) ?? ROOT) way.push(at)
   return parents.get(way.at(-1) as string) === node ? way : []
 }
 
-/** Whether somebody put or edited a node, and nobody who had seen that deleted it. An edit takes the place of those that its author had seen. */
+/** Whether a node has a placement or edit that no deletion, reset or later update has seen. */
 function isPresent({ ops, resets }: View<Done>, id: string): boolean {
   const isDeletion = ({ op }: Tagged<Done>): boolean => op.type === 'deleted' && op.ids.includes(id)
   const updates = ops.filter(({ op }) => op.type !== 'deleted' && op.id === id)

@@ -1,7 +1,7 @@
 /**
- * The order of a sequence by the definition of Fugue (Weidner and Kleppmann, "The art of the fugue", 2023): a tree of single
- * elements, each a left or right child, read in order. Every operation is interpreted in the tree that its author saw, which
- * is built anew from what it had seen: slow, plain, and independent of the engine.
+ * A reference implementation of Fugue (Weidner and Kleppmann, "The art of the fugue", 2023): an in-order traversal of a
+ * tree of single elements. Each operation is interpreted in the tree that its author saw, rebuilt from scratch. This is
+ * slow, but simple and independent of the engine.
  */
 import { compareActors, compareTimed, type Stamped, type Tagged, type Timed, type View } from './tagged.ts'
 
@@ -11,13 +11,13 @@ export type SequenceOp =
   | { readonly type: 'inside'; readonly at: number }
   | { readonly type: 'move'; readonly at: number; readonly to: number }
 
-/** One element: the `index`-th of what an operation inserted. */
+/** The `index`-th element inserted by an operation. */
 export interface Element {
   readonly by: Tagged<SequenceOp>
   readonly index: number
 }
 
-/** An element where it stands: at a node of its own, or at that of the move that won. */
+/** A visible element and its position: its own node, or the node of its winning move. */
 interface Shown {
   readonly element: Node
   readonly slot: Node
@@ -42,17 +42,17 @@ export class FugueOracle {
   readonly #times = new Map<number, number>()
   readonly #targets = new Map<number, readonly string[]>()
 
-  /** @param view everything; what a single author saw is cut out of it. */
+  /** @param view all operations. Each author's view is derived from it. */
   constructor(view: View<SequenceOp>) {
     this.#view = view
   }
 
-  /** The elements that show, in order. */
+  /** Returns the visible elements in order. */
   visible(): Element[] {
     return this.#show(this.#view.ops, this.#view.resets).map(({ element }) => element)
   }
 
-  /** Names of the elements that an operation deletes, moves, or works inside. */
+  /** Returns the names of the elements that an operation deletes, moves or edits. */
   targets(op: Tagged<SequenceOp>): readonly string[] {
     const known = this.#targets.get(op.id)
     if (known !== undefined) return known
@@ -80,7 +80,7 @@ export class FugueOracle {
     const winners = new Map<string, Tagged<SequenceOp>>()
     for (const move of ops.filter(({ op }) => op.type === 'move')) {
       const [target] = this.targets(move)
-      // What hangs on something that has not arrived, or moves it, waits for it.
+      // A move has no effect until both its element and its slot's parent have arrived.
       if (target === undefined || !nodes.has(target) || !nodes.has(nameOf({ by: move, index: 0 }))) continue
       const other = winners.get(target)
       if (other === undefined || compareTimed(this.#timed(other), this.#timed(move)) < 0) winners.set(target, move)
@@ -96,7 +96,7 @@ export class FugueOracle {
     })
   }
 
-  /** A move comes after those of the same element that its author had seen, whatever the clocks say. */
+  /** Timestamps a move after all moves of the same element that its author had seen, regardless of clocks. */
   #timed(move: Tagged<SequenceOp>): Timed {
     const known = this.#times.get(move.id)
     if (known !== undefined) return { ...move, at: known }
@@ -114,11 +114,11 @@ export class FugueOracle {
     const nodes = new Map<string, Node>([[ROOT, root]])
     const waiting = ops.filter(({ op }) => op.type === 'insert' || op.type === 'move')
     const places = waiting.map((by) => ({ by, place: this.#placeOf(by) }))
-    // Ids are given out as operations are done, so a parent always has a smaller one than its children.
+    // Operation ids are assigned in execution order, so sorting by id puts parents before their children.
     for (const { by, place } of places.sort((a, b) => a.by.id - b.by.id)) {
       let { parent, side } = place
       const count = by.op.type === 'insert' ? by.op.count : 1
-      // What hangs on an element that has not arrived waits for it.
+      // Skip insertions whose parent has not arrived.
       if (!nodes.has(parent)) continue
       for (let index = 0; index < count; index += 1) {
         const node: Node = { by, index, name: nameOf({ by, index }), left: [], right: [] }
@@ -133,7 +133,7 @@ export class FugueOracle {
     return traverse(root, root)
   }
 
-  /** Where the first element of an insertion hangs: decided by what its author saw, once and for all. */
+  /** Returns the parent and side of an insertion's first element, which depend only on what its author had seen. */
   #placeOf(op: Tagged<SequenceOp>): Place {
     const known = this.#places.get(op.id)
     if (known !== undefined) return known
@@ -156,7 +156,7 @@ export class FugueOracle {
     const at = op.op.type === 'move' ? op.op.to : op.op.type === 'insert' ? op.op.at : 0
     if (at === 0) return undefined
     const shown = this.#show(seen.ops, seen.resets)
-    // What is moved is taken out first.
+    // A move's target index refers to the list without the moved element.
     const rest = op.op.type === 'move' ? shown.filter(({ element }) => element.name !== this.targets(op)[0]) : shown
     const { slot } = rest[at - 1] as Shown
     return all.find(({ name }) => name === slot.name)

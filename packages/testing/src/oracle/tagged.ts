@@ -1,16 +1,16 @@
 /**
- * What an oracle is given: operations, each tagged with who did it, when, and what its author had seen. A value is defined by
- * that set alone; nothing here knows of dots, deltas or merges, and nothing here calls the code under test.
+ * The input of the reference models: operations tagged with their author, time and causal history. That set alone
+ * defines a value. This module does not use dots, deltas or merges, and never calls the code under test.
  */
 
-/** Who, when, and having seen what. */
+/** The author, time and causal history of an operation. */
 export interface Stamped {
   /** Unique in its history. */
   readonly id: number
   readonly actor: string
   /** Microseconds. */
   readonly time: number
-  /** Number of the change (between two takes) of its actor; operations of one change share it. */
+  /** The actor's change number, shared by all operations in the same change or delta. */
   readonly change: number
   readonly seen: ReadonlySet<number>
 }
@@ -19,22 +19,22 @@ export interface Tagged<Op> extends Stamped {
   readonly op: Op
 }
 
-/** The operations on one value, as far as a replica has received them. */
+/** The operations on one value that a replica has received. */
 export interface View<Op> {
   readonly ops: readonly Tagged<Op>[]
-  /** Removals of a key above the value. */
+  /** Removals of an enclosing key. */
   readonly resets: readonly Stamped[]
-  /** Whether it stands below a removable key. */
+  /** Whether the value is nested under a removable key. */
   readonly removable: boolean
 }
 
-/** The same operation narrowed to a part of it. */
+/** Tags a nested operation with the metadata of the operation that contains it. */
 export function narrow<Inner>(tagged: Stamped, op: Inner): Tagged<Inner> {
   const { id, actor, time, change, seen } = tagged
   return { id, actor, time, change, seen, op }
 }
 
-/** Whether one of these was done by somebody who had seen `what`. */
+/** Whether any operation in `by` causally follows `what`. */
 export function seenByAny(what: Stamped, by: readonly Stamped[]): boolean {
   return by.some((other) => other.seen.has(what.id))
 }
@@ -50,25 +50,25 @@ export function compareText(a: string, b: string): number {
   return left.length - right.length
 }
 
-/** An actor id is `replica~epoch`, the epoch being 16 characters. */
+/** Compares actor ids (`replica~epoch`, with a 16-character epoch) by replica, then epoch. */
 export function compareActors(a: string, b: string): number {
   return compareText(a.slice(0, -17), b.slice(0, -17)) || compareText(a.slice(-16), b.slice(-16))
 }
 
-/** A write as registers order it. */
+/** An operation with the optional explicit timestamp that registers order writes by. */
 export interface Timed extends Stamped {
-  /** Time of its own, if not that of the operation. */
+  /** An explicit time that overrides the operation's. */
   readonly at?: number | undefined
-  /** Replica of its own, if not that of the actor. */
+  /** An explicit replica id that overrides the actor's. */
   readonly by?: string | undefined
 }
 
-/** Time, replica, epoch, change; then, within one change, the order in which they were done. */
+/** Compares by time, replica, epoch and change, then by execution order within a change. */
 export function compareTimed(a: Timed, b: Timed): number {
   return comparePresence(a, b) || a.id - b.id
 }
 
-/** The same, with no order within one change. */
+/** Like `compareTimed`, but without ordering the operations within one change. */
 export function comparePresence(a: Timed, b: Timed): number {
   return (
     (a.at ?? a.time) - (b.at ?? b.time) ||

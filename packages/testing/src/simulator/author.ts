@@ -1,4 +1,4 @@
-/** Writes changes of one actor without a node. It can be copied to write two histories, as no honest node does. */
+/** Writes changes as one actor, without a node. Copying it forks the history, which no honest node does. */
 import { type Actor, Doc, openChange } from '@joinery/core'
 import { changeDigest, type IncarnationKey, type Signing, sealOf } from '@joinery/sync/replication'
 
@@ -17,7 +17,7 @@ interface EarlierAuthorOptions extends Omit<AuthorOptions, 'incarnation'> {
 }
 
 export class Author {
-  /** All changes that it knows, in causal order. */
+  /** The initial and newly written changes, in causal order. */
   readonly changes: Uint8Array[]
   readonly #options: AuthorOptions
   readonly #doc: Doc
@@ -36,14 +36,14 @@ export class Author {
     return this.#options.actor
   }
 
-  /** The digest of its last change. */
+  /** Returns the digest of this actor's last change. */
   #head(signing: Signing): Uint8Array | undefined {
     const { actor, incarnation } = this.#options
     const last = this.changes.map((bytes) => openChange(bytes)).findLast(({ header }) => header.actor === actor.id)
     return last && changeDigest(signing, incarnation, last)
   }
 
-  /** A copy with the same actor and history, which writes another history from here on. */
+  /** Returns a copy with the same actor and history. Writing to both creates a fork. */
   copy(): Author {
     return new Author({ ...this.#options, changes: this.changes })
   }

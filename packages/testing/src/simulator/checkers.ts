@@ -1,4 +1,4 @@
-/** One checker per promise, called at every step or at the end. None of them knows how the promise is kept. */
+/** One checker per guarantee, called at every step or at the end. None depends on how it is implemented. */
 
 import { type ActorId, type ChangeHeader, KIND_CHANGE, openChange, replicaOf } from '@joinery/core'
 import {
@@ -16,12 +16,12 @@ import {
 import type { SimNode } from './sim-node.ts'
 import { brokenPromises, type SimOperation, type Workload } from './workload.ts'
 
-/** For one node, on average over a history: several times the most that was ever measured. */
+/** Limit on a node's average message rate over a run: several times the highest rate ever measured. */
 const MESSAGES_PER_SECOND_MAX = 60
 
 export class Checkers {
   readonly failures: string[] = []
-  /** Nodes without any promises, because their disks were damaged, restored or copied. */
+  /** Nodes exempt from the guarantees, because their disks were corrupted, restored or copied. */
   readonly excused: Set<string> = new Set()
   /** Nodes with restored disks. They may have lost what they confirmed to others. */
   readonly restored: Set<string> = new Set()
@@ -38,7 +38,7 @@ export class Checkers {
     if (this.failures.length < 20) this.failures.push(what)
   }
 
-  /** A node acknowledges and sends its own changes only once they are durable. */
+  /** Checks that a node confirms changes, and sends its own, only once they are durable. */
   observe(node: SimNode, output: Output, nodes: ReadonlyMap<string, SimNode>): void {
     switch (output.type) {
       case 'replicated': {
@@ -72,7 +72,7 @@ export class Checkers {
     }
   }
 
-  /** Admitted changes are on the disk. */
+  /** Checks that admitted changes are on disk. */
   admitted(
     node: SimNode,
     incarnation: IncarnationKey,
@@ -84,7 +84,7 @@ export class Checkers {
     }
   }
 
-  /** Everything that messages can make grow stays within its limit. */
+  /** Checks that unconfirmed pushes and unstored bytes stay within their limits. */
   bounds(node: SimNode): void {
     const status = node.engine?.status()
     if (status === undefined) return
@@ -92,14 +92,14 @@ export class Checkers {
     if (status.unstoredBytes > 2 * replicationLimits.unstoredBytesMax) this.#fail(`${node.name} has too much unstored`)
   }
 
-  /** The number of messages that nodes send unasked is bounded by time, whatever happens. */
+  /** Checks that the rate of unsolicited messages stays bounded under any faults. */
   traffic(messages: number, nodes: number, ms: number): void {
     const perSecond = messages / nodes / (ms / 1000)
     if (perSecond > MESSAGES_PER_SECOND_MAX)
       this.#fail(`a storm: ${Math.round(perSecond)} messages a second from each node`)
   }
 
-  /** A deleted document is deleted everywhere, with the same tombstone. Changes that no deleting node had seen are kept. */
+  /** Checks that a deleted document has the same tombstone everywhere, and that concurrent changes survive. */
   #ends(nodes: readonly SimNode[], workload: Workload): void {
     const { shortLived, operations } = workload
     const names = new Set(nodes.map(({ name }) => name))
@@ -129,8 +129,8 @@ export class Checkers {
   }
 
   /**
-   * At the end all nodes have the same bytes, and every promise is kept. What other nodes acknowledged only counts as sent, because perhaps only they
-   * have it.
+   * Checks that the given nodes end with the same bytes and that all guarantees hold. Operations acknowledged by any
+   * other node count only as sent, because that node may have the only copy.
    */
   final(nodes: readonly SimNode[], workload: Workload): void {
     const names = new Set(nodes.map(({ name }) => name))
@@ -155,7 +155,7 @@ export class Checkers {
     }
   }
 
-  /** Every stored change is signed by its author, and all nodes know the same forks, all of malicious or copied nodes. */
+  /** Checks that stored changes are signed, all nodes know the same forks, and no honest node is accused of one. */
   signed(nodes: readonly SimNode[], signing: Signing): void {
     for (const node of nodes) {
       for (const { ended, ...incarnation } of node.disk.incarnations()) {
@@ -202,13 +202,13 @@ function incarnationsOf(nodes: readonly SimNode[], document: string): Incarnatio
   return [...found.values()]
 }
 
-/** Only a tombstone is kept of a deleted document, so its forks do not count. */
+/** Returns the forks that a node knows, except in deleted documents, of which only a tombstone is kept. */
 function forksAt(node: SimNode): ReadonlySet<string> {
   const forks = (node.engine?.forks() ?? []).filter(({ life: incarnation }) => !node.hasEnded(incarnation))
   return new Set(forks.map(forkName))
 }
 
-/** Whether all nodes know the same forks. After a start a node reads them later than its documents. */
+/** Whether all nodes know the same forks. A restarted node loads its forks later than its documents. */
 export function knowSameForks(nodes: readonly SimNode[]): boolean {
   const [first, ...others] = nodes.map((node) => [...forksAt(node)].sort().join())
   return others.every((other) => other === first)
@@ -218,7 +218,7 @@ function forkName({ life: incarnation, actor, from }: Fork): string {
   return `${actor} ${incarnation.document} ${incarnation.incarnation} ${from}`
 }
 
-/** Looks into the whole document if no stored change shows it, because the change may be part of a snapshot. */
+/** Whether a dot is on a node's disk. Falls back to loading the document, as the dot may be in a snapshot. */
 function hasStored(node: SimNode, incarnation: IncarnationKey, actor: ActorId, counter: number): boolean {
   if (node.hasEnded(incarnation) || node.disk.reached(incarnation, actor) >= counter) return true
   // A branch of the actor may have been renamed.

@@ -1,4 +1,4 @@
-/** A seeded disk. Writes become durable a moment later, each whole or not at all; after a crash each pending one turns out to be durable or lost. */
+/** A simulated disk. Writes are atomic and become durable after a delay. A crash randomly loses pending ones. */
 import { KIND_CHANGE, openChange } from '@joinery/core'
 import type { IncarnationKey, IncarnationWrite, StoredIncarnation } from '@joinery/sync/replication'
 import type { SeededRandom } from '../random.ts'
@@ -16,7 +16,7 @@ export type DiskImage = ReadonlyMap<string, StoredContent>
 export class Disk {
   readonly #incarnations = new Map<string, StoredContent>()
   #out: IncarnationWrite[] = []
-  /** For checkers: the last durable dot of each actor in each incarnation, by stored changes. */
+  /** The last dot stored as a change, per actor and incarnation. Used by the checkers. */
   readonly #durable = new Map<string, number>()
 
   incarnations(): StoredIncarnation[] {
@@ -35,23 +35,23 @@ export class Disk {
     return this.#incarnations.get(nameOf(key))?.parts ?? []
   }
 
-  /** A write has begun. */
+  /** Registers a pending write. */
   begin(write: IncarnationWrite): void {
     this.#out.push(write)
   }
 
-  /** A write became durable. */
+  /** Makes a pending write durable. */
   finish(write: IncarnationWrite): void {
     this.#out = this.#out.filter((each) => each !== write)
     this.#perform(write)
   }
 
-  /** A write failed, and stored nothing. */
+  /** Discards a pending write. */
   fail(write: IncarnationWrite): void {
     this.#out = this.#out.filter((each) => each !== write)
   }
 
-  /** Power is lost. Each pending write turns out to be durable or lost. */
+  /** Simulates a power loss: each pending write is randomly persisted or lost. */
   crash(random: SeededRandom): void {
     for (const write of this.#out) if (random.below(2) === 0) this.#perform(write)
     this.#out = []
@@ -74,7 +74,7 @@ export class Disk {
     return this.#durable.get(`${actor} ${nameOf(key)}`) ?? 0
   }
 
-  /** Flips a bit of a stored part. Returns whether there was one. */
+  /** Flips a random bit in a stored part. Returns false if nothing is stored. */
   rot(random: SeededRandom): boolean {
     const incarnations = [...this.#incarnations.values()].filter(({ ended, parts }) => !ended && parts.length > 0)
     const incarnation = incarnations[random.below(Math.max(1, incarnations.length))]

@@ -1,4 +1,4 @@
-/** Faults and their times. All are planned from the seed before a history begins, and end when everything heals. */
+/** Injected faults. All are scheduled from the seed before a run begins, and end when the cluster heals. */
 import type { SeededRandom } from '../random.ts'
 import type { Network } from './network.ts'
 import type { Schedule } from './schedule.ts'
@@ -9,13 +9,13 @@ export interface World {
   readonly network: Network
   readonly random: SeededRandom
   readonly nodes: readonly SimNode[]
-  /** The end of the faults. */
+  /** The time at which faults stop. */
   readonly endMs: number
-  /** From now on nothing that this node acknowledges counts as promised. */
+  /** Exempts a node from the durability checks for the rest of the run. */
   readonly excuse: (node: SimNode) => void
-  /** The same for what it has acknowledged until now. */
+  /** Exempts the writes that a node has acknowledged so far from the durability checks. */
   readonly forget: (node: SimNode) => void
-  /** A user of this node writes something. */
+  /** Performs a random user operation on a node. */
   readonly write: (node: SimNode) => unknown
 }
 
@@ -25,7 +25,7 @@ function pick<T>(random: SeededRandom, items: readonly T[]): T {
   return items[random.below(items.length)] as T
 }
 
-/** Nodes crash between any two writes, and come back. */
+/** Nodes crash at random times and restart. */
 export const crashes: Fault = ({ schedule, random, nodes, endMs }) => {
   for (let count = 2 + random.below(nodes.length); count > 0; count -= 1) {
     const node = pick(random, nodes)
@@ -39,7 +39,7 @@ export const crashes: Fault = ({ schedule, random, nodes, endMs }) => {
   }
 }
 
-/** A node finds its stored content damaged. What only this node had is lost, and not promised. */
+/** Corrupts a node's disk. Data that only this node had is allowed to be lost. */
 export const rot: Fault = ({ schedule, random, nodes, endMs, excuse }) => {
   const node = pick(random, nodes)
   schedule.at(endMs / 2 + random.below(endMs / 2), () => {
@@ -51,7 +51,7 @@ export const rot: Fault = ({ schedule, random, nodes, endMs, excuse }) => {
   })
 }
 
-/** An old copy of a node's disk is restored. What only this node had since then is lost, and not promised. */
+/** Restores a node's disk from an old backup. Newer data that only this node had is allowed to be lost. */
 export const backups: Fault = ({ schedule, random, nodes, endMs, excuse }) => {
   const node = pick(random, nodes)
   const takenMs = random.below(endMs / 2)
@@ -65,8 +65,8 @@ export const backups: Fault = ({ schedule, random, nodes, endMs, excuse }) => {
 }
 
 /**
- * An old copy of a node's disk is restored up to three times, unnoticed by the store. The node writes before it hears of its lost changes, and so
- * uses dots twice. What it acknowledged before may be lost; what it acknowledges from then on is promised.
+ * Restores an old copy of a node's disk up to three times, undetected by the store. The node writes before it learns of
+ * its lost changes, and so reuses dots. Writes acknowledged before a restore may be lost; later ones must survive.
  */
 export const clones: Fault = ({ schedule, random, nodes, network, endMs, forget, write }) => {
   const node = pick(random, nodes)
@@ -77,7 +77,7 @@ export const clones: Fault = ({ schedule, random, nodes, network, endMs, forget,
     let atMs = 5_000
     for (let times = 1 + random.below(3); times > 0; times -= 1) {
       schedule.after(atMs, () => {
-        // The node that hears of it continues this branch.
+        // Isolate the node, sometimes with one peer that then builds on the forked branch.
         const [first, ...others] = random.shuffle(nodes.filter((other) => other !== node))
         const some = random.below(2) === 0 || first === undefined ? [node] : [node, first]
         each(some, others, (a, b) => network.cut(a, b))
@@ -103,7 +103,7 @@ export const partitions: Fault = ({ schedule, random, nodes, network, endMs }) =
   }
 }
 
-/** A node is cut off or down almost from the beginning to the end, while the others delete documents and fold logs. */
+/** A node is disconnected or down for most of the run, while the others delete documents and compact logs. */
 export const absence: Fault = ({ schedule, random, nodes, network, endMs }) => {
   const node = pick(random, nodes)
   const others = nodes.filter((other) => other !== node)

@@ -1,6 +1,6 @@
 /**
- * A malicious member. It has a key of its own and answers as honest members do, so it stays a member, and in addition it sends harmful messages. It
- * can only sign as itself.
+ * A simulated malicious member. It has its own key and responds like an honest node, so it stays in the cluster, but it
+ * also sends harmful messages. It can only sign as itself.
  */
 import { type Actor, orSet } from '@joinery/core'
 import {
@@ -15,23 +15,23 @@ import {
 import type { SeededRandom } from '../random.ts'
 import { Author } from './author.ts'
 
-/** Messages that it remembers for replays. */
+/** The number of received messages kept for replays. */
 const OVERHEARD_MAX = 64
 const FLOOD = 100
 
 export interface IntruderOptions {
   readonly name: string
-  /** Passes a message to its honest half, a normal node. */
+  /** Forwards a message to the normal node that produces the intruder's honest responses. */
   readonly answer: (from: string, bytes: Uint8Array) => void
   readonly random: SeededRandom
   readonly signing: Signing
   readonly compression: Compression | undefined
-  /** The key of the cluster. Without it the changes that it hears in the short form cannot be replayed. */
+  /** The cluster's digest key. Needed to replay changes that were received in short form. */
   readonly digestKey?: Uint8Array
   readonly victims: readonly string[]
   readonly incarnations: readonly IncarnationKey[]
   readonly send: (to: string, bytes: Uint8Array) => void
-  /** A new actor of this member. */
+  /** Creates a new actor for this member. */
   readonly newActor: () => Actor
 }
 
@@ -50,9 +50,9 @@ export class Intruder {
   readonly #heard: MessageReader
   #overheard: Message[] = []
   readonly #harms: readonly Harm[]
-  /** How often it did each kind of harm. */
+  /** The number of attacks performed, by kind. */
   readonly done: Map<string, number> = new Map()
-  /** Messages sent in floods. Each gets an answer. */
+  /** The number of flood messages sent. Each one triggers a response. */
   flooded = 0
 
   constructor(options: IntruderOptions | EarlierIntruderOptions) {
@@ -188,7 +188,7 @@ export class Intruder {
     this.#changes(to, incarnation, [Uint8Array.from([...tombstone, ...this.#bytes(64)])], true)
   }
 
-  /** Frontiers that claim to have everything, or changes that do not exist. */
+  /** Sends digest messages that falsely claim to be in sync, or to have changes that do not exist. */
   #digestFalsely(to: string): void {
     for (const message of this.#overheard) {
       if (message.kind === 'digest') this.#say(to, { kind: 'equal', root: message.root })
@@ -216,20 +216,20 @@ export class Intruder {
     for (const message of this.#overheard) if (message?.kind === 'checksum') this.#lie(to, { ...message, answer: true })
   }
 
-  /** False checksums, on which all intruders agree. */
+  /** Replies with a false checksum. All intruders compute the same one. */
   #lie(to: string, { answer, ...message }: Extract<Message, { kind: 'checksum' }>): void {
     const { high, low } = message.item
     if (answer) this.#say(to, { ...message, state: { high: low, low: high }, answer: false })
   }
 
-  /** News that all other members are dead. */
+  /** Gossips that all honest members are dead. */
   #tellFalsely(to: string): void {
     const { victims } = this.#options
     const news = victims.map((node) => ({ node, region: 'r0', address: node, incarnation: 1, state: 'dead' as const }))
     this.#say(to, { kind: 'ping', sequence: 1, target: '', news })
   }
 
-  /** A made-up proof that another actor forked. */
+  /** Sends a forged proof that another actor has forked. */
   #proveFalsely(to: string): void {
     const { incarnations, signing } = this.#options
     const claim = (first: number) => {

@@ -3,18 +3,18 @@ import type { SeededRandom } from '../random.ts'
 import type { Schedule } from './schedule.ts'
 
 export interface NetworkFaults {
-  /** Share of messages lost, each by itself. */
+  /** Fraction of messages lost independently. */
   loss: number
-  /** Share of links in a burst of loss, in which nearly everything is lost (Gilbert and Elliott). */
+  /** Fraction of links in a loss burst, during which nearly all messages are lost (Gilbert-Elliott model). */
   bursts: number
-  /** Share of messages that arrive twice. */
+  /** Fraction of messages that arrive twice. */
   duplication: number
-  /** Share of messages held back by up to five seconds. */
+  /** Fraction of messages delayed by up to five seconds. */
   lateness: number
   readonly delayMs: { readonly min: number; readonly max: number }
 }
 
-/** Share of messages lost in a burst. */
+/** Fraction of messages lost during a burst. */
 const BURST_LOSS = 0.95
 /** Average length of a burst, in messages. */
 const BURST_LENGTH = 8
@@ -80,7 +80,7 @@ export class Network {
       return
     }
     this.#schedule.after(this.#delay(), () => {
-      // A cut also stops messages that are under way.
+      // A cut also drops messages in flight.
       if (this.#cuts.has(link)) return
       this.counted.delivered += 1
       this.#deliver(from, to, bytes)

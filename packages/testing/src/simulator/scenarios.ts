@@ -17,7 +17,7 @@ import {
 
 export interface Scenario {
   readonly faults: readonly Fault[]
-  /** For the list of scenarios. */
+  /** A description, shown in the list of scenarios. */
   readonly about: string
   /** Extra time at the end for scrubbing, which is the only way to find damage in documents that are not in memory. */
   readonly scrubSeconds?: number

@@ -1,12 +1,12 @@
-/** More tasks at one time mean an endless loop. */
+/** More tasks than this at the same virtual time indicate an infinite loop. */
 const AT_ONCE_MAX = 100_000
 
-/** Virtual time. Tasks run in the order of their times, and at one time in the order in which they were planned. */
+/** A virtual-time scheduler. Tasks run in time order, with ties in the order in which they were scheduled. */
 export class Schedule {
   nowMs = 0
   readonly #heap: { readonly atMs: number; readonly order: number; readonly run: () => void }[] = []
   #order = 0
-  /** Tasks that ran at the present time. */
+  /** The number of tasks run since virtual time last advanced. */
   #standing = 0
 
   get isEmpty(): boolean {

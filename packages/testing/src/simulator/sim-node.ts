@@ -1,4 +1,4 @@
-/** A node with the production engine and a simulated disk, network, clock and timer. It can crash at any moment and start again. */
+/** A node with the production engine and a simulated disk, network, clock and timer. It can crash and restart. */
 import { type Actor, type ActorId, CoreError, Doc, type DocOptions, HybridClock } from '@joinery/core'
 import {
   documentParts,
@@ -32,7 +32,7 @@ export interface SimNodeOptions {
   readonly engine: Omit<NodeOptions, 'node' | 'region' | 'open' | 'random'>
   /** Called for each output of the engine, before it is performed. */
   readonly observe: (node: SimNode, output: Output) => void
-  /** How long a write takes, and whether it fails. */
+  /** The maximum disk latency, and the probability that a write fails. */
   readonly disk: { readonly latencyMs: number; failures: number }
 }
 
@@ -41,13 +41,13 @@ export class SimNode {
   readonly region: string
   readonly disk: Disk = new Disk()
   engine: NodeEngine | undefined
-  /** The error of its wall clock. */
+  /** The offset of this node's wall clock from virtual time. */
   skewMs = 0
   actorId: ActorId
-  /** Actors that it was given after damage, restored disks and forks. */
+  /** Replacement actors per incarnation, assigned after corruption, disk restores and forks. */
   readonly #actors = new Map<string, ActorId>()
   readonly #options: SimNodeOptions
-  /** Counts its starts. Tasks that were planned before a crash do nothing. */
+  /** Incremented on each start and crash, to cancel tasks scheduled before it. */
   #boots = 0
   #wakes = 0
   #neighbours: readonly SimNode[] = []
@@ -79,7 +79,7 @@ export class SimNode {
     this.start()
   }
 
-  /** @param knows others it is told of when it starts. */
+  /** @param knows the initial peers. */
   start(knows: readonly SimNode[] = this.#neighbours): void {
     this.#neighbours = knows
     this.#boots += 1
@@ -92,14 +92,14 @@ export class SimNode {
       open: (incarnation, parts, actor) => this.#open(incarnation, parts, actor === 'new'),
       successor: nextIncarnation,
     })
-    // Every second start has no summaries, and has to load everything.
+    // Omit the summaries in half of the starts, which forces the engine to load everything.
     const known = this.disk.incarnations()
     const incarnations = random.below(2) === 0 ? known : known.map(({ summary, ...incarnation }) => incarnation)
     this.handle({ type: 'start', lives: incarnations })
     for (const { name: node, region: where } of knows) this.handle({ type: 'peer', node, region: where, address: node })
   }
 
-  /** Whether an actor is or was one of this node. */
+  /** Whether an actor is this node's main actor or one of its replacement actors. */
   writesAs(actor: ActorId): boolean {
     return actor === this.actorId || [...this.#actors.values()].includes(actor)
   }
@@ -109,7 +109,7 @@ export class SimNode {
     return this.disk.isEnded(incarnation)
   }
 
-  /** A document as it would come back after a crash now; undefined if it does not exist or cannot be read. */
+  /** Loads a document from the durable state on disk. Returns undefined if it does not exist or is unreadable. */
   stored(incarnation: IncarnationKey): Doc<SimFields> | undefined {
     const parts = documentParts(this.disk.parts(incarnation))
     if (parts.length === 0 || this.hasEnded(incarnation)) return undefined
@@ -122,7 +122,7 @@ export class SimNode {
     }
   }
 
-  /** A new actor of this node. */
+  /** Creates a new actor for this node. */
   newActor(): Actor {
     return this.#actor(this.#options.newActorId())
   }
@@ -193,7 +193,7 @@ export class SimNode {
     return this.#options.random.below(this.#options.disk.latencyMs + 1)
   }
 
-  /** Plans a task that is dropped if the node crashes first. */
+  /** Schedules a task that is dropped if the node crashes first. */
   #later(ms: number, run: () => void): void {
     const boot = this.#boots
     this.#options.schedule.after(ms, () => {

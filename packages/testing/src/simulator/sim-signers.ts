@@ -1,4 +1,4 @@
-/** Cheap signatures for simulated nodes. They cannot be forged inside a simulation, where no node can read the secret of another one. */
+/** Cheap signatures for simulated nodes. Unforgeable only in a simulation, where no node reads another's secret. */
 import type { Signing } from '@joinery/sync/replication'
 
 const HASH_WORDS = 8
@@ -23,7 +23,7 @@ export class SimSigners {
     this.#secrets = new Map(names.map((name) => [name, hash(Uint8Array.from(name, (char) => char.charCodeAt(0)))]))
   }
 
-  /** Signs as one node, and checks the signatures of all. */
+  /** Returns a `Signing` that signs as `node` and verifies the signatures of all nodes. */
   of(node: string): Signing {
     const signature = (secret: Uint8Array, digest: Uint8Array): Uint8Array =>
       Uint8Array.from([...hash(secret, digest), ...hash(digest, secret)])

@@ -1,4 +1,4 @@
-/** What a simulation is given, and what it reports. */
+/** The options and the report of a simulation. */
 import type { NodeOptions } from '@joinery/sync/replication'
 
 export interface SimulationOptions {
@@ -7,11 +7,11 @@ export interface SimulationOptions {
   readonly mode?: 'safety' | 'liveness'
   readonly nodes?: number
   readonly regions?: number
-  /** Share of messages lost, on top of the scenario. */
+  /** Fraction of messages lost. If positive, it overrides the scenario's own loss rate. */
   readonly loss?: number
   readonly documents?: number
   readonly operations?: number
-  /** How long users write and faults happen. */
+  /** The duration of the phase with writes and faults. */
   readonly seconds?: number
   readonly compression?: NodeOptions['compression']
   readonly limits?: NodeOptions['limits']
@@ -28,15 +28,15 @@ export interface SimulationReport {
   readonly acknowledged: number
   /** Forks that were proven by signatures. */
   readonly forks: number
-  /** How often malicious members did each kind of harm. */
+  /** The number of attacks by malicious members, by kind. */
   readonly harms: Readonly<Record<string, number>>
-  /** From healing to equal states. */
+  /** The time from the end of the faults until the nodes converged. */
   readonly convergedMs: number
   readonly messages: number
   readonly bytes: number
   readonly lost: number
-  /** Equal for equal runs. */
+  /** A hash of all message deliveries. Identical runs have the same trace. */
   readonly trace: string
-  /** The command that runs it again. */
+  /** The command that reproduces this run. */
   readonly replay: string
 }

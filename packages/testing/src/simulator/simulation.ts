@@ -1,9 +1,9 @@
 /**
- * One simulated history: nodes with the production engine, users that write, faults, and then an end of the faults. Everything follows from the
- * seed, so a failure can be repeated.
+ * One simulation run: users write to nodes with the production engine while faults are injected, then the faults stop.
+ * The run is determined by its seed, so failures are reproducible.
  *
- * - Safety: all nodes recover, and must agree with every promise kept.
- * - Liveness: only a majority recovers, and must agree in bounded time all the same.
+ * - Safety mode: all nodes recover, and must converge with every guarantee intact.
+ * - Liveness mode: only a majority recovers, and must still converge in bounded time.
  */
 import { type ActorId, actorId, replicaId } from '@joinery/core'
 import { MessageReader } from '@joinery/sync/replication'
@@ -22,7 +22,7 @@ import { Workload } from './workload.ts'
 /** The mean interval between harmful messages of a malicious member. */
 const HARM_MS = 700
 
-/** Healed nodes have this long to come to the same state. */
+/** The time limit for nodes to converge after the faults end. */
 const CONVERGED_WITHIN_MS = 120_000
 const STEP_MS = 100
 
@@ -41,11 +41,11 @@ class Simulation {
   readonly #checkers: Checkers
   readonly #nodes: SimNode[]
   readonly #intruders: Intruder[]
-  /** Where changes are signed. */
+  /** Only set in scenarios with signed changes. */
   readonly #signers: SimSigners | undefined
   readonly #byName: ReadonlyMap<string, SimNode>
   #actors = 0
-  /** Messages of honest nodes. */
+  /** The number of messages sent by honest nodes. */
   #sent = 0
   #trace = 0
 
@@ -206,14 +206,14 @@ class Simulation {
     }
   }
 
-  /** Signed changes after a fork are removed, so nothing of the node counts as promised. */
+  /** Allows a restored node to lose its earlier writes and, with signing, later ones, which the fork invalidates. */
   #forget(node: SimNode): void {
     this.#workload.forget(node)
     this.#checkers.restored.add(node.name)
     if (this.#signers !== undefined) this.#checkers.excused.add(node.name)
   }
 
-  /** Two nodes delete a document, and others write to it shortly before and after. */
+  /** Schedules two nodes to delete a document, and others to write to it shortly before and after. */
   #planEnds(endMs: number): void {
     const atMs = this.#random.below(endMs)
     this.#schedule.at(atMs, () => {
@@ -226,7 +226,7 @@ class Simulation {
     })
   }
 
-  /** Ends the faults of all nodes or of a majority. Returns those that have to agree. */
+  /** Ends the faults for all nodes or for a majority. Returns the nodes that must converge. */
   #heal(): SimNode[] {
     const { nodes, mode } = this.#options
     const core = mode === 'safety' ? this.#nodes : this.#random.shuffle(this.#nodes).slice(0, (nodes >> 1) + 1)
@@ -260,7 +260,7 @@ class Simulation {
     return CONVERGED_WITHIN_MS
   }
 
-  /** Nodes that consider each other dead find each other again. */
+  /** Checks that nodes which consider each other dead rediscover each other in time. */
   #meetAgain(core: readonly SimNode[]): void {
     const endMs = this.#schedule.nowMs + CONVERGED_WITHIN_MS
     while (!knowEachOther(core)) {

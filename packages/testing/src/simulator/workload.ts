@@ -1,6 +1,6 @@
 /**
- * The operations of simulated users, and what they were promised. Each operation can be recognised in the documents at the end, so that losses,
- * resurrections and repeated effects show without any knowledge of replication.
+ * The operations of simulated users and their outcomes. Each operation is recognisable in the final documents, so lost,
+ * resurrected and duplicated writes can be detected without any knowledge of replication.
  */
 import type { Doc } from '@joinery/core'
 import type { IncarnationKey } from '@joinery/sync/replication'
@@ -31,7 +31,7 @@ export class Workload {
   readonly #incarnations: readonly IncarnationKey[]
   /** A document that is deleted during the history. */
   readonly shortLived: IncarnationKey = { document: 'short', incarnation: 'life-1' }
-  /** The values in it that a deleting node had seen. */
+  /** The values in `shortLived` that a deleting node had seen. */
   readonly seenAtEnd: Set<string> = new Set()
 
   constructor(random: SeededRandom, documents: number) {
@@ -122,7 +122,7 @@ export class Workload {
     if (operation !== undefined) operation.state = 'acknowledged'
   }
 
-  /** Nothing that a node has acknowledged counts as promised any more. */
+  /** Downgrades a node's acknowledged operations to `sent`, so that they are allowed to be lost. */
   forget(node: SimNode): void {
     for (const operation of this.operations) {
       if (operation.node === node.name && operation.state === 'acknowledged') operation.state = 'sent'
@@ -135,7 +135,7 @@ export class Workload {
   }
 }
 
-/** Promises that a document breaks after all operations. */
+/** Returns the guarantees that a document's final state violates. */
 export function brokenPromises(
   incarnation: IncarnationKey,
   document: SimDoc | undefined,
